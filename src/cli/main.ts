@@ -9,6 +9,15 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   process.exit(1);
 });
 
+/** The end of the input is an empty answer. */
+async function ask(question: string): Promise<string> {
+  const { createInterface } = await import("node:readline");
+  process.stderr.write(question);
+  using lines = createInterface({ input: process.stdin });
+  const { value = "" } = (await lines[Symbol.asyncIterator]().next()) as { value?: string };
+  return value;
+}
+
 const exitCode = await runCli(process.argv.slice(2), {
   stdin: process.stdin,
   out: (text) =>
@@ -16,6 +25,7 @@ const exitCode = await runCli(process.argv.slice(2), {
       process.stdout.write(text, (error) => resolve(!error));
     }),
   isTerminal: process.stdout.isTTY,
+  ask: process.stdin.isTTY && process.stderr.isTTY ? ask : undefined,
   error: (text) => void process.stderr.write(text),
   now: Date.now,
   env: process.env,

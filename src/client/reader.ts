@@ -1,6 +1,7 @@
 /** Commands and times in our own texts, written for the person who reads them. */
 import * as anywhere from "../api/commands.ts";
-import { rfc3339, shellWord } from "../base/text.ts";
+import { shellWord } from "../base/text.ts";
+import { localTime } from "../domain/schedule/at-advice.ts";
 
 export interface Reader {
   /** The flags with which the person has chosen the cluster. */
@@ -8,7 +9,7 @@ export interface Reader {
   readonly kubeconfig?: string | undefined;
   readonly operatorNamespace?: string | undefined;
   /** Default: RFC 3339. */
-  readonly timeText?: (ms: number) => string;
+  readonly timeText?: (ms: number, timeZone?: string) => string;
 }
 
 let reader = (): Reader => ({});
@@ -18,7 +19,8 @@ export function setReader(given: () => Reader): void {
 }
 
 /** For a sentence. A command needs RFC 3339. */
-export const shownTime = (ms: number): string => (reader().timeText ?? rfc3339)(ms);
+export const shownTime = (ms: number, timeZone?: string): string =>
+  reader().timeText?.(ms, timeZone) ?? localTime(ms, timeZone ?? "UTC");
 
 const flag = (name: string, value: string | undefined): string[] =>
   value === undefined ? [] : [`--${name}`, value];

@@ -8,7 +8,7 @@ import { askAbout } from "./login/about.ts";
 import { showSignedIn } from "./login/signed-in.tsx";
 import { signIn } from "./login/sign-in.tsx";
 import { followToken, storedToken, takeToken } from "./login/token.ts";
-import { timeText } from "./parts/time.tsx";
+import { timeText, zonedTimeText } from "./parts/time.tsx";
 import { LOGIN_REQUIRED } from "../client/about.ts";
 import { setReader } from "../client/reader.ts";
 import { hasReason } from "../kube/errors.ts";
@@ -18,7 +18,7 @@ async function start(root: Element): Promise<void> {
   await takeToken("#/");
   const token = storedToken();
   const about = await askAbout(token);
-  setReader(() => ({ ...("cluster" in about && about.cluster), timeText }));
+  setReader(() => ({ ...("cluster" in about && about.cluster), timeText: zonedTimeText }));
   followAddress();
   if ("user" in about) return showSignedIn(root, about);
   const cluster = openCluster(

@@ -3,7 +3,7 @@ import { backfillRequested } from "../../src/client/requests/backfill.ts";
 import { timesIn } from "../../src/client/requests/manual-runs.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { carryOut, changing, type Progress } from "../../src/ui/actions/steps.ts";
-import { fieldTime, timeOfField } from "../../src/ui/actions/times.ts";
+import { fieldTime } from "../../src/ui/actions/times.ts";
 import { isInRange, readRange } from "../../src/ui/grid/range.ts";
 import { aClient } from "../builders/client.ts";
 import { aLockedCronJob, at, MINUTE, NOON } from "../../tools/samples/objects.ts";
@@ -53,7 +53,9 @@ test("a range has the runs between two cells, in whatever order they were chosen
   expect(readRange("team/report/noon/1")).toBeUndefined();
 });
 
-test("an input field shows a time on the clock of the reader", () => {
-  expect(timeOfField(fieldTime(NOON))).toBe(NOON);
-  expect(timeOfField("")).toBeUndefined();
+test("an input field has the job's local time, with an offset only in a repeated hour", () => {
+  const job = aLockedCronJob();
+  const inBerlin = { ...job, spec: { ...job.spec, timeZone: "Europe/Berlin" } };
+  expect(fieldTime(inBerlin, Date.parse("2026-10-31T23:00Z"))).toBe("2026-11-01 00:00");
+  expect(fieldTime(inBerlin, Date.parse("2026-10-25T00:30Z"))).toBe("2026-10-25T02:30:00+02:00");
 });

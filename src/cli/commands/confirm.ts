@@ -4,13 +4,15 @@ import { withCluster } from "../cluster/cluster.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { NOTE, recordWord, wordProblems } from "./resolve.ts";
-import { SPAN_FLAGS } from "./span-flags.ts";
+import { SPAN_FLAGS, TIME_DETAILS } from "./span-flags.ts";
 
 export const confirm: CommandSpec = {
   example: "lockedcron confirm report --namespace team",
   details: `Says that the work of a scheduled time is done: by hand, or by a run that failed as MayHaveFinished. The time is no longer open, its alerts end, and the jobs that name this one in spec.after go on. If it was the last failure, a pause after failures ends, too. The history keeps your name and the note.
 
-If the work is not done, use retry. To give it up, use skip.`,
+If the work is not done, use retry. To give it up, use skip.
+
+${TIME_DETAILS}`,
   operand: NAME,
   flags: [
     { ...RUN, fallback: "the newest run that may have finished" },
@@ -19,7 +21,5 @@ If the work is not done, use retry. To give it up, use skip.`,
     ...CLUSTER,
   ],
   problems: wordProblems,
-  run: withCluster((cluster, call, io) =>
-    recordWord(cluster, call, io, (records, word) => confirmRequested(records, word, io.now())),
-  ),
+  run: withCluster((cluster, call, io) => recordWord(cluster, call, io, confirmRequested)),
 };

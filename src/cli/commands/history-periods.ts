@@ -4,6 +4,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
+import { jobTime } from "../../client/time/local.ts";
+import type { TypedSpan } from "../../client/time/read.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
@@ -14,7 +16,6 @@ import {
   type PeriodState,
 } from "../../client/view/periods.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
-import { spanIn } from "../../client/view/span.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
@@ -114,11 +115,11 @@ function summaryOf(entries: readonly PeriodEntry[]): string {
 
 export async function showPeriods(
   records: Records,
+  span: TypedSpan,
   { values, switches }: Call,
   io: Io,
 ): Promise<ExitCode> {
   const { object, ledger } = records;
-  const span = spanIn(object, values);
   const entries = periodRows(records, span, io.now()).map(periodEntry);
   if (values.output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
   else if (values.output === "csv") {
@@ -131,6 +132,6 @@ export async function showPeriods(
   if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
-    io.error(`The span is not over. The times from ${rfc3339(next)} on are not listed.\n`);
+    io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
   return switches.has("check") && (entries.length === 0 || !entries.every(isAccountedFor)) ? 1 : 0;
 }

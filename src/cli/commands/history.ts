@@ -1,6 +1,8 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { jobTime, jobTimeUnlessUtc, spanIn } from "../../client/time/local.ts";
+import type { TypedSpan } from "../../client/time/read.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { DAY_COLUMNS, MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
@@ -13,7 +15,6 @@ import {
   type PastRun,
 } from "../../domain/history/past-run.ts";
 import { isScheduled } from "../../domain/ledger/period.ts";
-import { parseInstant } from "../../domain/schedule/index.ts";
 import { parseTime, rfc3339, span } from "../../base/text.ts";
 import { triesOf, type Try } from "../../domain/history/tries.ts";
 import { openRuns, waitingTries, type Seen } from "../../client/view/runs.ts";
@@ -29,7 +30,8 @@ import { flagsNote } from "../../client/reader.ts";
 import { readKept, requireRecords } from "../../client/records.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { showPeriods } from "./history-periods.ts";
-import { momentOf, notAMoment, spanProblems } from "./span-flags.ts";
+import { DAY_MS, historySpan, isWithin, utcNote } from "./history-span.ts";
+import { notATime, spanProblems, TIME_DETAILS } from "./span-flags.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
@@ -39,17 +41,19 @@ For a manual run, it shows who asked for it, whether the API server has verified
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
-With --periods, it shows what has become of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. There, a day is in the zone of the job.
+With --periods, it shows what has become of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it.
 
-In a fleet, each cluster has only its own runs.`,
+In a fleet, each cluster has only its own runs.
+
+${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC.`,
   operand: NAME,
   flags: [
     {
       name: "from",
       value: "TIME",
-      help: "First scheduled time, such as 2026-01-01 or 2026-01-01T12:00:00Z.",
+      help: "First scheduled time, day or month.",
     },
-    { name: "to", value: "TIME", help: "Last scheduled time." },
+    { name: "to", value: "TIME", help: "Last scheduled time, day or month." },
     { name: "outcome", value: "OUTCOME", help: "Only these runs.", oneOf: OUTCOMES },
     { name: "tries", help: "One line for each try, as CSV and JSON always have." },
     { name: "days", help: "One line for each day." },
@@ -67,20 +71,20 @@ In a fleet, each cluster has only its own runs.`,
     },
     ...CLUSTER,
   ],
-  problems(call) {
+  problems(call, now) {
     const {
       values: { from, to, outcome },
       switches,
     } = call;
     if (switches.has("periods"))
       return [
-        ...spanProblems(call),
+        ...spanProblems(call, now),
         (outcome !== undefined || switches.has("days") || switches.has("tries")) &&
           "--periods does not go with --outcome, --days or --tries. Remove one.",
       ];
     return [
-      notAMoment("from", from),
-      notAMoment("to", to),
+      notATime("from", from, now),
+      notATime("to", to, now),
       outcome !== undefined &&
         switches.has("days") &&
         "--outcome does not go with --days, which shows all outcomes. Remove one.",
@@ -92,21 +96,32 @@ In a fleet, each cluster has only its own runs.`,
     const kept = await reading;
     if (kept.problem !== undefined)
       io.error(`Older runs are left out. ${kept.problem}\n${flagsNote([kept.problem])}`);
+    const chosen = call.switches.has("periods")
+      ? spanIn(kept.object, call.values, io.now())
+      : historySpan(kept.object, call, io.now());
     const code = call.switches.has("periods")
-      ? await showPeriods(await requireRecords(reading, ""), call, io)
-      : await showRuns(kept, call, io);
+      ? await showPeriods(await requireRecords(reading, ""), chosen, call, io)
+      : await showRuns(kept, chosen, call, io);
     const others = otherRuns(kept.object);
-    io.error(beginningText(kept, call) + (others === undefined ? "" : `${others}.\n`));
+    io.error(beginningText(kept, chosen, call) + (others === undefined ? "" : `${others}.\n`));
     return code;
   }),
 };
 
-async function showRuns(kept: Kept & Seen, call: Call, io: Io): Promise<ExitCode> {
+async function showRuns(
+  kept: Kept & Seen,
+  chosen: TypedSpan,
+  call: Call,
+  io: Io,
+): Promise<ExitCode> {
   const { values, switches } = call;
+  const hasOutcome = ({ outcome }: PastRun): boolean => (values.outcome ?? outcome) === outcome;
+  const isMeant = (run: PastRun | undefined): boolean =>
+    run !== undefined && isWithin(run.tick, chosen) && hasOutcome(run);
   const [head, lines] = switches.has("days")
-    ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), values, DAY_MS))]
-    : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line), values))];
-  const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run, values));
+    ? [DAY_COLUMNS, kept.days.filter((line) => isWithin(dayOf(line), chosen, DAY_MS))]
+    : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line)))];
+  const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run));
   if (values.output === "csv") {
     const rows = [head, ...lines.map((line) => cellsOf(head, line))];
     await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
@@ -120,11 +135,12 @@ async function showRuns(kept: Kept & Seen, call: Call, io: Io): Promise<ExitCode
   } else if ((switches.has("days") ? lines : runs).length === 0) {
     const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
     io.error(
-      beginningText(kept, call)
+      beginningText(kept, chosen, call)
         ? "No record matches.\n"
         : `No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`,
     );
   } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, runs));
+  io.error(utcNote(kept.object, runsOfLines(kept.runs).filter(hasOutcome), call, io.now()));
   return 0;
 }
 
@@ -144,7 +160,8 @@ export function recordsOf(
 /** Where the records begin, if the span may reach further back; otherwise empty. */
 function beginningText(
   { object, ledger, runs, days }: Kept & Seen,
-  { values: { from }, switches }: Call,
+  { from }: TypedSpan,
+  { switches }: Call,
 ): string {
   const past = runsOfLines(runs);
   const isCut =
@@ -159,25 +176,11 @@ function beginningText(
       ? dayOf(days[0])
       : (oldest ?? Math.max(created, ledger?.lastTick ?? 0));
   const begin = isCut ? first : Math.min(first, created);
-  if (from === undefined ? !isCut : momentOf(from) >= begin) return "";
-  return `The records begin at ${rfc3339(begin)}. ${isCut ? "Earlier runs are forgotten" : "Nothing is known of earlier runs"}.\n`;
+  if (from === -Infinity ? !isCut : from >= begin) return "";
+  return `The records begin at ${jobTime(object, begin)}. ${isCut ? "Earlier runs are forgotten" : "Nothing is known of earlier runs"}.\n`;
 }
 
-/** @param lastsMs a day counts if any moment of it does */
-export function isWithin(at: number, { from, to }: Call["values"], lastsMs = 1): boolean {
-  const first = from === undefined ? -Infinity : momentOf(from);
-  const last =
-    to === undefined ? Infinity : momentOf(to) + (parseInstant(to) === null ? DAY_MS - 1 : 0);
-  return at + lastsMs > first && at <= last;
-}
-
-const DAY_MS = 86_400_000;
 const dayOf = (line: string): number => Date.parse(line.split(",", 1)[0] ?? "");
-
-function isMeant(run: PastRun | undefined, values: Call["values"]): boolean {
-  if (run === undefined || !isWithin(run.tick, values)) return false;
-  return values.outcome === undefined || run.outcome === values.outcome;
-}
 
 /** The line of a manual run has one more cell. Programs rely on the number of columns. */
 const cellsOf = (head: readonly string[], line: string): string[] => line.split(",", head.length);
@@ -208,6 +211,8 @@ function shownRuns(kept: Kept & Seen, hasEachTry: boolean): Shown[] {
 
 function runsTable(object: LockedCronJob, runs: readonly Shown[]): string {
   const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some(textOf));
+  if (runs.some(({ run }) => jobTimeUnlessUtc(object, run.tick)))
+    more.push(["LOCAL TIME", ({ run }) => jobTime(object, run.tick)]);
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],
     ...runs.map((shown) => [

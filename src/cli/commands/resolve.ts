@@ -1,6 +1,7 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
 import { randomUUID } from "node:crypto";
 import type { Word } from "../../client/requests/close.ts";
+import { pastTimes, runNamed } from "../../client/time/run.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
 import { knownLedger } from "../../client/view/requests.ts";
@@ -30,10 +31,10 @@ export const NOTE: Flag = {
   help: `Why, for the history. One line of at most ${MAX_NOTE} characters.`,
 };
 
-export function wordProblems(call: Call): Mistake[] {
+export function wordProblems(call: Call, now: number): Mistake[] {
   const { from, to, note = "" } = call.values;
   return [
-    ...spanProblems(call),
+    ...spanProblems(call, now),
     (from === undefined) !== (to === undefined) &&
       "--from and --to go together. Add the other one.",
     note.length > MAX_NOTE && `--note has ${note.length} characters. Use at most ${MAX_NOTE}.`,
@@ -44,15 +45,18 @@ export function wordProblems(call: Call): Mistake[] {
 
 /**
  * A run may be faster than the request, so the result is printed only after the operator's answer.
+ * @param timesOf those that a day may name
  * @param changeOf has no body once the records have what the person wants
  */
 export async function recordWord(
   cluster: Cluster,
   { operands: [name = ""], values }: Call,
   io: Io,
-  changeOf: (records: Records, word: Word) => Change,
+  changeOf: (records: Records, word: Word, now: number) => Change,
+  timesOf = pastTimes,
 ): Promise<ExitCode> {
-  const word = {
+  const now = io.now();
+  const word: Word = {
     id: randomUUID(),
     run: values.run,
     from: values.from,
@@ -61,13 +65,14 @@ export async function recordWord(
   };
   const read = (): Promise<Records> =>
     recordsOf({ ...cluster, name }, "The command finds the time in the history");
-  const { object, text, body } = await writeDecided(cluster.client, io, read, (records) =>
-    changeOf(records, word),
-  );
+  const { object, text, body } = await writeDecided(cluster.client, io, read, (records) => {
+    word.run &&= runNamed(records, word.run, now, timesOf(records, now));
+    return changeOf(records, word, now);
+  });
   const isWaiting = (seen: Seen): boolean =>
     queuedResolutions(seen.object).some((one) => !isResolved(seen.object, knownLedger(seen), one));
   const isUnheard = await warnIfUnheard(cluster, [object], io, isWaiting);
-  if (body && !isUnheard && changeOf(await read(), word).body)
+  if (body && !isUnheard && changeOf(await read(), word, now).body)
     throw new Refusal(
       `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
     );

@@ -2,11 +2,11 @@
 import { randomUUID } from "node:crypto";
 import { MOST_NAMED, retryAllRequested, type RetryAll } from "../../client/requests/retry-all.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
+import { pastTimes, runNamed } from "../../client/time/run.ts";
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster.ts";
 import { knownLedger, shownRequests } from "../../client/view/requests.ts";
-import { spanIn } from "../../client/view/span.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest } from "../../domain/requests/request.ts";
 import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
@@ -19,7 +19,7 @@ import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
 import { recordsOf } from "./history.ts";
 import { awaitFollowers, awaitOpenTimes } from "./retry-wait.ts";
 import { PLAN_FLAGS, requestRuns } from "./runs-again.ts";
-import { SPAN_FLAGS, spanProblems } from "./span-flags.ts";
+import { SPAN_FLAGS, spanProblems, TIME_DETAILS } from "./span-flags.ts";
 
 export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
@@ -27,7 +27,9 @@ export const retry: CommandSpec = {
 
 It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.
 
-With --all, --from, --to or several --run, it repeats the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command.`,
+With --all, --from, --to or several --run, it repeats the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command.
+
+${TIME_DETAILS}`,
   operand: NAME,
   flags: [
     {
@@ -46,8 +48,8 @@ With --all, --from, --to or several --run, it repeats the open times of a job wi
     ...PLAN_FLAGS,
     ...CLUSTER,
   ],
-  problems: (call) => [
-    ...spanProblems(call),
+  problems: (call, now) => [
+    ...spanProblems(call, now),
     (call.lists.run?.length ?? 0) > MOST_NAMED &&
       `--run is given more than ${MOST_NAMED} times. Use --from and --to.`,
     call.switches.has("unfinished") &&
@@ -63,7 +65,8 @@ With --all, --from, --to or several --run, it repeats the open times of a job wi
 async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const [name = ""] = call.operands;
   const named = { ...cluster, name };
-  const [{ from, to }, runs] = [call.values, call.lists.run];
+  const { from, to } = call.values;
+  const runs = call.lists.run && (await runsNamed(named, call.lists.run, io.now()));
   const wanted = {
     id: randomUUID(),
     run: runs?.[0],
@@ -89,13 +92,18 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     : code;
 }
 
+async function runsNamed(named: Named, texts: readonly string[], now: number): Promise<string[]> {
+  const records = await recordsOf(named);
+  return texts.map((text) => runNamed(records, text, now, pastTimes(records, now)));
+}
+
 async function retryAll(
   named: Cluster & Named,
   call: Call,
   io: Io,
   wanted: RetryAll,
 ): Promise<ExitCode> {
-  const { selection, object } = await requestRuns(
+  const { selection, span, object } = await requestRuns(
     named,
     call,
     io,
@@ -105,7 +113,7 @@ async function retryAll(
   const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, io) : 0;
   if (code !== 0) return code;
   if (call.switches.has("wait") && wanted.hasDownstream)
-    return awaitFollowers(named, wanted.runs ? selection : spanIn(object, wanted), io);
+    return awaitFollowers(named, wanted.runs ? selection : span, io);
   await tellOpenFollowers(named, object, io);
   return 0;
 }

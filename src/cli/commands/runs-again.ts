@@ -6,6 +6,7 @@ import { commandFor } from "../../client/reader.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { MANY_TIMES } from "../../client/requests/manual-runs.ts";
 import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
+import { jobTime, jobTimeUnlessUtc } from "../../client/time/local.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { knownLedger, lacksQueue, openBackfills } from "../../client/view/requests.ts";
 import { hasCalendar, type Seen } from "../../client/view/runs.ts";
@@ -19,6 +20,7 @@ import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor, tellWait } from "../cluster/request.ts";
 import { carryOut } from "../cluster/write.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
+import type { Approval } from "./backfill-approval.ts";
 import { recordsOf } from "./history.ts";
 import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
 
@@ -45,22 +47,31 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
   io: Io,
   read: () => Promise<Read>,
   changeOf: (seen: Read) => Result,
+  approve?: Approval,
 ): Promise<Result> {
-  const planOf = async (seen: Read, { asked }: Result): Promise<string> =>
-    asked && needsPlan(call)
-      ? `${planText(await readPlan(named, seen as Read & Records, asked), io.now())}\n`
-      : "";
-  if (call.switches.has("dry-run")) {
-    const seen = await read();
+  async function planned(seen: Read): Promise<Result & { stages: Stage[]; plan: string }> {
     const change = changeOf(seen);
+    const stages =
+      change.asked && needsPlan(call)
+        ? await readPlan(named, seen as Read & Records, change.asked)
+        : [];
+    return {
+      ...change,
+      stages,
+      plan: stages.length === 0 ? "" : `${planText(stages, io.now())}\n`,
+    };
+  }
+  if (call.switches.has("dry-run")) {
+    const change = await planned(await read());
     await io.out(
-      `${(await planOf(seen, change)) || `${change.text}\n`}This was a dry run, so nothing is requested.\n`,
+      `${change.plan || `${change.text}\n`}This was a dry run, so nothing is requested.\n`,
     );
     return change;
   }
   const done = await carryOut(named, io, read, async (seen) => {
-    const change = changeOf(seen);
-    return { ...change, plan: await planOf(seen, change) };
+    const change = await planned(seen);
+    if (change.asked) await approve?.(seen, change.asked, change.stages.slice(1));
+    return change;
   });
   const { object, asked, plan } = done;
   await tellAnswer(named, object, asked?.id, io);
@@ -128,12 +139,15 @@ function planText(stages: readonly Stage[], now: number): string {
     } = stage;
     const times = periods.map(({ tick }) => tick);
     const repeated = successesOf(stage);
+    const ends = [...new Set([...times.slice(0, 1), ...times.slice(-1)])];
     const notes = [
       repeated > 0 && `${repeated} succeeded before`,
       times.length >= MANY_TIMES && "later ones are not counted",
       isStopped(object, ledger, now) && "runs although it is suspended",
       hasCalendar(object) && "a calendar may exclude some",
       isChosenWithoutCalendar(stage) && "chosen without its calendar",
+      ends.some((time) => jobTimeUnlessUtc(object, time)) &&
+        `local time ${ends.map((time) => jobTime(object, time)).join(" to ")}`,
     ];
     const note =
       times.length === 0 ? "no past time depends on these" : notes.filter(Boolean).join("; ");

@@ -1,11 +1,15 @@
 /** `lockedcron skip`: leaves out a coming run, or gives up past times. */
 import { rfc3339 } from "../../base/text.ts";
+import type { Word } from "../../client/requests/close.ts";
 import { comingTime, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
+import { pastAndComingTimes } from "../../client/time/run.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import type { Change } from "../../domain/manual/change.ts";
 import { withCluster } from "../cluster/cluster.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { NOTE, recordWord, wordProblems } from "./resolve.ts";
-import { SPAN_FLAGS } from "./span-flags.ts";
+import { SPAN_FLAGS, TIME_DETAILS } from "./span-flags.ts";
 
 export const skip: CommandSpec = {
   example: "lockedcron skip report --namespace team --next --note stocktaking",
@@ -13,7 +17,9 @@ export const skip: CommandSpec = {
 
 A time that failed, was stopped or was missed is given up. It is no longer open, and no run gets its period.
 
-In both cases, the jobs that have their times from this one skip it too. The history keeps your name and the note.`,
+In both cases, the jobs that have their times from this one skip it too. The history keeps your name and the note.
+
+${TIME_DETAILS}`,
   operand: NAME,
   flags: [
     RUN,
@@ -23,7 +29,7 @@ In both cases, the jobs that have their times from this one skip it too. The his
     { name: "undo", help: "Take back the skip of a coming time." },
     ...CLUSTER,
   ],
-  problems(call) {
+  problems(call, now) {
     const {
       values: { run, from, to },
       switches,
@@ -31,7 +37,7 @@ In both cases, the jobs that have their times from this one skip it too. The his
     if ([run, from ?? to, switches.has("next")].filter(Boolean).length !== 1)
       return ["Choose the times in one way: --run TIME, or --next, or --from TIME --to TIME."];
     return [
-      ...wordProblems(call),
+      ...wordProblems(call, now),
       switches.has("undo") &&
         from !== undefined &&
         "--undo takes back one coming time. Use --run or --next.",
@@ -39,10 +45,11 @@ In both cases, the jobs that have their times from this one skip it too. The his
   },
   run: withCluster((cluster, call, io) => {
     const changeOf = call.switches.has("undo") ? unskipRequested : skipRequested;
-    let { run } = call.values;
-    return recordWord(cluster, call, io, (records, word) => {
-      if (call.switches.has("next")) run ??= rfc3339(comingTime(records, io.now()));
-      return changeOf(records, { ...word, run }, io.now());
-    });
+    let next: string | undefined;
+    const withRun = (records: Records, word: Word, now: number): Change => {
+      if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
+      return changeOf(records, { ...word, run: next ?? word.run }, now);
+    };
+    return recordWord(cluster, call, io, withRun, pastAndComingTimes);
   }),
 };

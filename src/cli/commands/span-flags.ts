@@ -1,37 +1,45 @@
 /** `--from` and `--to` of the commands that take a day or a time. */
-import { parseInstant } from "../../domain/schedule/rfc3339.ts";
-import { quote, type Call, type Flag, type Mistake } from "../framework/command.ts";
+import { readTypedTime, TIME_FORMS, timeProblem } from "../../client/time/read.ts";
+import type { Call, Flag, Mistake } from "../framework/command.ts";
 
 export const SPAN_FLAGS: readonly Flag[] = [
   {
     name: "from",
     selects: true,
     value: "TIME",
-    help: "The open times from this one on: a time, or a day in the job's zone such as 2026-01-01.",
+    help: "The open times from this time, day or month on.",
   },
-  { name: "to", selects: true, value: "TIME", help: "The open times up to this time or day." },
+  {
+    name: "to",
+    selects: true,
+    value: "TIME",
+    help: "The open times up to this time, day or month.",
+  },
 ];
 
-/** A time, or the start of a day in UTC; NaN for another text. */
-export const momentOf = (text: string): number =>
-  parseInstant(text) ?? parseInstant(`${text}T00:00:00Z`) ?? NaN;
+/** Ends the details of each command that takes a time. */
+export const TIME_DETAILS = `Write a time like ${TIME_FORMS}. Without an offset it is in the job's zone, and an end includes its whole day or month.`;
 
-export const notAMoment = (flag: string, text: string | undefined): Mistake =>
-  text !== undefined &&
-  Number.isNaN(momentOf(text)) &&
-  `--${flag}: ${quote(text)} is not a day such as 2026-01-31, or a time such as 2026-01-31T00:00:00Z.`;
+/** As far as that shows without the job's zone. */
+export const notATime = (flag: string, text: string | undefined, now: number): Mistake =>
+  text !== undefined && (timeProblem(`--${flag}`, text, { timeZone: "UTC", now }) ?? false);
 
-export function spanProblems({ values: { from, to, run }, lists }: Call): Mistake[] {
-  // Only the job's zone can order a day and a time.
-  const isComparable = (parseInstant(from ?? "") === null) === (parseInstant(to ?? "") === null);
+export function rangeProblems({ from, to }: Call["values"], now: number): Mistake[] {
+  const problems = [notATime("from", from, now), notATime("to", to, now)];
+  if (from === undefined || to === undefined || problems.some(Boolean)) return problems;
+  // The two zones that are furthest from UTC, so the order is wrong in each zone.
+  const isSwapped = ["Etc/GMT+12", "Etc/GMT-14"].every(
+    (timeZone) =>
+      readTypedTime("", from, { timeZone, now }).from > readTypedTime("", to, { timeZone, now }).to,
+  );
+  return [isSwapped && "--to is before --from. Swap them."];
+}
+
+export function spanProblems({ values, lists }: Call, now: number): Mistake[] {
   return [
-    notAMoment("from", from),
-    notAMoment("to", to),
-    isComparable &&
-      momentOf(from ?? "") > momentOf(to ?? "") &&
-      "--to is before --from. Swap them.",
-    (from ?? to) !== undefined &&
-      (run ?? lists.run) !== undefined &&
+    ...rangeProblems(values, now),
+    (values.from ?? values.to) !== undefined &&
+      (values.run ?? lists.run) !== undefined &&
       "--run does not go with --from or --to. Remove one.",
   ];
 }

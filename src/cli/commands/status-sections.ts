@@ -1,6 +1,7 @@
 /** The sections of `lockedcron status` about what people have asked for, or have still to decide. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
+import { jobTime } from "../../client/time/local.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
@@ -21,7 +22,7 @@ export function openTimesSection(object: LockedCronJob): string {
   if (count === 0) return "";
   const older = ranges.reduce((rest, range) => rest - range.count, count - (unknown?.count ?? 0));
   const rows = ranges.map((range) => [
-    rangeText({ from: range.first, to: range.last }),
+    rangeText(object, { from: range.first, to: range.last }),
     String(range.count),
     range.state,
   ]);
@@ -47,7 +48,7 @@ export function requestsSection(object: LockedCronJob): string {
     one.id,
     one.origin === undefined ? one.kind : `${one.kind} of ${one.origin}`,
     one.state,
-    rangeText(one),
+    rangeText(object, one),
     [progressText(one), one.message].filter(Boolean).join("; "),
   ]);
   const open = requests.find(isOpenRequest);
@@ -55,9 +56,9 @@ export function requestsSection(object: LockedCronJob): string {
   return section("Requests", rows, ["ID", "KIND", "STATE", "TIMES", "PROGRESS"]) + cancel;
 }
 
-export function skipsSection({ status }: LockedCronJob): string {
-  const rows = status?.skips?.map(({ scheduledTime, user = "-", note = "-" }) => [
-    scheduledTime,
+export function skipsSection(object: LockedCronJob): string {
+  const rows = object.status?.skips?.map(({ scheduledTime, user = "-", note = "-" }) => [
+    jobTime(object, parseTime(scheduledTime)),
     user,
     note,
   ]);

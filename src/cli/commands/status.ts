@@ -2,6 +2,7 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
+import { jobTime } from "../../client/time/local.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
@@ -19,7 +20,7 @@ import { inWords, movesInWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { ago, rfc3339 } from "../../base/text.ts";
+import { ago, parseTime } from "../../base/text.ts";
 import {
   activeIn,
   goesOnElsewhere,
@@ -249,12 +250,16 @@ function factRows(
     ["Images:", imagesOf(object) || "-"],
     [
       "Last scheduled:",
-      timeAndAge(lastDueTime(object), now) + movedFrom(told.lastScheduleTime, lastDueTime(object)),
+      timeAndAge(object, lastDueTime(object), now) +
+        movedFrom(object, told.lastScheduleTime, lastDueTime(object)),
     ],
-    ["Last success:", timeAndAge(told.lastSuccessfulTime, now)],
-    ["Last failure:", timeAndAge(told.lastFailureTime, now)],
-    ["Success deadline:", told.successDeadline && timeAndAge(told.successDeadline.time, now)],
-    ["Restored:", told.restore && timeAndAge(told.restore.time, now)],
+    ["Last success:", timeAndAge(object, told.lastSuccessfulTime, now)],
+    ["Last failure:", timeAndAge(object, told.lastFailureTime, now)],
+    [
+      "Success deadline:",
+      told.successDeadline && timeAndAge(object, told.successDeadline.time, now),
+    ],
+    ["Restored:", told.restore && timeAndAge(object, told.restore.time, now)],
     ["Failures in a row:", String(told.consecutiveFailures ?? 0)],
     ["Lock:", lockText(object)],
     ["Token:", String(told.token ?? 0)],
@@ -275,7 +280,8 @@ function suspendedText(object: LockedCronJob, now: number): string {
   const { name, suspend } = object.status?.cronJob ?? {};
   const by = suspend === true ? `, by CronJob ${name}` : "";
   const where = `${by}${goesOnElsewhere(object) ? ", in this cluster" : ""}`;
-  if (suspension !== undefined) return `yes${untilAndWhy(suspension)}${where}`;
+  if (suspension !== undefined)
+    return `yes${untilAndWhy(suspension, (ms) => jobTime(object, ms))}${where}`;
   return isPaused(object.spec, object.status) ? "yes, after failures" : "no";
 }
 
@@ -295,11 +301,11 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
   const due = status?.waiting?.find(({ job }) => job === undefined);
   return [
     ...waitingTries({ object }).map(({ job, tick }) =>
-      waiting(job, `tries ${rfc3339(tick)} again`),
+      waiting(job, `tries ${jobTime(object, tick)} again`),
     ),
     ...openBackfills({ object }, now)
       .toReversed()
-      .map(({ job, next }) => waiting(job, `runs ${rfc3339(next)} again`)),
+      .map(({ job, next }) => waiting(job, `runs ${jobTime(object, next)} again`)),
     ...waitingTriggers({ object })
       .toReversed()
       .map(({ id }) => {
@@ -311,7 +317,14 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
       }),
     ...(due === undefined
       ? []
-      : [["-", "Waiting", "-", `run ${due.scheduledTime}; ${due.message}`]]),
+      : [
+          [
+            "-",
+            "Waiting",
+            "-",
+            `run ${jobTime(object, parseTime(due.scheduledTime))}; ${due.message}`,
+          ],
+        ]),
     ...withoutJob.map(({ name, uid }) => {
       const why = podTrouble(found, name, now) ?? (uid === undefined ? waits(name) : undefined);
       return [name, uid === undefined ? "Waiting" : "Job deleted", "-", why ?? ""];
@@ -358,15 +371,21 @@ function nextRows(object: LockedCronJob, now: number): string[][] {
   return nextScheduleTimes.map((time, i) => [
     ...(parsed.ok ? onClocks(parsed.schedule, Date.parse(time)) : [time]),
     ago(time, now) +
-      movedFrom(moved[i]?.scheduledTime, time) +
+      movedFrom(object, moved[i]?.scheduledTime, time) +
       (skips.some(({ scheduledTime }) => scheduledTime === (moved[i]?.scheduledTime ?? time))
         ? ", skipped"
         : ""),
   ]);
 }
 
-const movedFrom = (scheduled: string | undefined, due: string | undefined): string =>
-  scheduled === undefined || scheduled === due ? "" : `, moved from ${scheduled}`;
+const movedFrom = (
+  object: LockedCronJob,
+  scheduled: string | undefined,
+  due: string | undefined,
+): string =>
+  scheduled === undefined || scheduled === due
+    ? ""
+    : `, moved from ${jobTime(object, parseTime(scheduled))}`;
 
 function templateRows(spec: LockedCronJob["spec"]): string[][] {
   const {
@@ -385,6 +404,6 @@ function templateRows(spec: LockedCronJob["spec"]): string[][] {
   ];
 }
 
-function timeAndAge(time: string | undefined, now: number): string {
-  return time === undefined ? "-" : `${time} (${ago(time, now)})`;
+function timeAndAge(object: LockedCronJob, time: string | undefined, now: number): string {
+  return time === undefined ? "-" : `${jobTime(object, parseTime(time))} (${ago(time, now)})`;
 }

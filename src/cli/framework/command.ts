@@ -20,6 +20,8 @@ export interface Io {
   out(text: string): Promise<boolean>;
   /** Whether `out` writes to a terminal. */
   isTerminal?: boolean;
+  /** Only where a person is at the terminal. Resolves with the line that they type. */
+  ask?: ((question: string) => Promise<string>) | undefined;
   error(text: string): void;
   /** Wall clock, ms. */
   now(): number;
@@ -84,11 +86,7 @@ export interface CommandSpec {
   readonly run: (call: Call, io: Io) => Promise<ExitCode>;
 }
 
-/** A value in a message: quoted, and cut where it is long. */
-export function quote(value: unknown): string {
-  const text = JSON.stringify(value) ?? String(value);
-  return text.length > 80 ? `${text.slice(0, 77)}…"` : text;
-}
+export { quote } from "../../base/text.ts";
 
 /** A 404 names the object that is missing. Without a name, the API server does not serve the path. */
 export const isMissingObject = (error: unknown): boolean =>

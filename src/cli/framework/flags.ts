@@ -17,7 +17,7 @@ export const RUN: Flag = {
   name: "run",
   selects: true,
   value: "RUN",
-  help: "Name of its Job, or its scheduled time such as 2026-01-31T00:00:00Z.",
+  help: "Name of its Job, or its day or scheduled time in the job's zone, such as yesterday or 2026-01-31T06:00.",
 };
 
 export const ALL_NAMESPACES: Flag = {

@@ -4,19 +4,21 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
+import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
-import { previousTime } from "../../domain/ledger/period.ts";
+import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import { successCheck } from "../../domain/requests/succeeded.ts";
-import { formatInstant } from "../../domain/schedule/rfc3339.ts";
 import type { Readable } from "../records.ts";
+import { jobTime, spanIn } from "../time/local.ts";
+import type { TypedSpan } from "../time/read.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { isMoved } from "../view/moved.ts";
 import { knownLedger, outcomeText, lacksQueue } from "../view/requests.ts";
-import { hasCalendar } from "../view/runs.ts";
+import { hasCalendar, writtenTimes } from "../view/runs.ts";
 import {
   beginFor,
   fromFor,
@@ -29,7 +31,7 @@ import {
 import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
 
 /** A backfill with more runs may have a mistyped date. */
-const LARGE_BACKFILL = 100;
+export const LARGE_BACKFILL = 100;
 
 /**
  * @param seen without `past` for people who may not read the history
@@ -59,7 +61,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   const lines = [
     `backfill requested for the runs ${onwards(object, first)} (id ${id})`,
     past === undefined
-      ? "Whether these periods have succeeded before is not known without the history."
+      ? WITHOUT_HISTORY
       : repeatText(repeatsOf({ object, ledger: knownLedger(seen), past }, change.asked)),
     count > LARGE_BACKFILL &&
       `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelCommand(object, id)}`,
@@ -70,6 +72,23 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     waitsForTurn(object),
   ];
   return { ...change, text: lines.filter(Boolean).join("\n") };
+}
+
+/** `@every` counts from the start of a backfill. So a day or a month begins at its first time in the rhythm that the runs have had. */
+export function backfillSpan(
+  seen: Readable,
+  texts: { from: string; to: string },
+  now: number,
+  fields?: { from: string; to: string },
+): TypedSpan {
+  const { object, past = [] } = seen;
+  const { from, to } = spanIn(object, texts, now, fields);
+  const stepMs = 1000 * (writtenTimes(object)?.intervalSeconds ?? 0);
+  if (stepMs === 0 || spanIn(object, { to: texts.from }, now).to === from) return { from, to };
+  const known =
+    past.find((run) => run.tick >= from && isScheduled(object, run))?.tick ??
+    ticksFrom(knownLedger(seen));
+  return { from: known - stepMs * Math.floor((known - from) / stepMs), to };
 }
 
 type RunOfTime = Pick<PastRun, "tick" | "job"> & { outcome: string; reason?: string };
@@ -87,6 +106,9 @@ export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): bo
   return timesIn({ ...object, spec }, tick, tick) === undefined;
 }
 
+export const WITHOUT_HISTORY =
+  "Whether these periods have succeeded before is not known without the history.";
+
 export interface Repeats {
   periods: number;
   /** So many of them have succeeded before, also under an older schedule. */
@@ -94,7 +116,10 @@ export interface Repeats {
 }
 
 /** Of the newest periods, as far as they are counted. */
-export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfill): Repeats {
+export function repeatsOf(
+  { object, ledger, past }: Records,
+  asked: AskedBackfill,
+): Repeats & { first: number; last: number } {
   const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
   const schedule = timesOfAsked(asked, facts.schedule);
   const first =
@@ -102,7 +127,12 @@ export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfil
   const periods = adjacentPeriods(listTimes(schedule, first, { to: asked.to }), (tick) =>
     previousTime(facts, tick),
   );
-  return { periods: periods.length, succeeded: periods.filter(successCheck(object, past)).length };
+  return {
+    first: schedule.next(asked.from - 1) ?? asked.from,
+    last: periods.at(-1)?.tick ?? asked.to,
+    periods: periods.length,
+    succeeded: periods.filter(successCheck(object, past)).length,
+  };
 }
 
 export function repeatText({ periods, succeeded }: Repeats): string {
@@ -124,15 +154,15 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
   const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
   const near = [schedule.previous(from) ?? [], first ?? []]
     .flat()
-    .map((time) => formatInstant(time));
+    .map((time) => jobTime(object, time));
   const moved = ` that has been due. With businessDays, name a run by its unmoved time. The nearest ones are ${near.join(" and ")}`;
   throw new Refusal(
-    `no scheduled time from ${formatInstant(from)} to ${formatInstant(Math.max(from, to))}${isMoved(object) ? moved : more}`,
+    `no scheduled time from ${jobTime(object, from)} to ${jobTime(object, Math.max(from, to))}${isMoved(object) ? moved : more}`,
   );
 }
 
 /** Stands behind "the runs". */
 function onwards(object: LockedCronJob, first: number): string {
   const unless = hasCalendar(object) ? ", unless a calendar excludes them" : "";
-  return `from ${formatInstant(first)} on${unless}`;
+  return `from ${jobTime(object, first)} on${unless}`;
 }

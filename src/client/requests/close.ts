@@ -1,7 +1,7 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
+import { parseTime } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
@@ -14,11 +14,11 @@ import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/ope
 import { closableIn, isUndecided } from "../../domain/open-times/resolve.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
+import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
 import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
 import { lacksQueue } from "../view/requests.ts";
-import { spanIn, type SpanTexts } from "../view/span.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
 
 export interface Word extends SpanTexts {
@@ -61,7 +61,7 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
   if (word.run === undefined) return spanClosed(records, action, word, now);
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run);
-  const [{ state, line }, time] = [periodRowAt(records, tick, now), rfc3339(tick)];
+  const [{ state, line }, time] = [periodRowAt(records, tick, now), jobTime(object, tick)];
   if (state === (action === "Confirm" ? "Confirmed" : "Skipped"))
     return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
   if (state === "Active") throw new Refusal(activeText(object, tick));
@@ -80,7 +80,7 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
   const created = parseTime(object.metadata.creationTimestamp);
   const early =
     line === undefined && tick < created
-      ? `\nCheck the date: that time was not open, because the job exists only since ${rfc3339(created)}.`
+      ? `\nCheck the date: that time was not open, because the job exists only since ${jobTime(object, created)}.`
       : "";
   return {
     text: TEXTS[action](`the time ${time}`) + early,
@@ -100,12 +100,13 @@ export const oneTime = (
 export const byText = ({ unverifiedUser: user, note }: Requested = {}): string =>
   `${user ? `, by ${user}` : ""}${note ? `: ${note}` : ""}`;
 
-export const activeText = ({ metadata }: LockedCronJob, tick: number): string =>
-  `the run of ${rfc3339(tick)} is active. Wait for its result, or end it first: ${commandFor(metadata, "stop", "--run", rfc3339(tick), "--wait")}`;
+export const activeText = (object: LockedCronJob, tick: number): string =>
+  `the run of ${jobTime(object, tick)} is active. Wait for its result, or end it first: ${commandFor(object.metadata, "stop", "--run", jobTime(object, tick), "--wait")}`;
 
 function spanClosed(records: Records, action: Closing, word: Word, now: number): Change {
   const { unknown, ranges: all } = requireList(records);
-  const { from, to } = spanIn(records.object, word);
+  const { object } = records;
+  const { from, to } = spanIn(object, word, now);
   const ranges = closableIn(records.ledger, from, to);
   const active = countOf(between(all, from, to)) - countOf(ranges);
   const rest =
@@ -120,13 +121,13 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   };
   const times = timesText(
     spans.reduce((sum, { count }) => sum + count, 0),
-    rfc3339(seen.from),
-    rfc3339(seen.to),
+    jobTime(object, seen.from),
+    jobTime(object, seen.to),
   );
   const doubts = action === "GiveUp" ? ranges.filter((range) => !isRepeatable(range)) : [];
   const doubt =
     doubts.length > 0
-      ? `\nA run may have done the work of ${rangesText(doubts)}. If so, confirm each with --run.`
+      ? `\nA run may have done the work of ${rangesText(object, doubts)}. If so, confirm each with --run.`
       : "";
   return {
     text: TEXTS[action](times) + doubt + rest,

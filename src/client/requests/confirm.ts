@@ -1,13 +1,13 @@
 /** Says that the work of a time is done: by a failed run that may have finished, or by hand. */
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import { rfc3339 } from "../../base/text.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
+import { jobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { outcomeIn, toListPeriods } from "../view/periods.ts";
 import { lacksQueue, openBackfills } from "../view/requests.ts";
@@ -59,7 +59,7 @@ export function confirmRequested(records: Records, word: Word, now: number): Cha
     [CONFIRMED_ANNOTATION]: [...older, job].slice(-MOST_CONFIRMED).join(),
     ...(isLastFailure && { [RESUME_ANNOTATION]: job }),
   };
-  const text = `confirmed that Job ${job} has done its work. The run of ${rfc3339(tick)} counts as a success`;
+  const text = `confirmed that Job ${job} has done its work. The run of ${jobTime(object, tick)} counts as a success`;
   // Only a scheduled time gets a line with the person and the note.
   if (isTriggered || lacksQueue(object))
     return {

@@ -1,6 +1,5 @@
 /** What the operator will make of a request, in the first job and in those after it. The rules are in domain/requests/. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { rfc3339 } from "../../base/text.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor } from "../../domain/after/upstream.ts";
@@ -12,7 +11,8 @@ import { partOfFollower, type FollowerPart } from "../../domain/requests/downstr
 import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { MAX_FIXED_TIMES } from "../../domain/requests/request.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
-import { commandFor, shownTime } from "../reader.ts";
+import { commandFor } from "../reader.ts";
+import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo } from "../view/moved.ts";
 import { outcomeText } from "../view/requests.ts";
@@ -94,7 +94,7 @@ function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule):
     periods.every(({ tick }) => tick !== real)
   ) {
     throw new Refusal(
-      `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${rfc3339(real)}`,
+      `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${jobTime(owner, real)}`,
     );
   }
   return { records, periods, token: ledger.token, upstream: [] };
@@ -118,6 +118,6 @@ function refuseStage({ records, periods }: Stage, id: string): void {
   );
   if (claim === undefined) return;
   throw new Refusal(
-    `${metadata.name} is about to start its run of ${shownTime(claim.tick)}. Try again when it has, or end it: ${commandFor(metadata, "stop", "--run", claim.jobName)}`,
+    `${metadata.name} is about to start its run of ${shownJobTime(object, claim.tick)}. Try again when it has, or end it: ${commandFor(metadata, "stop", "--run", claim.jobName)}`,
   );
 }

@@ -184,7 +184,9 @@ export function cancelRequested(
     );
   }
   if (meant.length > 1 && all !== true) {
-    const lines = meant.map((one) => `\n  ${requestName(one)}: ${rangeText(one)}`).join("");
+    const lines = meant
+      .map((one) => `\n  ${requestName(one)}: ${rangeText(seen.object, one)}`)
+      .join("");
     throw new Refusal(
       `${name} has ${meant.length} open requests:${lines}\nChoose one with --id ID, or cancel all: ${commandFor(object.metadata, "cancel", "--all")}`,
     );

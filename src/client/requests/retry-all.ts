@@ -1,6 +1,5 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
-import { rfc3339 } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/manual/change.ts";
@@ -15,12 +14,13 @@ import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
+import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
+import type { TypedSpan } from "../time/read.ts";
 import { actionsText } from "../view/actions.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { choicesAt, rangesText, requireList, unknownTimesText } from "../view/open-times.ts";
 import { periodRowAt, timeNamed } from "../view/periods.ts";
-import { spanIn, type SpanTexts } from "../view/span.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
 import type { Retry } from "./retry.ts";
@@ -36,6 +36,8 @@ export interface RetryAll extends SpanTexts, Omit<Retry, "run"> {
 export interface RetriedAll extends RunsChange {
   /** It ends with the newest time that is open now. */
   selection: Selection;
+  /** As it was asked for. */
+  span: TypedSpan;
 }
 
 /** @throws Refusal if the job keeps no list, or if the list says nothing of a named time */
@@ -47,7 +49,7 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
     runs && [...new Set(runs.map((run) => timeNamed(records, run)))].toSorted((a, b) => a - b);
   const span = times
     ? { from: Math.min(...times), to: Math.max(...times) }
-    : spanIn(object, wanted);
+    : spanIn(object, wanted, now);
   const selection: Selection = {
     from: span.from,
     to: Math.min(span.to, Math.max(list.unknown?.last ?? 0, ...(list.ranges ?? []).map(lastOf))),
@@ -68,6 +70,7 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
   if (first === undefined || last === undefined)
     return {
       selection,
+      span,
       text: [
         `nothing to repeat${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
         ...notes,
@@ -76,7 +79,7 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
   const outcomes = outcomesOf({ owner: object, past: records.past });
   const repeated = periods.filter(({ tick }) => outcomes.get(tick)?.successes).length;
   const text = [
-    `retry requested for ${timesText(periods.length, rfc3339(first), rfc3339(last))} (id ${id})`,
+    `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
     repeated > 0 &&
       `${repeated} of them had succeeded, and opened again because a requested repetition did not.`,
     ...notes,
@@ -93,15 +96,17 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
   return {
     ...queueRequested(records, asked, now),
     selection,
+    span,
     text: text.filter(Boolean).join("\n"),
   };
 }
 
 function notOpenText(records: Records, tick: number, now: number): string {
-  const row = periodRowAt(records, tick, now);
-  if (!isOpenState(row.state)) return `${rfc3339(tick)} is not open. Its state is ${row.state}.`;
+  const [{ object }, row] = [records, periodRowAt(records, tick, now)];
+  if (!isOpenState(row.state))
+    return `${jobTime(object, tick)} is not open. Its state is ${row.state}.`;
   throw new Refusal(
-    `--run: ${rfc3339(tick)} is older than the list of open times. Repeat it alone: ${commandFor(records.object.metadata, "retry", "--run", rfc3339(tick))}`,
+    `--run: ${jobTime(object, tick)} is older than the list of open times. Repeat it alone: ${commandFor(object.metadata, "retry", "--run", jobTime(object, tick))}`,
   );
 }
 
@@ -131,7 +136,7 @@ function leftOut({ object, ledger }: Records, selection: Selection, requested: n
   return [
     rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
     doubts[0] &&
-      `Left out, because the work may be done: ${rangesText(doubts)}. Check the results.${actionsText(object, choicesAt(doubts[0]))}`,
+      `Left out, because the work may be done: ${rangesText(object, doubts)}. Check the results.${actionsText(object, choicesAt(doubts[0]))}`,
     unknown && unknownTimesText(object, unknown),
   ].filter((text) => typeof text === "string");
 }

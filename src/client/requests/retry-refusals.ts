@@ -16,14 +16,14 @@ import {
   stateOfLine,
   type TimeOutcome,
 } from "../../domain/open-times/outcome.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { jobTime, shownJobTime } from "../time/local.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { toListPeriods } from "../view/periods.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
-import { commandFor, shownTime } from "../reader.ts";
+import { commandFor } from "../reader.ts";
 import { actionsText, choicesFor } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 
@@ -55,7 +55,7 @@ export function refuseActive(object: LockedCronJob, same: readonly Run[]): void 
   throw new Refusal(
     jobsToStop(object).includes(job)
       ? `the operator has not begun to stop Job ${job}, so it may still succeed. Try again when it has`
-      : `the run of ${shownTime(tick)} is still active, as Job ${job}. To end it first: ${commandFor(object.metadata, "stop", "--run", job)}`,
+      : `the run of ${shownJobTime(object, tick)} is still active, as Job ${job}. To end it first: ${commandFor(object.metadata, "stop", "--run", job)}`,
   );
 }
 
@@ -67,11 +67,11 @@ export function refuseDone(
   mayRepeat: boolean,
 ): void {
   const { state, line, listed } = outcome;
-  const time = shownTime(line.tick);
+  const time = shownJobTime(object, line.tick);
   const refuse = (why: string): never => {
     const open = listed && (isRepeatable(listed) ? "--all" : "--unfinished");
     throw new Refusal(
-      `${why}. To run it anyway: ${open ? commandFor(object.metadata, "retry", "--run", rfc3339(line.tick), open) : backfillOfTime(object, line.tick)}`,
+      `${why}. To run it anyway: ${open ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), open) : backfillOfTime(object, line.tick)}`,
     );
   };
   const done =
@@ -113,13 +113,13 @@ export function refuseUnlisted(
   refuseLost(records, newestRun);
   if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
     throw new Refusal(
-      `an edit removed ${shownTime(tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
+      `an edit removed ${shownJobTime(object, tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
     );
   }
   // With `All`, each time has its own work, which no later run does.
   if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, same))) {
     throw new Refusal(
-      `${shownTime(tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
+      `${shownJobTime(object, tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
   }
 }
@@ -156,25 +156,32 @@ export function refuseRestored(records: Records, tick: number): void {
   if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
   const command =
     range.at > reviewedAt(object)
-      ? commandFor(object.metadata, "restored", "--start", "--run", rfc3339(tick))
+      ? commandFor(object.metadata, "restored", "--start", "--run", jobTime(object, tick))
       : backfillOfTime(object, tick);
-  throw new Refusal(lostText(tick, command));
+  throw new Refusal(lostText(object, tick, command));
 }
 
 /** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
 function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }: Run): void {
   const command = backfillOfTime(object, tick);
-  if (isLostInRestore(reason)) throw new Refusal(lostText(tick, command));
+  if (isLostInRestore(reason)) throw new Refusal(lostText(object, tick, command));
   // After a restore, tokens go on from the clock.
   if (token < restoredAt(ledger)) {
     throw new Refusal(
-      `the run of ${shownTime(tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
+      `the run of ${shownJobTime(object, tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
     );
   }
 }
 
-const lostText = (tick: number, command: string): string =>
-  `the run of ${shownTime(tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
+const lostText = (object: LockedCronJob, tick: number, command: string): string =>
+  `the run of ${shownJobTime(object, tick)} may have succeeded, because its record was lost in a restore. To run it anyway: ${command}`;
 
 export const backfillOfTime = (object: LockedCronJob, tick: number): string =>
-  commandFor(object.metadata, "backfill", "--from", rfc3339(tick), "--to", rfc3339(tick));
+  commandFor(
+    object.metadata,
+    "backfill",
+    "--from",
+    jobTime(object, tick),
+    "--to",
+    jobTime(object, tick),
+  );

@@ -15,16 +15,17 @@ import { asManual } from "../../domain/requests/request.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
+import { parseTime } from "../../base/text.ts";
+import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { choicesAt } from "../view/open-times.ts";
 import { outcomeIn } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { Refusal, refusalOf } from "../../domain/manual/change.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
-import { commandFor, shownTime } from "../reader.ts";
+import { commandFor } from "../reader.ts";
 import { actionsText } from "../view/actions.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
 import {
@@ -87,7 +88,7 @@ export function retryRequested(
     (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
   );
   if (earlier !== undefined) {
-    const text = `the run of ${shownTime(tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
+    const text = `the run of ${shownJobTime(object, tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
     return { id: earlier.id, job: earlier.job, tick, text };
   }
   refuseDoubt(
@@ -102,7 +103,7 @@ export function retryRequested(
   else if (!isRepeatable(listed) && !isChecked) {
     refuseRestored(records, tick);
     throw new Refusal(
-      `a run may have done the work of ${shownTime(tick)}. Check its results.${actionsText(object, choicesAt(listed))}`,
+      `a run may have done the work of ${shownJobTime(object, tick)}. Check its results.${actionsText(object, choicesAt(listed))}`,
     );
   }
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
@@ -110,7 +111,7 @@ export function retryRequested(
   const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
-  const done = `retry requested for the run of ${shownTime(tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
+  const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
   const notes = [
     ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
     ...(waitingTries(records).some((one) => one.tick === tick)
@@ -202,7 +203,7 @@ function newest(records: Records, runs: readonly Run[], now: number): Run {
   const run = (isClosed && runs.findLast(({ tick }) => tick === newestOpen(records))) || failed;
   if (run === failed && outcome && isResolution(outcome.line) && !isDone(outcome))
     throw new Refusal(
-      `a person has given up ${shownTime(run.tick)}. To run it after all, name it with --run`,
+      `a person has given up ${shownJobTime(object, run.tick)}. To run it after all, name it with --run`,
     );
   refuseOlder(records, run, now);
   const later = runs.slice(runs.indexOf(run));
@@ -211,18 +212,19 @@ function newest(records: Records, runs: readonly Run[], now: number): Run {
   if (runs.some(({ tick, outcome }) => tick === run.tick && outcome === "Succeeded")) return active;
   // The person may mean the run that hangs now, and not one of last month.
   throw new Refusal(
-    `Job ${active.job} is still active. To end it first: ${commandFor(object.metadata, "stop", "--run", active.job ?? rfc3339(active.tick))}\n` +
+    `Job ${active.job} is still active. To end it first: ${commandFor(object.metadata, "stop", "--run", active.job ?? jobTime(object, active.tick))}\n` +
       olderText(records, run, now),
   );
 }
 
 /** The command for a run that has to be named, or why that would be refused. */
 function olderText(records: Records, { tick, outcome }: Run, now: number): string {
+  const { object } = records;
   const [run, lead] = [
-    rfc3339(tick),
-    `For the older run of ${shownTime(tick)}, which ${ENDS[outcome]}`,
+    jobTime(object, tick),
+    `For the older run of ${shownJobTime(object, tick)}, which ${ENDS[outcome]}`,
   ];
-  return `${lead}: ${whyNoRetry(records, { run }, now) ?? commandFor(records.object.metadata, "retry", "--run", run)}`;
+  return `${lead}: ${whyNoRetry(records, { run }, now) ?? commandFor(object.metadata, "retry", "--run", run)}`;
 }
 
 /** undefined if this retry would be requested. */
@@ -231,13 +233,7 @@ export function whyNoRetry(
   wanted: Omit<Retry, "id">,
   now: number,
 ): string | undefined {
-  try {
-    retryRequested(records, { ...wanted, id: "advice" }, now);
-    return undefined;
-  } catch (error) {
-    if (error instanceof Refusal) return error.message;
-    throw error;
-  }
+  return refusalOf(() => retryRequested(records, { ...wanted, id: "advice" }, now));
 }
 
 /** The history and the status round the end of a run in different ways, ms. */
@@ -251,7 +247,7 @@ function refuseOlder(records: Records, run: Run, now: number): void {
   const isOlder = outcome !== "Ending" && failedAt > startedAt + seconds * 1000 + SAME_END_MS;
   if (!isOlder || !isInFleet(object)) return;
   throw new Refusal(
-    `a later run of the fleet failed at ${shownTime(failedAt)}. ${otherRuns(object)}\n` +
+    `a later run of the fleet failed at ${shownJobTime(object, failedAt)}. ${otherRuns(object)}\n` +
       olderText(records, run, now),
   );
 }
@@ -280,7 +276,7 @@ function named(
   if (run !== undefined) return run;
   const other =
     tick === null
-      ? "Write the name of a Job, or a scheduled time such as 2026-01-31T00:00:00Z"
+      ? "Write the name of a Job, or a day or a scheduled time such as 2026-01-31T06:00"
       : `To run another time of the schedule: ${backfillOfTime(object, tick)}${hasDownstream ? " --downstream" : ""}`;
   const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));

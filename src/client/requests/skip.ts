@@ -1,6 +1,6 @@
 /** Leaves out a time that the schedule has still to start, takes that back, or gives up past times. */
 import { Reason } from "../../api/reasons.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
+import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/history/past-run.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { isResolved } from "../../domain/ledger/requests-done.ts";
@@ -8,6 +8,7 @@ import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { queuedResolutions } from "../../domain/manual/queued-request.ts";
 import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
 import { commandFor } from "../reader.ts";
+import { jobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../view/moved.ts";
 import { periodRowAt, timeNamed } from "../view/periods.ts";
@@ -23,7 +24,7 @@ export function skipRequested(records: Records, word: Word, now: number): Change
   const tick = word.run === undefined ? undefined : timeNamed(records, word.run);
   if (tick === undefined || !isUndecided(ledger, tick))
     return closeRequested(records, "GiveUp", word, now);
-  const time = rfc3339(tick);
+  const time = jobTime(object, tick);
   if (isPlanned(records, tick))
     return {
       text: `the run of ${time} is skipped already${byText(ledger.openTimes?.skips?.find((one) => one.tick === tick)?.by)}`,
@@ -50,7 +51,7 @@ export function skipRequested(records: Records, word: Word, now: number): Change
 export function unskipRequested(records: Records, word: Word, now: number): Change {
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
-  const time = rfc3339(tick);
+  const time = jobTime(object, tick);
   if (isUndecided(ledger, tick)) {
     if (isPlanned(records, tick))
       return {
@@ -88,10 +89,10 @@ function refuseOtherTime({ object, ledger }: Records, tick: number): void {
   if (before === tick || isWaiting) return;
   const near = [before ?? [], schedule.next(before ?? from) ?? []]
     .flat()
-    .map((time) => rfc3339(time));
+    .map((time) => jobTime(object, time));
   const moved = schedule.isMoved ? " With businessDays, name a run by its unmoved time." : "";
   throw new Refusal(
-    `--run: ${rfc3339(tick)} is no scheduled time of ${object.metadata.name}.${moved} ${near.length > 0 ? `Use ${near.join(" or ")}` : "It has no coming one"}`,
+    `--run: ${jobTime(object, tick)} is no scheduled time of ${object.metadata.name}.${moved} ${near.length > 0 ? `Use ${near.join(" or ")}` : "It has no coming one"}`,
   );
 }
 
@@ -101,7 +102,7 @@ function refuseSkip(records: Records, tick: number): void {
   const request = openBackfills(records, Infinity).find(({ has }) => has(tick));
   if (request !== undefined)
     throw new Refusal(
-      `request ${request.id} is going to run ${rfc3339(tick)}. Cancel it first: ${cancelCommand(object, request.id)}`,
+      `request ${request.id} is going to run ${jobTime(object, tick)}. Cancel it first: ${cancelCommand(object, request.id)}`,
     );
   if ((ledger.openTimes?.skips?.length ?? 0) >= MAX_SKIPS)
     throw new Refusal(
@@ -122,6 +123,6 @@ export function comingTime({ object, ledger }: Records, now: number): number {
   )
     return parseTime(nextScheduledTime(object));
   throw new Refusal(
-    `--next: the status of ${metadata.name} does not have its next time now. Name it, such as --run ${rfc3339(written)}`,
+    `--next: the status of ${metadata.name} does not have its next time now. Name it, such as --run ${jobTime(object, written)}`,
   );
 }

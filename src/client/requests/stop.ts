@@ -16,6 +16,8 @@ import {
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
+import { shownJobTime } from "../time/local.ts";
+import { runNamed } from "../time/run.ts";
 import { isInDownstream } from "../view/problem.ts";
 import { lacksQueue, openBackfills } from "../view/requests.ts";
 import { openRuns, waitingTries, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
@@ -31,7 +33,7 @@ import {
   outsider,
   withoutUs,
 } from "../view/fleet.ts";
-import { commandFor, shownTime } from "../reader.ts";
+import { commandFor } from "../reader.ts";
 import type { Annotations } from "./manual-runs.ts";
 import { cancelCommand, requestAnnotation } from "./queue.ts";
 import { successCheck } from "../../domain/requests/succeeded.ts";
@@ -60,8 +62,9 @@ export function stopRequested(
   const queued = waitingTriggers(seen)
     .map(({ id }) => ({ job: triggeredJob(seen.object.metadata.name, id) }))
     .filter(({ job }) => job === wanted.run || before.includes(job));
-  const open = [...openRuns(seen), ...waitingTries(seen), ...queued];
-  const jobs = choose(seen.object, open, wanted).map(({ job }) => job);
+  const open: OpenRun[] = [...openRuns(seen), ...waitingTries(seen), ...queued];
+  const run = wanted.run && runNamed(seen, wanted.run, now, () => open, "active run");
+  const jobs = choose(seen.object, open, { ...wanted, run }).map(({ job }) => job);
   const names = open
     .map(({ job }) => job)
     .filter((job) => before.includes(job) || jobs.includes(job));
@@ -187,13 +190,14 @@ function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): st
     return `Then Job ${trigger} starts at once. It was requested by trigger.`;
   const [backfill] = openBackfills(seen);
   if (backfill !== undefined) {
-    return `Then a backfill starts the run of ${shownTime(backfill.next)} at once. To cancel it: ${cancelCommand(object, backfill.id)}`;
+    return `Then a backfill starts the run of ${shownJobTime(object, backfill.next)} at once. To cancel it: ${cancelCommand(object, backfill.id)}`;
   }
   const next = object.status?.nextScheduleTime;
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);
   if (isOff && goesOnElsewhere(object)) return `It is suspended here, but ${withoutUs(object)}.`;
   // Another cluster may have a request that waits.
   const which = isInFleet(object) ? "scheduled run of the fleet" : "run";
-  if (next !== undefined) return `The next ${which} starts at ${shownTime(Date.parse(next))}.`;
+  if (next !== undefined)
+    return `The next ${which} starts at ${shownJobTime(object, Date.parse(next))}.`;
   return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
 }

@@ -12,15 +12,34 @@ import {
   untilAndWhy,
   type Suspension,
 } from "../../domain/suspend/suspension.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { quote, rfc3339 } from "../../base/text.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { shownJobTime } from "../time/local.ts";
+import { endOfTyped, looksLikeTime, readTypedTime, type ZonedNow } from "../time/read.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
 import { suspendedAfterDeploy } from "./next-deploy.ts";
-import { commandFor, shownTime } from "../reader.ts";
+import { commandFor } from "../reader.ts";
 import { underWay } from "../view/move.ts";
 
 export const isNote = (text: string): boolean => shownNote(text) === text;
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
+
+const UNIT_MS: Readonly<Record<string, number>> = { m: 60_000, h: 3_600_000, d: 86_400_000 };
+
+/** Of a time or a duration, ms. @throws Refusal unless it is in the future */
+export function suspensionEnd(field: string, text: string, clock: ZonedNow): number {
+  const [, count, unit = ""] = /^(\d{1,4})([mhd])$/.exec(text) ?? [];
+  if (count === undefined && !looksLikeTime(text))
+    throw new Refusal(
+      `${field}: ${quote(text)} is not a time such as 2027-01-04T06:00, nor one number with m, h or d, such as 90m`,
+    );
+  const end =
+    count === undefined
+      ? endOfTyped(readTypedTime(field, text, clock))
+      : clock.now + Number(count) * (UNIT_MS[unit] ?? 0);
+  if (end <= clock.now) throw new Refusal(`${field}: ${quote(text)} has passed`);
+  return end;
+}
 
 /** What is suspended for as long already stays as it is. So its note still says why, and it can be resumed by it. */
 export function suspended(object: LockedCronJob, wanted: Suspension, now: number): Change {
@@ -30,14 +49,14 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   }
   const before = suspensionOf(asWritten(object), now);
   if (before !== undefined && before.until >= wanted.until) {
-    const already = `already suspended${untilAndWhy(before, shownTime)}`;
+    const already = `already suspended${untilAndWhy(before, (ms) => shownJobTime(object, ms))}`;
     const isEnough =
       wanted.until === Infinity || suspendedAfterDeploy(asWritten(object), now) >= wanted.until;
     if (isEnough || before.until < Infinity) return { text: parts(already, withoutUs(object)) };
     const end = rfc3339(wanted.until);
     const text = parts(
       already,
-      `after a deploy it stays so until ${shownTime(wanted.until)}`,
+      `after a deploy it stays so until ${shownJobTime(object, wanted.until)}`,
       withoutUs(object),
     );
     return { text, body: { spec: { suspendUntil: end }, annotations: {} } };
@@ -53,7 +72,9 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   const rest = active === 1 ? "1 active run continues" : `${active} active runs continue`;
   // With its own note, what was suspended before is not resumed with the others.
   const kept = before === undefined ? note : (before.note ?? null);
-  const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) }, shownTime);
+  const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) }, (ms) =>
+    shownJobTime(object, ms),
+  );
   const text = parts(`suspended${why}`, active > 0 && rest, withoutUs(object));
   return { text, body: { spec, annotations: { [SUSPEND_NOTE_ANNOTATION]: kept } } };
 }
@@ -81,7 +102,7 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return {
-      text: `still suspended${before ? untilAndWhy(before, shownTime) : ""}: it has another note`,
+      text: `still suspended${before ? untilAndWhy(before, (ms) => shownJobTime(object, ms)) : ""}: it has another note`,
     };
   }
   const staysPaused = !hasFailed && isPaused(spec, object.status);

@@ -3,11 +3,11 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
+import { jobTime } from "../time/local.ts";
 
 /** A reason, and the run that it concerns. */
 export interface Cause {
@@ -33,12 +33,13 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
 export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
 const TO_LOCKS: Action = { purpose: "see who holds it", verb: "locks" };
 
-export function commandOf({ metadata }: LockedCronJob, action: Action): string {
+export function commandOf(object: LockedCronJob, action: Action): string {
+  const { metadata } = object;
   const { verb, name = metadata.name, job, tick, words = [] } = action;
   if (verb === "kubectl") return command("kubectl", ...words);
   if (verb === "locks") return command("lockedcron", "locks");
   if (verb === "fleet") return fleetCommand(...words);
-  const run = job ?? (tick === undefined ? undefined : rfc3339(tick));
+  const run = job ?? (tick === undefined ? undefined : jobTime(object, tick));
   return commandFor({ ...metadata, name }, verb, ...(run ? ["--run", run] : []), ...words);
 }
 

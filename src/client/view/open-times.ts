@@ -1,6 +1,5 @@
 /** The open times of a job, in the words of the commands and the page. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { rfc3339 } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/history/past-run.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import {
@@ -15,6 +14,7 @@ import {
 import { listOfStatus } from "../../domain/open-times/status.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
+import { jobTime } from "../time/local.ts";
 import { choicesFor, type Action } from "./actions.ts";
 import type { Seen } from "./runs.ts";
 
@@ -22,11 +22,11 @@ export const openText = (count: number): string =>
   `${count} scheduled ${count === 1 ? "time is" : "times are"} not done`;
 
 /** Such as `3 of the times from … to …`. */
-export const rangesText = (ranges: readonly OpenRange[]): string =>
+export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]): string =>
   timesText(
     countOf(ranges),
-    rfc3339(ranges[0]?.first ?? 0),
-    rfc3339(Math.max(0, ...ranges.map(lastOf))),
+    jobTime(object, ranges[0]?.first ?? 0),
+    jobTime(object, Math.max(0, ...ranges.map(lastOf))),
   );
 
 /** For an open time whose work may be done. */
@@ -46,10 +46,10 @@ export function openTimesActions({ status }: LockedCronJob): Action[] {
 }
 
 export const unknownTimesText = (
-  { metadata }: LockedCronJob,
+  object: LockedCronJob,
   { first, last, count }: TimeRange,
 ): string =>
-  `Up to ${count} further times from ${rfc3339(first)} to ${rfc3339(last)} are open, and the list does not say which. Repair them by your own books. Then close the span: ${commandFor(metadata, "confirm", "--from", rfc3339(first), "--to", rfc3339(last))}`;
+  `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Repair them by your own books. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
 
 /** @throws Refusal if the job keeps no list */
 export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenTimes {

@@ -1,7 +1,7 @@
 /** One row for each scheduled time of a job: what `history --periods` proves. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
+import { parseTime } from "../../base/text.ts";
 import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
@@ -22,6 +22,7 @@ import { shownRanges } from "../../domain/open-times/status.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import { commandFor } from "../reader.ts";
+import { jobTime } from "../time/local.ts";
 import { isInFleet } from "./fleet.ts";
 import type { Records, Span } from "./may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "./moved.ts";
@@ -231,7 +232,7 @@ export function timeNamed(records: Records, wanted: string): number {
     runsAtWork(ledger).find(({ jobName }) => jobName === wanted)?.tick;
   if (tick !== undefined) return tick;
   throw new Refusal(
-    `--run: "${wanted}" is no Job of a scheduled time of ${object.metadata.name}, and no time such as 2026-01-31T00:00:00Z. ${toListPeriods(object)}`,
+    `--run: "${wanted}" is no Job of a scheduled time of ${object.metadata.name}, and no day or time such as 2026-01-31T06:00. ${toListPeriods(object)}`,
   );
 }
 
@@ -243,6 +244,6 @@ export function periodRowAt(records: Records, tick: number, now: number): Period
   const [row] = periodRows(records, { from: tick, to: tick }, now);
   if (row !== undefined) return row;
   throw new Refusal(
-    `--run: ${rfc3339(tick)} is no past scheduled time of ${records.object.metadata.name}. ${toListPeriods(records.object)}`,
+    `--run: ${jobTime(records.object, tick)} is no past scheduled time of ${records.object.metadata.name}. ${toListPeriods(records.object)}`,
   );
 }

@@ -20,6 +20,7 @@ import {
   requestName,
 } from "../../domain/requests/request.ts";
 import { requestOfStatus, requestsStatus, requestStatus } from "../../domain/requests/status.ts";
+import { jobTime } from "../time/local.ts";
 import { hasHiddenTimes, writtenTimes, type Seen } from "./runs.ts";
 
 /** Release 0.2.0 and older ones read only the annotation `backfill`. */
@@ -85,8 +86,10 @@ export function progressText({ state, total, remaining, skipped = 0 }: RequestSt
   return skipped === 0 ? started : `${started}, ${skipped} skipped`;
 }
 
-export const rangeText = ({ from, to }: Pick<RequestStatus, "from" | "to">): string =>
-  from === to ? from : `${from} to ${to}`;
+export const rangeText = (
+  object: LockedCronJob,
+  { from, to }: Pick<RequestStatus, "from" | "to">,
+): string => [...new Set([from, to])].map((time) => jobTime(object, parseTime(time))).join(" to ");
 
 /** What has become of the request with this id; undefined when the id is new. */
 export function outcomeText(seen: Seen, id: string): string | undefined {
@@ -99,7 +102,7 @@ export function outcomeText(seen: Seen, id: string): string | undefined {
     return isTaken(object, ledger, asManual({ id })) ? `backfill ${id} has ended` : undefined;
   const state = isOpenRequest(shown) ? "is open" : `has ended as ${shown.state}`;
   return [
-    `${requestName(shown)} ${state} (${rangeText(shown)}: ${progressText(shown)})`,
+    `${requestName(shown)} ${state} (${rangeText(object, shown)}: ${progressText(shown)})`,
     shown.message ?? [],
   ]
     .flat()

@@ -26,3 +26,14 @@ export function patchOf(
     ...(spec && { spec }),
   };
 }
+
+/** Why this work is refused; undefined if it is not. */
+export function refusalOf(work: () => unknown): string | undefined {
+  try {
+    work();
+    return undefined;
+  } catch (error) {
+    if (error instanceof Refusal) return error.message;
+    throw error;
+  }
+}

@@ -14,7 +14,7 @@ interface TypedTime {
   offset: string | undefined;
 }
 
-function typedTime(expression: string): TypedTime | undefined {
+export function typedTime(expression: string): TypedTime | undefined {
   const [, date, hour = "0", minute = "00", second = "00", utc, hours, minutes = "00"] =
     TYPED.exec(expression.trim()) ?? [];
   if (date === undefined) return undefined;

@@ -1,42 +1,48 @@
 /** What people enter in the dialogs. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { timeZoneOf } from "../../client/time/local.ts";
 import type { Change } from "../../domain/manual/change.ts";
-import { timeText } from "../parts/time.tsx";
 import { tryOut } from "./steps.ts";
-import { fieldTime, timeOfField } from "./times.ts";
 import { objectKey } from "../../kube/resources.ts";
 
 interface TimeFieldProps {
   label: string;
-  /** ms; undefined: empty. */
-  at: number | undefined;
-  change: (at: number | undefined) => void;
-  min?: number;
-  max?: number;
+  text: string;
+  change: (text: string) => void;
   isRequired?: boolean;
 }
 
-/** On the clock of the reader. When that is set back, two times have the same text, so the browser cannot compare them. */
-export function TimeField({ label, at, change, min, max, isRequired }: TimeFieldProps) {
-  const isEarly = at !== undefined && min !== undefined && at < min;
-  const isLate = at !== undefined && max !== undefined && at > max;
-  const problem = isEarly
-    ? `Choose a time after ${timeText(min)}.`
-    : isLate
-      ? `Choose a time before ${timeText(max)}.`
-      : "";
+/** Takes what the commands take. The browser's calendar beside it writes a day into it. */
+export function TimeField({ label, text, change, isRequired }: TimeFieldProps) {
   return (
-    <label>
-      {label}
+    <div class="time-field">
+      <label>
+        {label}
+        <input
+          required={isRequired}
+          value={text}
+          autocapitalize="off"
+          onInput={({ currentTarget }) => change(currentTarget.value)}
+        />
+      </label>
       <input
-        type="datetime-local"
-        step="1"
-        required={isRequired}
-        value={fieldTime(at)}
-        ref={(field) => field?.setCustomValidity(problem)}
-        onInput={({ currentTarget }) => change(timeOfField(currentTarget.value))}
+        type="date"
+        aria-label="Or choose a day"
+        value={/^\d{4}-\d\d-\d\d/.exec(text)?.[0] ?? ""}
+        onInput={({ currentTarget }) => change(currentTarget.value)}
       />
-    </label>
+    </div>
+  );
+}
+
+export function TimeHint({ objects }: { objects: readonly LockedCronJob[] }) {
+  const [zone, ...others] = new Set(objects.map(timeZoneOf));
+  return (
+    <p class="quiet">
+      Write 2027-01, 2027-01-31, 2027-01-31 06:00 or today, in{" "}
+      {(others.length === 0 && zone) || "the zone of each job"}. An end includes its whole day or
+      month.
+    </p>
   );
 }
 

@@ -1,5 +1,6 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -9,7 +10,6 @@ import { retryRequested } from "../../client/requests/retry.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { timeText } from "../parts/time.tsx";
 import { useRecords, useRuns } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
@@ -56,7 +56,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
           : refusal
       }
     >
-      <p>The run of {timeText(tick)} starts again, with the present Job template.</p>
+      <p>The run of {shownJobTime(object, tick)} starts again, with the present Job template.</p>
       <p>
         If the old run started, it may have done a part of its work. Check that repeating it does no
         harm.

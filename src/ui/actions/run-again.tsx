@@ -1,13 +1,18 @@
 import { useEffect, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
-import { backfillRequested, repeatsOf, repeatText } from "../../client/requests/backfill.ts";
+import {
+  backfillRequested,
+  backfillSpan,
+  repeatsOf,
+  repeatText,
+} from "../../client/requests/backfill.ts";
 import { MANY_TIMES, timesIn, type Times } from "../../client/requests/manual-runs.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { knownLedger } from "../../client/view/requests.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { timeText } from "../parts/time.tsx";
-import { Check, TimeField } from "./fields.tsx";
+import { Check, TimeField, TimeHint } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -15,6 +20,7 @@ import { dueUpTo } from "../../client/view/moved.ts";
 import { readAllowed, type Readable } from "../../client/records.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { historyIn } from "../cluster/histories.ts";
+import { fieldTime } from "./times.ts";
 
 interface Props {
   object: LockedCronJob;
@@ -22,6 +28,8 @@ interface Props {
   from: number;
   to: number;
 }
+
+const LABELS = { from: "First time", to: "Last time" };
 
 const WITHOUT_HISTORY =
   "You may not read the history, so the page cannot tell what has succeeded before.";
@@ -36,14 +44,16 @@ export function RunAgain({ object, ...given }: Props) {
     );
   }, []);
   const [id] = useState(newId);
-  const [from, setFrom] = useState<number | undefined>(given.from);
-  const [to, setTo] = useState<number | undefined>(given.to);
+  const [from, setFrom] = useState(fieldTime(object, given.from));
+  const [to, setTo] = useState(fieldTime(object, given.to));
   const [isAtOnce, setAtOnce] = useState(false);
-  const latest = Math.max(now.peek(), dueUpTo(object, now.peek()));
-  const isComplete = from !== undefined && to !== undefined;
+  // So `today` stays the day that the dialog has shown.
+  const [openedAt] = useState(now.peek());
+  const isComplete = from !== "" && to !== "";
   const policy = isAtOnce ? "Allow" : "Forbid";
   const changeOf = (seen: Readable) => {
-    const range = { from: from ?? NaN, to: to ?? NaN };
+    const span = backfillSpan(seen, { from, to }, openedAt, LABELS);
+    const range = { ...span, to: Math.min(span.to, dueUpTo(seen.object, openedAt)) };
     const { asked, ...change } = backfillRequested(seen, { id, ...range, policy }, now.peek());
     const { past } = seen;
     const repeats = asked && past && repeatsOf({ ...seen, ledger: knownLedger(seen), past }, asked);
@@ -53,7 +63,7 @@ export function RunAgain({ object, ...given }: Props) {
       last: range.from,
       count: 1,
     };
-    return { ...change, repeats, text: whichText(times, isAtOnce) };
+    return { ...change, repeats, text: whichText(object, times, isAtOnce) };
   };
   const {
     text,
@@ -85,19 +95,24 @@ export function RunAgain({ object, ...given }: Props) {
         </p>
       )}
       <StillOpen objects={[object]} />
-      <TimeField label="First time" at={from} change={setFrom} max={latest} isRequired />
-      <TimeField label="Last time" at={to} change={setTo} max={latest} isRequired />
+      <TimeField label={LABELS.from} text={from} change={setFrom} isRequired />
+      <TimeField label={LABELS.to} text={to} change={setTo} isRequired />
+      <TimeHint objects={[object]} />
       <Check label="Start at once, beside active runs" isOn={isAtOnce} change={setAtOnce} />
     </Question>
   );
 }
 
-function whichText({ first, last, count }: Times, isAtOnce: boolean): string {
+function whichText(
+  object: LockedCronJob,
+  { first, last, count }: Times,
+  isAtOnce: boolean,
+): string {
   if (count === 1) {
     const wait = isAtOnce ? "" : " It waits until no other run is active.";
-    return `The run of ${timeText(first)} starts again.${wait}`;
+    return `The run of ${shownJobTime(object, first)} starts again.${wait}`;
   }
   const many = count === MANY_TIMES ? `${MANY_TIMES} or more` : count;
   const order = isAtOnce ? "" : " They run one after the other.";
-  return `${many} runs start again, from ${timeText(first)} to ${timeText(last)}.${order}`;
+  return `${many} runs start again, from ${shownJobTime(object, first)} to ${shownJobTime(object, last)}.${order}`;
 }

@@ -1,13 +1,20 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { isNote, NOTE_FORM, resumed, suspended } from "../../client/requests/suspend.ts";
+import {
+  isNote,
+  NOTE_FORM,
+  resumed,
+  suspended,
+  suspensionEnd,
+} from "../../client/requests/suspend.ts";
+import { clockOf } from "../../client/time/local.ts";
+import { refusalOf } from "../../domain/manual/change.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { stillRunning } from "../../client/view/fleet.ts";
 import { refuseBesideCronJob } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { timeText } from "../parts/time.tsx";
 import { StillOpen } from "../requests/notes.tsx";
-import { Preview, TimeField } from "./fields.tsx";
+import { Preview, TimeField, TimeHint } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -19,11 +26,14 @@ interface Props {
 
 export function Suspend({ objects }: Props) {
   const { client, now, jobs } = useCluster();
-  const [until, setUntil] = useState<number>();
+  const [until, setUntil] = useState("");
   const [note, setNote] = useState("");
-  const wanted = { until: until ?? Infinity, ...(note !== "" && { note }) };
-  const changeOf = (object: LockedCronJob) => suspended(object, wanted, now.peek());
-  const end = until === undefined ? "you resume them" : timeText(until);
+  const endFor = (object: LockedCronJob): number =>
+    until === "" ? Infinity : suspensionEnd("Until", until, clockOf(object, now.peek()));
+  const changeOf = (object: LockedCronJob) =>
+    suspended(object, { until: endFor(object), ...(note !== "" && { note }) }, now.peek());
+  const mistake = refusalOf(() => objects.map(endFor));
+  const end = until === "" ? "you resume them" : "the end below";
   const followers = followersOf(objects, jobs.found.value.objects.values());
   const elsewhere = stillRunning(objects);
   return (
@@ -31,7 +41,7 @@ export function Suspend({ objects }: Props) {
       title={`Suspend ${nameOf(objects)}`}
       verb="Suspend"
       steps={objects.map((object) => changing(client, object, changeOf))}
-      refusal={isNote(note) ? undefined : `Note: ${NOTE_FORM}.`}
+      refusal={isNote(note) ? mistake : `Note: ${NOTE_FORM}.`}
     >
       <p>Scheduled runs do not start until {end}. Active runs continue.</p>
       <StillOpen objects={objects} />
@@ -51,8 +61,9 @@ export function Suspend({ objects }: Props) {
         Note (optional)
         <input value={note} onInput={({ currentTarget }) => setNote(currentTarget.value)} />
       </label>
-      <TimeField label="Until (optional)" at={until} change={setUntil} min={now.peek()} />
-      <Preview objects={objects} changeOf={changeOf} />
+      <TimeField label="Until (optional)" text={until} change={setUntil} />
+      <TimeHint objects={objects} />
+      {mistake === undefined && <Preview objects={objects} changeOf={changeOf} />}
     </Question>
   );
 }

@@ -1,12 +1,11 @@
-/** Times as an input field has them: on the clock of the reader, without a zone. */
-export function fieldTime(ms: number | undefined): string {
-  if (ms === undefined) return "";
-  const offset = new Date(ms).getTimezoneOffset() * 60_000;
-  return new Date(ms - offset).toISOString().slice(0, 19);
-}
+/** Times as an input field has them. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { clockOf, jobTime } from "../../client/time/local.ts";
+import { timeProblem } from "../../client/time/read.ts";
 
-/** undefined while the field is empty or incomplete. */
-export function timeOfField(text: string): number | undefined {
-  const ms = new Date(text).getTime();
-  return Number.isNaN(ms) ? undefined : ms;
+/** An offset would be wrong after an edit of the month, so only a time that needs one has it. */
+export function fieldTime(object: LockedCronJob, ms: number): string {
+  const exact = jobTime(object, ms);
+  const local = exact.slice(0, 19).replace("T", " ").replace(/:00$/, "");
+  return timeProblem("", local, clockOf(object, ms)) === undefined ? local : exact;
 }

@@ -9,7 +9,7 @@ import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
 import { Expired, OtherClusters } from "./notices.tsx";
 import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
-import { timeText } from "../parts/time.tsx";
+import { timeText, zonedTimeText } from "../parts/time.tsx";
 import { setReader } from "../../client/reader.ts";
 
 /** page.css; see tools/ui/build.ts. */
@@ -50,7 +50,7 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
   const inDesktopApp = BEHIND_HASH.exec(location.hash)?.[1];
   followAddress(inDesktopApp);
   // Only the desktop app has its names from the person's kubeconfig. A Headlamp in a cluster calls that one "main".
-  setReader(() => ({ context: inDesktopApp && cluster, timeText }));
+  setReader(() => ({ context: inDesktopApp && cluster, timeText: zonedTimeText }));
   const transport = createHeadlampTransport(ApiProxy, cluster, expire);
   const choices = { cluster, suggested: namespacesInSettings(cluster) };
   let [opened, isOver] = [undefined as Cluster | undefined, false];

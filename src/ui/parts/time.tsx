@@ -1,4 +1,5 @@
 import { rfc3339 } from "../../base/text.ts";
+import { cityOf } from "./clock.ts";
 
 const FORMAT = {
   weekday: "short",
@@ -29,6 +30,14 @@ export function timeText(ms: number, timeZone?: string): string {
   formats.set(key, format);
   // With a year, there is a comma behind the weekday.
   return format.format(ms).replace(/^(\w+),/, "$1");
+}
+
+/** In the zone of a job, which it names if the reader's clock shows another time. */
+export function zonedTimeText(ms: number, timeZone?: string): string {
+  const text = timeText(ms, timeZone);
+  return timeZone === undefined || text === timeText(ms) || text.endsWith("UTC")
+    ? text
+    : `${text} (${cityOf(timeZone)})`;
 }
 
 function formatFor(timeZone: string | undefined, options: Intl.DateTimeFormatOptions) {

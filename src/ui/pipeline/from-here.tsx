@@ -1,14 +1,15 @@
 /** The dialog of "Run again from here". It shows the plan before anything is requested. */
 import { useEffect, useState } from "preact/hooks";
+import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { hasCalendar, openRuns } from "../../client/view/runs.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { timeText } from "../parts/time.tsx";
 import {
   planRerun,
   requestedJobs,
@@ -49,7 +50,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
           <ol class="stages">
             {plan.stages.map((stage) => (
               <li key={nameOf(stage)}>
-                <strong>{nameOf(stage)}</strong>: {timesText(timesOf(stage))}
+                <strong>{nameOf(stage)}</strong>: {timesText(stage.records.object, timesOf(stage))}
                 {stage.upstream.length > 0 && (
                   <span class="quiet">
                     , after {stage.upstream.map(({ name }) => name).join(", ")}
@@ -75,8 +76,11 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
   );
 }
 
-function timesText(times: readonly number[]): string {
-  const [first, last] = [timeText(Math.min(...times)), timeText(Math.max(...times))];
+function timesText(object: LockedCronJob, times: readonly number[]): string {
+  const [first, last] = [
+    shownJobTime(object, Math.min(...times)),
+    shownJobTime(object, Math.max(...times)),
+  ];
   return times.length === 1 ? first : `${times.length} runs from ${first} to ${last}`;
 }
 

@@ -3,6 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
+import { looksLikeTime } from "../../../client/time/read.ts";
+import { runNamed } from "../../../client/time/run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
@@ -88,7 +90,8 @@ Unlike in kubectl, --previous means the run before, and not the container before
   }),
 };
 
-async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
+async function logsOfRun(cluster: Cluster, typed: Call, io: Io): Promise<ExitCode> {
+  const call = await withRunNamed(cluster, typed, io.now());
   const known = await look(cluster, call, io);
   const run = choose(known, call);
   if (call.values.run === undefined) warnOfNewer(known, run, io);
@@ -103,6 +106,18 @@ async function logsOfRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode
   const why = await whyNoLog(cluster, run.job, io);
   io.error(`Job ${run.job} has no log yet: ${why}\n--follow waits for it.\n`);
   return 1;
+}
+
+async function withRunNamed(cluster: Cluster, call: Call, now: number): Promise<Call> {
+  const { run: text } = call.values;
+  if (text === undefined || !looksLikeTime(text)) return call;
+  const known = await read(cluster, call);
+  const runs = [...known.past, ...known.runs].map(({ tick, outcome }) => ({
+    tick,
+    state: outcome,
+  }));
+  const run = runNamed(known, text, now, () => [...pendingRuns(known, now), ...runs]);
+  return { ...call, values: { ...call.values, run } };
 }
 
 /** People ask for the newest run, and another cluster of the fleet has a newer one. */
@@ -217,7 +232,7 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
   const missed = past.findLast((one) => one.tick === tick);
   const text =
     missed === undefined
-      ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs. Write the name of a Job, or a scheduled time`
+      ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs. Write the name of a Job, or a day or a scheduled time`
       : `the run of ${wanted} has no log, because it did not start${here(object)}: ${missed.outcome}, ${missed.reason}`;
   throw new Error([text, otherRuns(object)].filter(Boolean).join(". "));
 }

@@ -1,10 +1,11 @@
 /** `lockedcron restored`: what a restore from a backup has left for a person to decide. */
 import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
+import { spanIn } from "../../../client/time/local.ts";
+import { pastTimes, runNamed } from "../../../client/time/run.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
 import { Refusal, type Change } from "../../../domain/manual/change.ts";
 import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
-import { parseInstant } from "../../../domain/schedule/index.ts";
 import type { Records } from "../../../client/view/may-have-run.ts";
 import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
@@ -23,6 +24,7 @@ import {
   warnIfUnheard,
   workingReplicas,
 } from "../../cluster/presence.ts";
+import { notATime, rangeProblems, TIME_DETAILS } from "../span-flags.ts";
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
 import {
@@ -35,7 +37,6 @@ import {
 import { carryOut } from "../../cluster/write.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { ownLedger } from "../../../client/cluster.ts";
-import { notATime } from "../backfill.ts";
 import { recordsOf } from "../history.ts";
 
 export const restored: CommandSpec = {
@@ -44,7 +45,9 @@ export const restored: CommandSpec = {
 
 --start starts listed times by a backfill. It leaves out each time that was started since the restore, so you can repeat it. After the last open time, the alert ends, unless the backup had a problem.
 
---declare is for administrators. Use it when the API server is back, and before the operator starts.`,
+--declare is for administrators. Use it when the API server is back, and before the operator starts.
+
+${TIME_DETAILS}`,
   operand: { ...NAME, optional: true },
   flags: [
     ALL_NAMESPACES,
@@ -57,7 +60,7 @@ export const restored: CommandSpec = {
       name: "run",
       selects: true,
       value: "TIME",
-      help: "One scheduled time, such as 2026-01-31T00:00:00Z.",
+      help: "One scheduled time, or its day.",
     },
     { name: "from", value: "TIME", help: "First time to start." },
     { name: "to", value: "TIME", help: "Last time to start." },
@@ -92,14 +95,13 @@ const change = (named: Named, io: Io, changeOf: (records: Records) => Change) =>
   carryOut(named, io, () => read(named), changeOf);
 
 async function start(cluster: Cluster, { operands, values }: Call, io: Io): Promise<ExitCode> {
-  const { run, from = run, to = run, policy = "Forbid" } = values;
-  const choice = {
-    from: parseInstant(from ?? "") ?? -Infinity,
-    to: parseInstant(to ?? "") ?? Infinity,
-    policy: policy as Choice["policy"],
-  };
+  const [now, policy] = [io.now(), (values.policy ?? "Forbid") as Choice["policy"]];
   const named = { ...cluster, name: operands[0] ?? "" };
-  const { object, body } = await change(named, io, (all) => startRequested(all, choice, io.now()));
+  const { object, body } = await change(named, io, (all) => {
+    const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
+    const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
+    return startRequested(all, { ...span, policy }, now);
+  });
   await warnIfUnheard(cluster, body === undefined ? [] : [object], io);
   return 0;
 }
@@ -207,13 +209,12 @@ const WORKS_WITH: Readonly<Record<string, readonly Mode[]>> = {
 };
 
 /** Only the first mistake: the others mostly follow from it. */
-function problemsOf({ operands, values, switches }: Call): Mistake[] {
+function problemsOf({ operands, values, switches }: Call, now: number): Mistake[] {
   const has = (flag: string): boolean => switches.has(flag) || values[flag] !== undefined;
   const modes = MODES.filter(has);
   const [mode = "list"] = modes;
   const hasName = operands.length > 0;
   const ways = [has("run"), has("from") || has("to"), has("all")].filter(Boolean).length;
-  const [from, to] = [parseInstant(values.from ?? ""), parseInstant(values.to ?? "")];
   const mistakes = [
     modes.length > 1 && `--${modes.join(" and --")} do not go together. Keep one of them.`,
     mode === "declare" && !has("operator-namespace") && NO_OPERATOR_NAMESPACE,
@@ -239,8 +240,8 @@ function problemsOf({ operands, values, switches }: Call): Mistake[] {
       hasName &&
       has("all") &&
       "NAME and --all do not go together. Keep one of them.",
-    ...["run", "from", "to"].map((flag) => has(flag) && notATime(flag, values[flag])),
-    (from ?? -Infinity) > (to ?? Infinity) && "--to is before --from. Swap them.",
+    notATime("run", values.run, now),
+    ...rangeProblems(values, now),
   ];
   return mistakes.filter(Boolean).slice(0, 1);
 }

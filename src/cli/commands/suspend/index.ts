@@ -1,10 +1,17 @@
 /** `lockedcron suspend` and `lockedcron resume`: for some LockedCronJobs by their spec, for the whole cluster by a switch. */
 import { randomUUID } from "node:crypto";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { Refusal, type Change } from "../../../domain/manual/change.ts";
-import { isNote, NOTE_FORM, resumed, suspended } from "../../../client/requests/suspend.ts";
-import { parseInstant } from "../../../domain/schedule/index.ts";
+import { timeZoneOf } from "../../../client/time/local.ts";
+import { Refusal, refusalOf, type Change } from "../../../domain/manual/change.ts";
+import {
+  isNote,
+  NOTE_FORM,
+  resumed,
+  suspended,
+  suspensionEnd,
+} from "../../../client/requests/suspend.ts";
 import { stillRunning } from "../../../client/view/fleet.ts";
+import type { Suspension } from "../../../domain/suspend/suspension.ts";
 import { isKubeError } from "../../../kube/errors.ts";
 import { readCurrent, refuseBesideCronJob } from "../../../client/cluster.ts";
 import { withCluster, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
@@ -17,6 +24,7 @@ import {
   type Flag,
   type Io,
 } from "../../framework/command.ts";
+import { TIME_DETAILS } from "../span-flags.ts";
 import { pauseCluster, resumeCluster } from "./pause.ts";
 import { warnIfUnheard } from "../../cluster/presence.ts";
 import { writeAsked } from "../../cluster/write.ts";
@@ -54,13 +62,15 @@ The suspension survives a deploy, unless the manifest says suspend: false. Then 
 
 With --cluster, no run of the whole cluster starts, whatever its LockedCronJob says. This also holds for runs that you request.
 
-In a fleet, only this cluster stops. The command names the clusters that continue.`,
+In a fleet, only this cluster stops. The command names the clusters that continue.
+
+${TIME_DETAILS}`,
   operand: { ...NAME, many: true, optional: true },
   flags: [
     {
       name: "until",
       value: "TIME",
-      help: "Resume by itself at a time such as 2027-01-04T06:00:00Z, or after 30m, 2h or 3d.",
+      help: "Resume by itself at a time, at the end of a day or a month, or after 30m, 2h or 3d. With --cluster, a time needs an offset.",
     },
     { name: "note", value: "TEXT", help: "Say why. list and status show it." },
     ...MANY,
@@ -69,11 +79,18 @@ In a fleet, only this cluster stops. The command names the clusters that continu
   ],
   problems: (call, now) => [...selectionProblems(call), ...whyProblems(call, now)],
   run: withCluster((cluster, call, io) => {
-    const { note, until = "" } = call.values;
-    const wanted = { until: endOf(until, io.now()) ?? Infinity, ...(note && { note }) };
-    if (call.switches.has("cluster")) return pauseCluster(cluster, call, io, wanted);
+    const [{ note, until }, now] = [call.values, io.now()];
+    const wantedIn = (timeZone?: string): Suspension => ({
+      until: until === undefined ? Infinity : suspensionEnd("--until", until, { timeZone, now }),
+      ...(note && { note }),
+    });
+    if (call.switches.has("cluster")) return pauseCluster(cluster, call, io, wantedIn());
     return changeEach(cluster, call, io, "suspend", async (object) =>
-      suspended(await readCurrent(cluster.client, object, io.now()), wanted, io.now()),
+      suspended(
+        await readCurrent(cluster.client, object, io.now()),
+        wantedIn(timeZoneOf(object)),
+        io.now(),
+      ),
     );
   }),
 };
@@ -135,22 +152,12 @@ function selectionProblems({ operands, values, switches }: Call): Mistake[] {
 }
 
 function whyProblems({ values: { until, note = "" } }: Call, now: number): Mistake[] {
-  const end = until === undefined ? Infinity : endOf(until, now);
+  // What has passed in the last zone of the world has passed in the zone of each job.
+  const clock = { timeZone: "Etc/GMT+12", now };
   return [
-    end === null &&
-      `--until: ${quote(until)} is not a time such as 2027-01-04T06:00:00Z, nor one number with m, h or d, such as 90m.`,
-    end !== null && end <= now && `--until: ${quote(until)} has passed.`,
+    until !== undefined && (refusalOf(() => suspensionEnd("--until", until, clock)) ?? false),
     !isNote(note) && `--note: ${NOTE_FORM}.`,
   ];
-}
-
-const UNIT_MS = { m: 60_000, h: 3_600_000, d: 86_400_000 };
-
-/** An instant of a time or a duration, ms; null when the text is neither. */
-function endOf(text: string, now: number): number | null {
-  const [, count, unit] = /^(\d{1,4})([mhd])$/.exec(text) ?? [];
-  if (unit === undefined) return parseInstant(text);
-  return now + Number(count) * UNIT_MS[unit as keyof typeof UNIT_MS];
 }
 
 const EVERYWHERE =

@@ -5,7 +5,7 @@ import type { Command } from "./books.ts";
 export const presentPart = ({ output }: Command): string => output.split("\nDecisions:")[0]!;
 
 const ADVICE =
-  /(?<=lockedcron )\w+ [\w-]+ -n \w+(?: --(?:run|from|to|id) [\w:-]+(?:\.\d+Z)?| --[\w-]+)*/g;
+  /(?<=lockedcron )\w+ [\w-]+ -n \w+(?: --(?:run|from|to|id) [\w:+-]+(?:\.\d+Z)?| --[\w-]+)*/g;
 
 /** The commands that the output recommends. The simulation has no logs. */
 export const adviceIn = (command: Command): string[] =>

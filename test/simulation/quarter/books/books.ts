@@ -150,8 +150,8 @@ export const writesOf = ({ commands }: Books, verb: string, name?: string) =>
 /** The one scheduled time that a command is about. */
 export function timeOf({ runs }: Books, command: Command): number {
   const named = flagOf(command, "--run") ?? "";
-  if (named.endsWith("Z")) return Date.parse(named);
-  const told = /the run of (\S+Z)/.exec(command.output)?.[1] ?? "";
+  if (named.includes(":")) return Date.parse(named);
+  const told = /the run of (\S+(?:Z|:\d\d))/.exec(command.output)?.[1] ?? "";
   return runs.find(({ job }) => job === named)?.time ?? Date.parse(told);
 }
 

@@ -1,0 +1,65 @@
+/** The question of `backfill` on a terminal. */
+import { commandFor } from "../../client/reader.ts";
+import {
+  LARGE_BACKFILL,
+  repeatsOf,
+  repeatText,
+  WITHOUT_HISTORY,
+} from "../../client/requests/backfill.ts";
+import { jobTime } from "../../client/time/local.ts";
+import { knownLedger } from "../../client/view/requests.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import type { Stage } from "../../client/requests/downstream.ts";
+import type { Readable } from "../../client/records.ts";
+import { nameOf, successesOf } from "../../client/view/stage.ts";
+import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
+import { timesText } from "../../domain/restore/review.ts";
+import { objectKey } from "../../kube/resources.ts";
+import type { Io } from "../framework/command.ts";
+
+/**
+ * @param later the jobs after the first one, with `--downstream`
+ * @throws Refusal unless the request may be written
+ */
+export type Approval = (
+  seen: Readable,
+  asked: QueuedBackfill,
+  later: readonly Stage[],
+) => Promise<void>;
+
+/** After a conflict of the write, it asks again only if the facts have changed. */
+export function createApproval(ask: NonNullable<Io["ask"]>): Approval {
+  let approved: string | undefined;
+  return async (seen, asked, later) => {
+    const facts = factsToApprove(seen, asked, later);
+    if (facts === undefined || facts === approved) return;
+    if (!/^y(es)?$/i.test((await ask(`${facts}\nGo on? [y/N] `)).trim()))
+      throw new Refusal("nothing is requested");
+    approved = facts;
+  };
+}
+
+/** undefined if the backfill is small, and surely repeats no success. */
+function factsToApprove(
+  seen: Readable,
+  asked: QueuedBackfill,
+  later: readonly Stage[],
+): string | undefined {
+  const { object, past } = seen;
+  const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
+  const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
+  const successes = later.reduce((sum, stage) => sum + successesOf(stage), repeats.succeeded);
+  if (past !== undefined && successes === 0 && runs <= LARGE_BACKFILL) return undefined;
+  const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
+  return [
+    `${objectKey(object)}: this runs ${timesText(repeats.periods, first, last)}.`,
+    past === undefined ? WITHOUT_HISTORY : repeatText(repeats),
+    ...later.map(
+      (stage) =>
+        `Then ${nameOf(stage)} runs ${stage.periods.length} of its times, of which ${successesOf(stage)} succeeded before.`,
+    ),
+    ...(object.status?.openTimes?.count
+      ? [`To repeat only what is not done: ${commandFor(object.metadata, "retry", "--all")}`]
+      : []),
+  ].join("\n");
+}

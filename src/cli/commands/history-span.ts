@@ -1,0 +1,69 @@
+/** `--from` and `--to` of `lockedcron history` without `--periods`, where a date has been a day in UTC since the first release. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { commandFor } from "../../client/reader.ts";
+import { jobTime, timeZoneOf, type SpanTexts } from "../../client/time/local.ts";
+import { readTypedTime, type TypedSpan } from "../../client/time/read.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+import { readDates } from "../../domain/schedule/dates.ts";
+import { loadZone } from "../../domain/schedule/zone.ts";
+import type { Call } from "../framework/command.ts";
+
+export const DAY_MS = 86_400_000;
+
+function spanOn(
+  values: SpanTexts,
+  now: number,
+  zoneOf: (text: string) => string | undefined,
+): TypedSpan {
+  const endAt = (end: "from" | "to", text = values[end]): number | undefined =>
+    text === undefined
+      ? undefined
+      : readTypedTime(`--${end}`, text, { timeZone: zoneOf(text), now })[end];
+  return { from: endAt("from") ?? -Infinity, to: endAt("to") ?? Infinity };
+}
+
+/** The rows of `--days` are days in UTC, so each form is. */
+export const historySpan = (
+  object: LockedCronJob,
+  { values, switches }: Call,
+  now: number,
+): TypedSpan =>
+  spanOn(values, now, (text) =>
+    switches.has("days") || readDates(text) !== undefined ? "UTC" : timeZoneOf(object),
+  );
+
+/** @param lastsMs a day counts if any moment of it does */
+export const isWithin = (at: number, { from, to }: TypedSpan, lastsMs = 1): boolean =>
+  at + lastsMs > from && at <= to;
+
+/**
+ * Empty unless the job's zone would give other rows.
+ * @param runs all that the other flags choose
+ */
+export function utcNote(
+  object: LockedCronJob,
+  runs: readonly PastRun[],
+  call: Call,
+  now: number,
+): string {
+  const [{ values, switches }, timeZone = "UTC"] = [call, timeZoneOf(object)];
+  if (!loadZone(timeZone).ok) return "";
+  const [span, local] = [historySpan(object, call, now), spanOn(values, now, () => timeZone)];
+  const hasOtherDate = (tick: number): boolean =>
+    switches.has("days") &&
+    isWithin(tick, span) &&
+    jobTime(object, tick).slice(0, 10) !== rfc3339(tick).slice(0, 10);
+  if (
+    !runs.some(({ tick }) => isWithin(tick, span) !== isWithin(tick, local) || hasOtherDate(tick))
+  )
+    return "";
+  const words = [
+    ...(switches.has("days") ? ["--periods"] : []),
+    ...(["from", "to"] as const).flatMap((end) =>
+      values[end] === undefined ? [] : [`--${end}`, jobTime(object, local[end])],
+    ),
+    ...(values.outcome === undefined ? [] : ["--outcome", values.outcome]),
+  ];
+  return `These days are in UTC. In ${timeZone}, they have other runs: ${commandFor(object.metadata, "history", ...words)}\n`;
+}

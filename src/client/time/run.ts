@@ -1,0 +1,93 @@
+/** Which run `--run` names. */
+import { backlogOf, listTimes } from "../../domain/ledger/backlog.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import { parseTime, quote } from "../../base/text.ts";
+import { parseInstant } from "../../domain/schedule/rfc3339.ts";
+import { NO_TIMES } from "../../domain/schedule/schedule.ts";
+import type { Records } from "../view/may-have-run.ts";
+import { periodRows, toListPeriods } from "../view/periods.ts";
+import { writtenTimes, type Seen } from "../view/runs.ts";
+import { clockOf, jobTime, timeZoneOf } from "./local.ts";
+import { looksLikeTime, readTypedTime, type TypedSpan } from "./read.ts";
+
+export interface NamedRun {
+  tick?: number | undefined;
+  /** Helps a person to choose. */
+  state?: string | undefined;
+}
+
+/** The runs that a command can act on. Those outside of the span do no harm. */
+export type RunsIn = (span: TypedSpan) => readonly NamedRun[];
+
+const MOST_CHOICES = 12;
+
+/**
+ * A day or a month names the one run that was scheduled for it, or that spec.businessDays has moved into it.
+ * @param kind what the runs are, for a message
+ * @returns the name of a Job, or a scheduled time in RFC 3339
+ * @throws Refusal with the choices
+ */
+export function runNamed(
+  seen: Seen,
+  text: string,
+  now: number,
+  runsIn: RunsIn,
+  kind = "run",
+): string {
+  const { object } = seen;
+  const { name } = object.metadata;
+  const isJob = text.startsWith(`${name}-`) && /^\w{8,}$/.test(text.slice(name.length + 1));
+  if (isJob || parseInstant(text) !== null || !looksLikeTime(text)) return text;
+  const span = readTypedTime("--run", text, clockOf(object, now));
+  if (span.from === span.to) return jobTime(object, span.from);
+  const moves = knownMoves(seen);
+  const isIn = (time = NaN): boolean => span.from <= time && time <= span.to;
+  const movedIn = [...moves.keys()].filter((tick) => !isIn(tick) && isIn(moves.get(tick)));
+  const found = [span, ...movedIn.map((tick) => ({ from: tick, to: tick }))].flatMap(runsIn);
+  const states = new Map(found.map(({ tick = NaN, state }) => [tick, state]));
+  const times = [...states.keys()]
+    .filter((tick) => isIn(tick) || movedIn.includes(tick))
+    .toSorted((a, b) => a - b);
+  const lead = `--run: for ${quote(text)} in ${timeZoneOf(object)}, ${name} has`;
+  if (times[0] === undefined) throw new Refusal(`${lead} no ${kind}. ${toListPeriods(object)}`);
+  if (times.length === 1) return jobTime(object, times[0]);
+  const choices = times.slice(0, MOST_CHOICES).map((tick) => {
+    const moved = moves.get(tick) ?? tick;
+    const facts = [
+      `--run ${jobTime(object, tick)}`,
+      states.get(tick),
+      moved !== tick && `moved to ${jobTime(object, moved)}`,
+    ];
+    return `\n  ${facts.filter(Boolean).join("   ")}`;
+  });
+  const more =
+    times.length > MOST_CHOICES
+      ? `\nThere are more. ${toListPeriods(object)} --from ${text.trim()} --to ${text.trim()}`
+      : "";
+  throw new Refusal(`${lead} several runs. Choose one:${choices.join("")}${more}`);
+}
+
+/** By their scheduled times. */
+const knownMoves = ({ object, ledger }: Seen): Map<number, number> =>
+  new Map([
+    ...(object.status?.movedTimes ?? []).map(
+      ({ scheduledTime, time }) => [parseTime(scheduledTime), parseTime(time)] as const,
+    ),
+    ...(ledger?.movedTimes ?? []),
+  ]);
+
+/** The scheduled times that have come. */
+export const pastTimes =
+  (records: Records, now: number): RunsIn =>
+  (span) =>
+    periodRows(records, span, now);
+
+/** Also the first ones that the schedule has still to start. */
+export const pastAndComingTimes =
+  (records: Records, now: number): RunsIn =>
+  (span) => {
+    const { from, schedule } = backlogOf(records.ledger, writtenTimes(records.object) ?? NO_TIMES);
+    const first = schedule.next(schedule.lastFire(from, span.from - 1) ?? from);
+    const coming = listTimes(schedule, first, { to: span.to, most: MOST_CHOICES + 1 });
+    return [...coming.map((tick) => ({ tick })), ...periodRows(records, span, now)];
+  };
