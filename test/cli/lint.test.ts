@@ -114,7 +114,7 @@ describe("lockedcron lint", () => {
     ["after: [import]", 'must be of type object. Write { name: "import" }'],
     ["after: import", 'must be of type array. Write [{ name: "import" }]'],
     ["'retry': 3", "must be of type object. Write { limit: 3 }"],
-    ["retry: true", "must be of type object"],
+    ["retry: true", "Its fields are limit, delaySeconds, maxDelaySeconds"],
     ["lock: {semaphores: [db]}", 'must be of type object. Write { name: "db", slots: … }'],
     ["lock: {mutexes: books}", 'must be of type array. Write ["books"]'],
     [
@@ -418,11 +418,11 @@ describe("lockedcron lint", () => {
     ]);
   });
 
-  test("a folder is an error that says what to write", async () => {
+  test("a Helm chart in a folder is one error that says what to do", async () => {
     const { code, out } = await call(["lint", "charts"]);
     expect({ code, out }).toEqual({
       code: 1,
-      out: "charts: error: is a folder. Name its files: charts/*.yaml\n",
+      out: "charts/lockedcron: error: is a Helm chart. Render it with `helm template`, and give the result to -f -\n",
     });
   });
 

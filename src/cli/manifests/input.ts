@@ -25,6 +25,13 @@ export interface Input {
   doubts: Problem[];
 }
 
+export const unreadableInput = (name: string, message: string): Input => ({
+  name,
+  text: "",
+  unreadable: [{ place: name, message }],
+  doubts: [],
+});
+
 export async function readInput(stdin: Io["stdin"], name: string): Promise<Input> {
   try {
     const bytes = await bytesOf(name === "-" ? stdin : createReadStream(name));
@@ -35,7 +42,7 @@ export async function readInput(stdin: Io["stdin"], name: string): Promise<Input
       code === "EISDIR"
         ? `is a folder. Name its files: ${shellWord(name)}/*.yaml`
         : messageOf(error);
-    return { name, text: "", unreadable: [{ place: name, message }], doubts: [] };
+    return unreadableInput(name, message);
   }
 }
 

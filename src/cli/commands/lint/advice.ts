@@ -2,10 +2,13 @@
 import { closest } from "../../../config/closest.ts";
 import { parseGoDuration } from "../../../domain/schedule/duration.ts";
 import crd from "../../crd-schema.json" with { type: "json" };
+import { quote } from "../../framework/command.ts";
 import { pathText, type Path } from "../../manifests/manifests.ts";
 
 interface Fields {
   properties?: Readonly<Record<string, Fields>>;
+  items?: Fields;
+  required?: readonly string[];
 }
 
 const fieldsBelow = ({ properties = {} }: Fields, path: readonly string[]): string[][] =>
@@ -69,7 +72,7 @@ export function meantField(
   const meant =
     siblings.find((sibling) => stemOf(sibling) === stem) ??
     closest(name, siblings) ??
-    elsewhere(parent, stem);
+    elsewhere(parent, stem, value);
   if (meant?.endsWith("Seconds") !== true) return meant;
   const unit = UNIT.exec(name)?.[0].charAt(0).toLowerCase() ?? "s";
   const text = typeof value === "number" ? `${value}${unit}` : value;
@@ -78,10 +81,24 @@ export function meantField(
 }
 
 /** Inside a list, such as that of the containers, the right place is more likely in the same item. */
-function elsewhere(parent: Path, stem: string): string | undefined {
+function elsewhere(parent: Path, stem: string, value: unknown): string | undefined {
   if (parent[0] !== "spec" || parent.some((step) => typeof step === "number")) return undefined;
   const place = PLACES.find((path) => stemOf(path.at(-1) ?? "") === stem);
-  return place === undefined ? SYNONYMS.get(stem) : pathText(place);
+  return place === undefined ? (SYNONYMS.get(stem) ?? inList(stem, value)) : pathText(place);
+}
+
+/** The list of `spec` whose items may have this field, with such an item. */
+function inList(stem: string, value: unknown): string | undefined {
+  for (const [list, { items }] of Object.entries(
+    (crd.properties.spec as Fields).properties ?? {},
+  )) {
+    const { properties = {}, required = [] } = items ?? {};
+    const name = Object.keys(properties).find((one) => one !== "name" && stemOf(one) === stem);
+    if (name === undefined) continue;
+    const fields = [...required.map((other) => `${other}: …`), `${name}: ${quote(value)}`];
+    return `spec.${list}: [{ ${fields.join(", ")} }]`;
+  }
+  return undefined;
 }
 
 export const ENDS = "and begin and end with a letter or digit";

@@ -41,22 +41,41 @@ function entriesOf(value: Manifest["value"]): { field: string; name: string; tex
 
 type Report = (severity: Finding["severity"], path: Path, text: string) => void;
 
+export const NEEDS_LABEL = `metadata.labels: the label ${CALENDAR_LABEL} must be "true". Without it, this is not a calendar`;
+
+export interface GivenCalendar {
+  name: string;
+  manifest: Manifest;
+  events: readonly CalendarEvent[];
+  /** Why the operator cannot use it. */
+  faults: Finding[];
+}
+
+const reporter =
+  ({ lineOf }: Manifest, findings: Finding[]): Report =>
+  (severity, path, text) =>
+    void findings.push({ line: lineOf(path), severity, text: `${path[0]}: ${text}` });
+
+export async function readConfigMap(manifest: Manifest, now: number): Promise<GivenCalendar> {
+  const { lineOf, value } = manifest;
+  const name = String(metadataOf(value).name);
+  const faults: Finding[] = [];
+  if (labelOf(value) !== "true")
+    faults.push({ line: lineOf(["metadata", "labels"]), severity: "warning", text: NEEDS_LABEL });
+  const events = faults.length > 0 ? [] : await eventsOf(value, now, reporter(manifest, faults));
+  return { name, manifest, events, faults };
+}
+
 /** @param uses by the LockedCronJobs of the same input. If some use the calendar, it is judged by the events that they choose */
-export async function judgeCalendar(
-  { lineOf, value }: Manifest,
+export function judgeCalendar(
+  { name, manifest, events, faults }: GivenCalendar,
   now: number,
   uses: readonly CalendarUse[],
-): Promise<Finding[]> {
-  if (labelOf(value) !== "true") {
-    const text = `metadata.labels: the label ${CALENDAR_LABEL} must be "true". Without it, this is not a calendar`;
-    return [{ line: lineOf(["metadata", "labels"]), severity: "warning", text }];
-  }
+): Finding[] {
+  if (faults.length > 0) return faults;
+  const { value } = manifest;
   const findings: Finding[] = [];
-  const report: Report = (severity, path, text) =>
-    void findings.push({ line: lineOf(path), severity, text: `${path[0]}: ${text}` });
-  const events = await eventsOf(value, now, report);
-  if (findings.length > 0) return findings;
-  const name = String(metadataOf(value).name);
+  const report = reporter(manifest, findings);
   const path = [value.data === undefined && value.binaryData !== undefined ? "binaryData" : "data"];
   for (const use of choicesOf(name, uses)) {
     const subject = use.job === undefined ? "the calendar" : `for ${use.job}, the calendar`;
@@ -122,6 +141,8 @@ export interface CalendarUse {
   place?: string;
   /** The LockedCronJob, in quotes. */
   job?: string;
+  /** Of the LockedCronJob, if it names one. */
+  namespace?: unknown;
   choice: EventChoice;
   /** It runs no later, ms. */
   until: number;
@@ -138,22 +159,9 @@ export function calendarUsesOf({ value, file, lineOf }: Manifest): CalendarUse[]
       calendar: entry.calendar,
       place: `${file}:${lineOf(["spec", "excludes", i])}`,
       job: quote(metadataOf(value).name),
+      namespace: metadataOf(value).namespace,
       choice: { only: texts(entry.only), except: texts(entry.except) },
       until: Date.parse(String(notAfter)) || Infinity,
-    }));
-}
-
-/** Who gives lint some calendars expects that it has judged those of the jobs. */
-export function absentCalendars(
-  calendars: readonly Manifest[],
-  uses: readonly CalendarUse[],
-): { place: string; message: string }[] {
-  const names = new Set(calendars.map(({ value }) => metadataOf(value).name));
-  return uses
-    .filter(({ calendar }) => names.size > 0 && calendar !== undefined && !names.has(calendar))
-    .map(({ calendar, place = "" }) => ({
-      place,
-      message: `spec.excludes: calendar ${quote(calendar)} is not in these files. No run starts unless the cluster has it`,
     }));
 }
 

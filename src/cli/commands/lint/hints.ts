@@ -3,7 +3,7 @@ import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { duration } from "../../../base/text.ts";
 import { atOffsetMismatch, parseSpec } from "../../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../../client/view/schedule.ts";
-import { JOB, schedulePath, type Subject } from "./rules.ts";
+import { JOB, parseSubject, schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
 import { hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 
@@ -95,12 +95,13 @@ const DEADLINES = [
 const LONGEST_DEADLINE_SECONDS = 366 * 86_400;
 
 /** Says each deadline as a time of day, for the first run after `now`. */
-export function explainDeadlines({ key, spec }: Subject, now: number, note: Report): void {
-  const parsed = parseSpec(spec, key);
+export function explainDeadlines(subject: Subject, now: number, note: Report): void {
+  const { spec } = subject;
+  const parsed = parseSubject(subject);
   if (!parsed.ok) return;
   const { next, dueAt, movedAt, unmovedAt, timestamp } = parsed.schedule;
-  const mayMove =
-    spec.businessDays && spec.excludes?.some(({ calendar }) => calendar !== undefined);
+  const named = (spec.excludes ?? []).filter(({ calendar }) => calendar !== undefined);
+  const mayMove = spec.businessDays && named.length > (parsed.calendars?.length ?? 0);
   const unless = mayMove === true ? ", unless a calendar moves it" : "";
   for (const [field, verb] of DEADLINES) {
     const seconds = spec[field] ?? Infinity;

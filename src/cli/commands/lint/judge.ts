@@ -1,32 +1,33 @@
-/** Reads the files, judges each manifest, and prints the findings. */
-import { API_VERSION, GROUP, KIND, keyOf } from "../../../api/names.ts";
+/** Judges each manifest of some files, for `lint` and for `next -f`. */
+import { API_VERSION, GROUP, KIND, keyOf, type Key } from "../../../api/names.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { isIcs } from "../../../calendars/read.ts";
-import { isRecord } from "../../../base/is-record.ts";
+import { isRecord, valueAt } from "../../../base/is-record.ts";
 import { shellWord } from "../../../base/text.ts";
-import { quote, type Call, type ExitCode, type Io } from "../../framework/command.ts";
+import { quote } from "../../framework/command.ts";
 import schema from "../../crd-schema.json" with { type: "json" };
 import {
-  absentCalendars,
   calendarUsesOf,
   isCalendar,
   judgeCalendar,
   type CalendarUse,
+  type GivenCalendar,
 } from "./calendars.ts";
 import { conflictFindings, outlineOf, type Outline } from "./conflicts.ts";
 import { relationFindings, relationsOf, type Relations } from "./coordination.ts";
-import type { Finding } from "./finding.ts";
+import { placed, type Finding, type PlacedFinding } from "./finding.ts";
+import { absentCalendars, calendarsIn, placeFindings, resultOf } from "./given-calendars.ts";
 import { checkHints, explainDeadlines, explainSchedules } from "./hints.ts";
 import { checkJob } from "./job.ts";
 import { checkMetadata } from "./metadata.ts";
 import { mixedMutexes, mutexUseOf, type MutexUse } from "./mutexes.ts";
 import { checkOctal } from "./octal.ts";
 import { checkRepeated } from "./repeated.ts";
-import { checkDoubts, checkName, checkRules, checkSchedule } from "./rules.ts";
+import { checkDoubts, checkName, checkRules, checkSchedule, type Subject } from "./rules.ts";
 import { checkSchema, withoutNulls, type Report, type Schema } from "./schema.ts";
 import { pathText, readDocument, type Manifest, type Path } from "../../manifests/manifests.ts";
 import { partsOf } from "../../manifests/documents.ts";
-import { readInput, type Input, type Problem } from "../../manifests/input.ts";
+import type { Input } from "../../manifests/input.ts";
 import { otherScheduledKind, REWRITE } from "../../manifests/other-schedulers.ts";
 import { present } from "../../../base/present.ts";
 
@@ -34,7 +35,32 @@ import { present } from "../../../base/present.ts";
 const DATE_LINE = /^\d{4}-\d\d-\d\d/m;
 const NO_MANIFEST = "is not a manifest. To check it: lockedcron next --schedule @daily --calendar";
 
+export interface GivenJob {
+  key: Key;
+  /** `FILE:LINE` of its name. */
+  place: string;
+  /** false: `default` in its key is a guess. */
+  hasNamespace: boolean;
+  /** Without the template. undefined: the manifest has an error. */
+  spec: LockedCronJobSpec | undefined;
+}
+
+interface Verdict {
+  findings: PlacedFinding[];
+  jobs: GivenJob[];
+  calendars: GivenCalendar[];
+  /** Objects of other kinds. */
+  skipped: number;
+}
+
+interface Context extends Pick<Subject, "calendarOf"> {
+  now: number;
+  /** Of the jobs that name none. */
+  namespace: string | undefined;
+}
+
 interface JudgedManifest {
+  job: GivenJob;
   findings: Finding[];
   relations: Relations;
   /** undefined: the manifest has an error. */
@@ -44,63 +70,56 @@ interface JudgedManifest {
 /** What is kept of the files. The manifests of LockedCronJobs are not, because they need much memory. */
 interface Judged {
   /** Of files, and of documents that are no manifests. */
-  problems: (Problem & Pick<Finding, "severity">)[];
+  problems: PlacedFinding[];
   lockedCronJobs: (JudgedManifest & { file: string; use: MutexUse })[];
-  calendars: Manifest[];
+  /** The places of the ConfigMaps that are no calendars, by name. */
+  configMaps: Map<unknown, string>;
   calendarUses: CalendarUse[];
   skipped: number;
 }
 
-export async function lintFiles({ operands, switches }: Call, io: Io): Promise<ExitCode> {
+export async function judgeFiles(
+  inputs: readonly Input[],
+  now: number,
+  namespace?: string,
+): Promise<Verdict> {
+  const calendars = await calendarsIn(inputs, now);
+  const context: Context = { now, namespace, calendarOf: (name) => resultOf(calendars, name) };
   const judged: Judged = {
     problems: [],
     lockedCronJobs: [],
-    calendars: [],
+    configMaps: new Map(),
     calendarUses: [],
     skipped: 0,
   };
-  for (const name of operands) judgeFile(await readInput(io.stdin, name), io.now(), judged);
-  const { problems, lockedCronJobs, calendars, skipped } = judged;
-  const counts = { error: 0, warning: 0, hint: 0, note: 0 };
-  const print = async (place: string, severity: Finding["severity"], text: string) => {
-    counts[severity] += 1;
-    const line = `${place}: ${severity}: ${text}\n`;
-    // Scripts take each line of the standard output for a fault.
-    if (severity === "note") io.error(line);
-    else await io.out(line);
-  };
-  const printAll = async (file: string, findings: readonly Finding[]): Promise<void> => {
-    for (const { line, severity, text } of findings) await print(`${file}:${line}`, severity, text);
-  };
-  for (const { place, severity, message } of problems) await print(place, severity, message);
+  for (const input of inputs) judgeFile(input, context, judged);
+  const { problems, lockedCronJobs, configMaps, calendarUses, skipped } = judged;
   const ofMutexes = mixedMutexes(lockedCronJobs.map(({ use }) => use));
   const ofRelations = relationFindings(lockedCronJobs.map(({ relations }) => relations));
   const outlines = lockedCronJobs.flatMap(({ outline }) => outline ?? []);
-  const ofConflicts = conflictFindings(outlines, io.now());
-  for (const { file, findings, use, relations, outline } of lockedCronJobs) {
+  const ofConflicts = conflictFindings(outlines, now);
+  const ofJobs = lockedCronJobs.flatMap(({ file, findings, use, relations, outline }) => {
     const conflicts = outline === undefined ? [] : ofConflicts(outline);
-    await printAll(
+    const all = [...findings, ...ofMutexes(use), ...ofRelations(relations), ...conflicts];
+    return placed(
       file,
-      [...findings, ...ofMutexes(use), ...ofRelations(relations), ...conflicts].toSorted(
-        (a, b) => a.line - b.line,
-      ),
+      all.toSorted((a, b) => a.line - b.line),
     );
-  }
-  for (const manifest of calendars) {
-    await printAll(manifest.file, await judgeCalendar(manifest, io.now(), judged.calendarUses));
-  }
-  for (const { place, message } of absentCalendars(calendars, judged.calendarUses)) {
-    await print(place, "note", message);
-  }
-  io.error(
-    `${count(lockedCronJobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${count(calendars.length, "calendar")}` : ""}` +
-      `: ${count(counts.error, "error")}, ${count(counts.warning, "warning")}` +
-      `${skipped > 0 ? `; skipped ${count(skipped, "object")} of other kinds` : ""}\n`,
-  );
-  return counts.error > 0 || (switches.has("strict") && counts.warning > 0) ? 1 : 0;
+  });
+  const ofCalendars = calendars.flatMap((calendar) => [
+    ...placeFindings(calendar, calendars, calendarUses),
+    ...placed(calendar.manifest.file, judgeCalendar(calendar, now, calendarUses)),
+  ]);
+  const absent = absentCalendars(calendars, configMaps, calendarUses);
+  const findings = [...problems, ...ofJobs, ...ofCalendars, ...absent];
+  return { findings, jobs: lockedCronJobs.map(({ job }) => job), calendars, skipped };
 }
 
-function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judged: Judged): void {
+function judgeFile(
+  { name, text, unreadable, doubts }: Input,
+  context: Context,
+  judged: Judged,
+): void {
   const [errors, warnings] = [[...unreadable], [...doubts]];
   let cronJob: string | undefined;
   for (const part of isIcs(name) ? [] : partsOf(text)) {
@@ -111,15 +130,18 @@ function judgeFile({ name, text, unreadable, doubts }: Input, now: number, judge
       if (isOurs(manifest)) {
         judged.lockedCronJobs.push({
           file: name,
-          ...judge(manifest, now),
+          ...judge(manifest, context),
           use: mutexUseOf(manifest),
         });
         judged.calendarUses.push(...calendarUsesOf(manifest));
-      } else if (isCalendar(manifest)) judged.calendars.push(manifest);
-      else {
+      } else if (!isCalendar(manifest)) {
         judged.skipped += 1;
         const place = `${name}:${manifest.lineOf(["kind"])}`;
         if (manifest.value.kind === "CronJob") cronJob ??= place;
+        if (manifest.value.kind === "ConfigMap") {
+          const labels = `${name}:${manifest.lineOf(["metadata", "labels"])}`;
+          judged.configMaps.set(valueAt(manifest.value, "metadata.name"), labels);
+        }
         judged.problems.push(...uncheckedNotes(manifest, place));
       }
     }
@@ -148,7 +170,8 @@ function isOurs({ value }: Manifest): boolean {
   return value.kind === KIND || String(value.apiVersion).startsWith(`${GROUP}/`);
 }
 
-function judge(manifest: Manifest, now: number): JudgedManifest {
+function judge(manifest: Manifest, context: Context): JudgedManifest {
+  const { now, calendarOf } = context;
   const findings: Finding[] = [];
   const reporter =
     (severity: Finding["severity"]): Report =>
@@ -164,7 +187,8 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
   if (value.kind !== KIND) error(["kind"], `Invalid value: ${quote(value.kind)}: must be ${KIND}`);
   const metadata = isRecord(value.metadata) ? value.metadata : {};
   const name = typeof metadata.name === "string" ? metadata.name : "";
-  const namespace = typeof metadata.namespace === "string" ? metadata.namespace : "default";
+  const known = typeof metadata.namespace === "string" ? metadata.namespace : context.namespace;
+  const namespace = known ?? "default";
   if (!metadata.name && !metadata.generateName) {
     error(["metadata", "name"], "Required value: name or generateName is required");
   }
@@ -175,7 +199,13 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
   checkRepeated(manifest.node, [], reporter("warning"));
   // The rules rely on the types of the fields.
   const spec = isSound ? (withoutNulls(value.spec) as LockedCronJobSpec) : {};
-  const subject = { key: keyOf(namespace, name), namespace, spec, isStored: "uid" in metadata };
+  const subject = {
+    key: keyOf(namespace, name),
+    namespace,
+    spec,
+    isStored: "uid" in metadata,
+    calendarOf,
+  };
   if (isSound) {
     checkRules(subject, error);
     if (subject.spec.jobTemplate !== undefined) checkJob(subject.spec.jobTemplate, error);
@@ -193,9 +223,7 @@ function judge(manifest: Manifest, now: number): JudgedManifest {
   }
   const isValid = findings.every(({ severity }) => severity !== "error");
   const outline = isValid ? outlineOf(subject, manifest) : undefined;
-  return { findings, relations: relationsOf(subject, manifest), outline };
-}
-
-function count(n: number, what: string): string {
-  return `${n} ${what}${n === 1 ? "" : "s"}`;
+  const place = `${manifest.file}:${manifest.lineOf(["metadata", "name"])}`;
+  const job = { key: subject.key, place, hasNamespace: known !== undefined, spec: outline?.spec };
+  return { job, findings, relations: relationsOf(subject, manifest), outline };
 }

@@ -12,6 +12,8 @@ import {
   parseInstant,
   parseSpec,
   readExclude,
+  type CalendarOf,
+  type ParseScheduleResult,
 } from "../../../domain/schedule/index.ts";
 import type { Path } from "../../manifests/manifests.ts";
 import { OF_OBJECT_NAME } from "./advice.ts";
@@ -24,6 +26,16 @@ export interface Subject {
   spec: LockedCronJobSpec;
   /** It comes from a cluster, which has filled in the defaults. */
   isStored?: boolean;
+  /** Finds the calendars of the given files. */
+  calendarOf?: CalendarOf | undefined;
+}
+
+/** The schedule with those of its calendars that the files have in a usable form. The cluster may have the others. */
+export function parseSubject({ key, spec, calendarOf }: Subject): ParseScheduleResult {
+  const excludes = (spec.excludes ?? []).filter(
+    (one) => one.calendar === undefined || readExclude(one, calendarOf).ok,
+  );
+  return parseSpec({ ...spec, excludes }, key, calendarOf);
 }
 
 interface Check {
@@ -97,7 +109,8 @@ export function checkName(name: string, error: Report): void {
 }
 
 /** Only for a spec whose fields have the right types. */
-export function checkRules({ key, spec }: Subject, error: Report): void {
+export function checkRules(subject: Subject, error: Report): void {
+  const { key, spec } = subject;
   for (const { find, message } of RULES) for (const path of find(spec)) error(path, message);
   const { suspendUntil } = spec;
   if (suspendUntil !== undefined && parseInstant(suspendUntil) === null) {
@@ -109,7 +122,7 @@ export function checkRules({ key, spec }: Subject, error: Report): void {
     const read = readExclude(exclude);
     if (!read.ok) error(["spec", "excludes", i, ...read.path], `Invalid value: ${read.message}`);
   }
-  const moved = businessDays && parseSpec(spec, key);
+  const moved = businessDays && parseSubject(subject);
   if (moved?.ok === false && moved.reason === "NoBusinessDay")
     error(["spec", "excludes"], moved.message);
   if ((spec.schedule === undefined) === (spec.schedules === undefined)) return;
@@ -152,12 +165,13 @@ export const schedulePath = (index: number | undefined): Path =>
   index === undefined ? ["spec", "schedule"] : ["spec", "schedules", index, "schedule"];
 
 /** What is allowed, but may surprise; `now` in ms. */
-export function checkDoubts({ key, spec, isStored }: Subject, now: number, warn: Report): void {
+export function checkDoubts(subject: Subject, now: number, warn: Report): void {
+  const { spec, isStored } = subject;
   if (!isStored && spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
     const message = `has no effect: the policy comes from the CronJob. Set Forbid there, or ${OWN_POLICIES.join(" or ")} here`;
     warn(["spec", "concurrencyPolicy"], message);
   }
-  const parsed = parseSpec(spec, key);
+  const parsed = parseSubject(subject);
   if (!parsed.ok) return;
   const { schedule } = parsed;
   const where: Path = ["spec", spec.schedules === undefined ? "schedule" : "schedules"];

@@ -58,21 +58,61 @@ export function checkSchema(schema: Schema, value: unknown, path: Path, report: 
 }
 
 function adviceFor(schema: Schema, value: unknown, wanted: string, path: Path): string {
+  if (Array.isArray(value) && wanted === "string") return listAdvice(schema, value, path);
   if (typeof value === "object") return "";
   const text = JSON.stringify(value);
   if (wanted === "string") return `. YAML reads ${text} here. Put the value in quotes`;
   const inSeconds = secondsAdvice(path, value);
   if (inSeconds !== undefined) return `. ${inSeconds}`;
-  const meant = formOf(schema, value);
-  return meant === undefined ? "" : `. Write ${meant}`;
+  // The objects of a pod have too many fields for a guess, and a wrong one could grant a privilege.
+  const mayGuess = !path.includes("jobTemplate") && path.at(-1) !== "spec";
+  const meant = formOf(schema, value, mayGuess);
+  if (meant !== undefined) return `. Write ${meant}`;
+  return mayGuess ? objectAdvice(schema.items ?? schema, value) : "";
+}
+
+/** For a list in place of a text that has a pattern. */
+function listAdvice(schema: Schema, list: readonly unknown[], path: Path): string {
+  const text = list.every((item) => typeof item !== "object") ? list.join() : "";
+  const form = patternInWords(path, text, false);
+  if (form === undefined) return "";
+  return `. It ${form}${fits(schema, text) ? `. Write ${JSON.stringify(text)}` : ""}`;
+}
+
+/** For a value that fits no field of the object. */
+function objectAdvice({ properties = {} }: Schema, value: unknown): string {
+  const names = Object.keys(properties);
+  if (names[0] === undefined) return "";
+  const choice = value === true ? properties[names[0]]?.enum?.[0] : undefined;
+  const example = choice === undefined ? "" : `, as in { ${names[0]}: ${JSON.stringify(choice)} }`;
+  return `. Its fields are ${names.join(", ")}${example}`;
+}
+
+function fits(schema: Schema, value: unknown): boolean {
+  let isValid = true;
+  checkSchema(schema, value, [], () => (isValid = false));
+  return isValid;
+}
+
+/** The optional field that a single value is probably for: the first that takes this text, or the only one that takes this number. */
+function fieldFor({ properties = {} }: Schema, value: unknown): string | undefined {
+  const takes = (field: Schema): boolean =>
+    fits(field, value) &&
+    field.format !== "date-time" &&
+    // A field for any text would also take a misspelled date.
+    (field.type !== "string" || field.pattern !== undefined || /^[a-z]/i.test(String(value)));
+  const found = Object.entries(properties).filter(([, field]) => takes(field.items ?? field));
+  const isClear = typeof value === "string" || (typeof value === "number" && found.length === 1);
+  return isClear ? found[0]?.[0] : undefined;
 }
 
 /** The list or the object in which a single value fits the schema; undefined when there is none. */
-function formOf(schema: Schema, value: unknown): string | undefined {
+function formOf(schema: Schema, value: unknown, mayGuess: boolean): string | undefined {
   if (wrongType(schema, value) === undefined) return JSON.stringify(value);
-  const { items, required: [first = "", ...others] = [], properties = {} } = schema;
+  const guessed = mayGuess ? fieldFor(schema, value) : undefined;
+  const { items, required: [first = guessed ?? "", ...others] = [], properties = {} } = schema;
   const inner = items ?? properties[first];
-  const form = inner && formOf(inner, value);
+  const form = inner && formOf(inner, value, mayGuess);
   if (form === undefined) return undefined;
   const fields = [`${first}: ${form}`, ...others.map((name) => `${name}: …`)];
   return items === undefined ? `{ ${fields.join(", ")} }` : `[${form}]`;
