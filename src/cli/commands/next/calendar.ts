@@ -25,7 +25,7 @@ export async function calendarIn(file: string, choice: EventChoice, now: number)
   if (!read.ok) {
     const isManifest = /^kind:/m.test(decode(bytes).text) && !(isIcs(file) && "line" in read);
     const message = isManifest
-      ? `${file} is a manifest. Give a text with one date in a line, or an iCalendar file with the ending .ics`
+      ? `${file} is a manifest. Give a text with one date in a line, or an iCalendar file with the ending .ics. For manifests of jobs and calendars, use -f`
       : refusalText(read);
     return { ok: false, message };
   }

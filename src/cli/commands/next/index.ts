@@ -1,10 +1,9 @@
-/** `lockedcron next`: the next scheduled times of a schedule. */
+/** `lockedcron next`: the next scheduled times of a schedule, or of the jobs in manifests. */
 import { isRecord } from "../../../base/is-record.ts";
 import { parseJson } from "../../../base/json.ts";
 import {
   doubtOf,
   formatInstant,
-  parseInstant,
   type ExcludedTimes,
   type Schedule,
 } from "../../../domain/schedule/index.ts";
@@ -14,24 +13,51 @@ import {
   type CommandSpec,
   type ExitCode,
   type Io,
+  type Mistake,
 } from "../../framework/command.ts";
-import { check, nextTimes, type Checked, type Question } from "./question.ts";
+import { FILENAME } from "../../framework/flags.ts";
+import { readAfter } from "./after.ts";
+import {
+  check,
+  COUNT_FORM,
+  nextTimes,
+  readCount,
+  type Checked,
+  type Question,
+} from "./question.ts";
 import { present } from "../../../base/present.ts";
 import { MAX_OFFSET, type BusinessDaysSpec } from "../../../api/spec/schedule.ts";
 
 const CHOICES = ["only", "except"];
+const ONLY_WITH_FILES = ["namespace", "output"];
+const WITH_FILES = new Set(["after", "count", ...ONLY_WITH_FILES]);
 const MAX_LINE = 1024 * 1024;
 
 export const next: CommandSpec = {
   example: "lockedcron next --schedule '0 9 * * 1-5' --time-zone Europe/Berlin --count 3",
   details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years.
 
+With -f it reads LockedCronJobs and calendars from files, folders or - for standard input. For each run, it prints the scheduled time, the moved time and the start of the period in the zone of the job. The errors and warnings of lint go to standard error, and the exit code is 1 if there is an error.
+
 With --jsonl it answers many questions. Each line of the input is a JSON object with schedule, and optionally timeZone, after, count, seconds, dstPolicy, hashSeed, businessDays and excludes. Each line of the output is {"next": [...]} or {"error": "..."}. There, dstPolicy is Kubernetes by default, as for a CronJob, but RunOnce with businessDays.`,
+  operand: { value: "FILE", many: true, optional: true, suggest: "file" },
   flags: [
+    {
+      ...FILENAME,
+      help: "Show the runs of the jobs in this file or folder. More files may follow, with or without -f.",
+    },
+    {
+      name: "namespace",
+      short: "n",
+      value: "NAME",
+      help: "With -f: the namespace of jobs that name none. H in a field depends on it.",
+      fallback: "default",
+    },
+    { name: "output", short: "o", value: "json", help: "With -f: print JSON.", oneOf: ["json"] },
     {
       name: "schedule",
       value: "EXPRESSION",
-      help: "Five cron fields, a macro such as @daily, or @every and an interval. Needed, except with --jsonl.",
+      help: "Five cron fields, a macro such as @daily, or @every and an interval. Needed, except with -f or --jsonl.",
     },
     {
       name: "time-zone",
@@ -99,23 +125,35 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
   ],
   problems(call, now) {
     const { values, lists, switches } = call;
+    if (hasFiles(call)) return problemsWithFiles(call, now);
+    const misplaced = [
+      ...call.operands.map(
+        (word) =>
+          `${quote(word)} is not expected here. Write its flag in front of it, such as -f for a file, and put a value with spaces in quotes.`,
+      ),
+      ...ONLY_WITH_FILES.filter((name) => name in values).map((name) => `--${name} needs -f.`),
+    ];
     const choices = CHOICES.filter((name) => lists[name]?.length);
     if (switches.has("jsonl")) {
       return [...Object.keys(values), ...switches]
-        .filter((name) => name !== "jsonl")
+        .filter((name) => name !== "jsonl" && !ONLY_WITH_FILES.includes(name))
         .map((name) => `--${name} does not go with --jsonl. Write it into each line of the input.`)
-        .concat(choices.map((name) => `--${name} does not go with --jsonl.`));
+        .concat(
+          choices.map((name) => `--${name} does not go with --jsonl.`),
+          misplaced,
+        );
     }
     const alone = values.calendar === undefined ? choices : [];
     const { problems } = checkFlags(call, now);
-    return [...problems, ...alone.map((name) => `--${name} needs --calendar.`)];
+    return [...misplaced, ...problems, ...alone.map((name) => `--${name} needs --calendar.`)];
   },
   async run(call, io) {
     const { values, lists, switches } = call;
+    if (hasFiles(call)) return (await import("./files.ts")).previewFiles(call, io);
     if (switches.has("jsonl")) return answerLines(io);
     const [only, except] = CHOICES.map((name) => (lists[name]?.length ? lists[name] : undefined));
     // Repetitions are read for some years around this instant.
-    const from = parseInstant(values.after ?? "") ?? io.now();
+    const from = checkFlags(call, io.now()).question?.after ?? io.now();
     const calendar =
       values.calendar === undefined
         ? undefined
@@ -138,8 +176,32 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
   },
 };
 
+/** Without -f, an operand is more likely a part of a schedule that lacks its quotes. */
+const hasFiles = ({ argv }: Call): boolean => argv.some((word) => /^(?:-f|--filename)/.test(word));
+
+function problemsWithFiles({ values, lists, switches }: Call, now: number): Mistake[] {
+  const given = [
+    ...Object.keys(values),
+    ...switches,
+    ...CHOICES.filter((name) => lists[name]?.length),
+  ];
+  const { count = "1" } = values;
+  // Only the form of --after can be checked before the zones of the jobs are known.
+  const after = readAfter(values.after, "UTC", now);
+  return [
+    ...given
+      .filter((name) => !WITH_FILES.has(name))
+      .map(
+        (name) =>
+          `--${name} does not go with -f, which takes schedules and calendars from the manifests.`,
+      ),
+    !after.ok && after.message,
+    readCount(count) === undefined && `--count: ${quote(count)} is not ${COUNT_FORM}`,
+  ];
+}
+
 function checkFlags({ values, switches }: Call, now: number, excluded?: ExcludedTimes): Checked {
-  const { schedule, after, count, name, roll, offset = "0", weekdays } = values;
+  const { schedule, count, name, roll, offset = "0", weekdays } = values;
   const isMoved = (roll ?? values.offset ?? weekdays) !== undefined;
   const isOffset = /^[+-]?\d+$/.test(offset) && Math.abs(Number(offset)) <= MAX_OFFSET;
   const businessDays = present({
@@ -149,19 +211,20 @@ function checkFlags({ values, switches }: Call, now: number, excluded?: Excluded
   });
   const given = {
     schedule,
-    after,
     count,
     seconds: switches.has("seconds"),
     timeZone: values["time-zone"],
     dstPolicy: values["dst-policy"] ?? "RunOnce",
     hashSeed: values["hash-seed"] ?? name,
   };
+  const after = readAfter(values.after, given.timeZone ?? "UTC", now);
   const checked = check(
     given,
-    now,
+    after.ok ? after.ms : now,
     (field) => `--${field.replaceAll(/[A-Z]/g, "-$&").toLowerCase()}`,
     { calendar: excluded, ...(isMoved && isOffset && { businessDays }) },
   );
+  if (!after.ok) checked.problems.unshift(after.message);
   if (!isOffset)
     checked.problems.push(
       `--offset: ${quote(offset)} is not a whole number from -${MAX_OFFSET} to ${MAX_OFFSET}.`,

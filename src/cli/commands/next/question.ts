@@ -12,8 +12,9 @@ import {
 } from "../../../domain/schedule/index.ts";
 import { quote } from "../../framework/command.ts";
 
-const DEFAULT_COUNT = 5;
+export const DEFAULT_COUNT = 5;
 const MAX_COUNT = 10_000;
+export const COUNT_FORM = `a whole number from 1 to ${MAX_COUNT}`;
 
 export type DayFields = Pick<ScheduleSpec, "businessDays" | "excludes">;
 
@@ -73,7 +74,7 @@ export function check(
   }
   const timeZone = take("timeZone", text, "a string");
   const after = take("after", instant, "a time such as 2026-11-30T12:00:00Z") ?? now;
-  const count = take("count", readCount, `a whole number from 1 to ${MAX_COUNT}`) ?? DEFAULT_COUNT;
+  const count = take("count", readCount, COUNT_FORM) ?? DEFAULT_COUNT;
   const seconds = take("seconds", truth, "true or false");
   // No CronJob has these fields.
   const isOwn = (days.businessDays ?? days.excludes) !== undefined;
@@ -122,7 +123,7 @@ export function check(
 }
 
 /** A number in JSON, its digits on the command line. */
-function readCount(value: unknown): number | undefined {
+export function readCount(value: unknown): number | undefined {
   const count = typeof value === "string" && /^\d+$/.test(value) ? Number(value) : value;
   const fits =
     typeof count === "number" && Number.isInteger(count) && count >= 1 && count <= MAX_COUNT;

@@ -1,0 +1,70 @@
+/** `lockedcron next -f`: the next runs of the LockedCronJobs in manifests. */
+import type { Call, ExitCode, Io } from "../../framework/command.ts";
+import { readInputs } from "../../manifests/folders.ts";
+import { readConfigMap, type GivenCalendar } from "../lint/calendars.ts";
+import { findingText, type PlacedFinding } from "../lint/finding.ts";
+import { resultOf } from "../lint/given-calendars.ts";
+import { judgeFiles } from "../lint/judge.ts";
+import { entriesOf, nameOf, textOf } from "./output.ts";
+import { previewOf, type Preview, type PreviewOptions } from "./preview.ts";
+import { DEFAULT_COUNT } from "./question.ts";
+
+export async function previewFiles({ operands, values }: Call, io: Io): Promise<ExitCode> {
+  const now = io.now();
+  const verdict = await judgeFiles(await readInputs(io.stdin, operands), now, values.namespace);
+  const findings = verdict.findings.filter(
+    ({ severity, affectsTimes }) => severity === "error" || severity === "warning" || affectsTimes,
+  );
+  const options: PreviewOptions = {
+    jobs: new Map(verdict.jobs.map((job) => [job.key, job])),
+    calendarsAt: calendarReader(verdict.calendars, now),
+    after: values.after,
+    count: Number(values.count ?? DEFAULT_COUNT),
+    now,
+  };
+  const previews: Preview[] = [];
+  for (const job of verdict.jobs) {
+    const say = (severity: PlacedFinding["severity"], text: string): undefined =>
+      void findings.push({ place: job.place, severity, message: `${nameOf(job)} ${text}` });
+    const last = options.jobs.get(job.key) ?? job;
+    if (last !== job) {
+      say("warning", `is also in ${last.place}, and only that one is shown`);
+      continue;
+    }
+    const preview = await previewOf(job, options, say);
+    if (preview !== undefined && preview.runs.length > 0) previews.push(preview);
+  }
+  await io.out(
+    values.output === "json"
+      ? `${JSON.stringify(previews.flatMap(entriesOf), null, 2)}\n`
+      : previews.map(textOf).join("\n"),
+  );
+  for (const finding of findings) io.error(findingText(finding));
+  if (findings.some(({ severity }) => severity === "error")) return 1;
+  if (verdict.jobs.length > 0) return 0;
+  io.error(
+    "lockedcron next: these files have no LockedCronJob. For a CronJob: lockedcron convert FILE | lockedcron next -f -\n",
+  );
+  return 1;
+}
+
+/** @param given as they were read for `now` */
+function calendarReader(
+  given: readonly GivenCalendar[],
+  now: number,
+): PreviewOptions["calendarsAt"] {
+  const byInstant = new Map([[now, given]]);
+  return async (ms) => {
+    if (!byInstant.has(ms)) {
+      const calendars: GivenCalendar[] = [];
+      for (const { manifest } of given) calendars.push(await readConfigMap(manifest, ms));
+      byInstant.set(ms, calendars);
+    }
+    return (name) => {
+      const result = resultOf(byInstant.get(ms) ?? [], name);
+      return result.ok
+        ? result
+        : { ok: false, message: `${result.message}. Give its labelled ConfigMap with -f` };
+    };
+  };
+}
