@@ -1,5 +1,5 @@
 /**
- * Writes the CRDs, and src/cli/crd-schema.json for `lockedcron lint`.
+ * Writes the CRDs, the JSON Schema for editors, and src/cli/crd-schema.json for `lockedcron lint`.
  *
  *   node tools/crd/generate.ts             write it
  *   node tools/crd/generate.ts --check     only compare: exit code 1 when it is stale
@@ -12,6 +12,7 @@ import path from "node:path";
 import { parseArgs } from "node:util";
 import { staleness, write } from "../generated.ts";
 import { render, renderLintSchema } from "./crd.ts";
+import { JSON_SCHEMA, renderJsonSchema } from "./json-schema.ts";
 import { renderRecords } from "./records.ts";
 import { EXTRACT, extractFromModule, readExtract } from "./source.ts";
 
@@ -34,6 +35,7 @@ function main(): number {
     write(values.crd, render(readExtract()));
     write(RECORDS, renderRecords());
     write(LINT_SCHEMA, renderLintSchema(readExtract()));
+    write(JSON_SCHEMA, renderJsonSchema(readExtract()));
     return 0;
   }
   const faults = [
@@ -41,6 +43,7 @@ function main(): number {
     staleness(values.crd, render(readExtract())),
     staleness(RECORDS, renderRecords()),
     staleness(LINT_SCHEMA, renderLintSchema(readExtract())),
+    staleness(JSON_SCHEMA, renderJsonSchema(readExtract())),
   ].filter((fault) => fault !== undefined);
   for (const fault of faults) console.error(fault);
   if (faults.length > 0) console.error("run: make generate");

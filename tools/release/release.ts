@@ -1,13 +1,14 @@
 /**
  * `make release`: everything of a version, into dist/release: the image as an archive, the chart, the manifest for kubectl,
- * the CRDs, the command line for npm and Krew, the lock for npm, the plugin for Headlamp, SBOM, licences, what the image is built on, and the checksums of them all. Only the base is pulled, by its digest;
+ * the CRDs, the JSON Schema, the command line for npm and Krew, the lock for npm, the plugin for Headlamp, SBOM, licences, what the image is built on, and the checksums of them all. Only the base is pulled, by its digest;
  * with BASES=stand-ins nothing is, and the archive's name says so.
  */
 import { createHash } from "node:crypto";
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
-import { join } from "node:path";
+import { basename, join } from "node:path";
 import { commitOf } from "../../src/version.ts";
 import { ROOT } from "../ci/command.ts";
+import { JSON_SCHEMA } from "../crd/json-schema.ts";
 import { bundle } from "../image/bundle.ts";
 import { addressesOf, LOCAL_IMAGE, type Addresses } from "../package/addresses.ts";
 import { copyChart } from "../package/chart.ts";
@@ -66,6 +67,7 @@ await helm(["package", chart, "--destination", DIR]);
 await rm(chart, { recursive: true });
 const crds = await Promise.all(STATIC_CRDS.map((file) => readFile(file, "utf8")));
 await writeFile(join(DIR, "crds.yaml"), crds.join("---\n"));
+await copyFile(JSON_SCHEMA, join(DIR, basename(JSON_SCHEMA)));
 const manifest = await staticManifest(helm, addresses?.image ?? LOCAL_IMAGE);
 await writeFile(join(DIR, "lockedcron.yaml"), [...crds, manifest].join("---\n"));
 
