@@ -45,7 +45,7 @@ itInAll("10,000 seeded schedules start when numpy.busday_offset says", async () 
 
 test("the flags give the same fields, and two runs of one moment get two lines", async () => {
   const flags = ["--roll=Preceding", "--offset", "-1", "--after=2027-01-01T00:00:00Z", "--count=2"];
-  expect(await call(["next", "--schedule", "0 18 30,31 * *", ...flags])).toEqual({
+  expect(await call(["next", "--schedule", "0 18 30,31 1 *", ...flags])).toEqual({
     code: 0,
     out: "2027-01-28T18:00:00Z\n".repeat(2),
     error: "",

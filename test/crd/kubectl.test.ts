@@ -279,6 +279,7 @@ describe("an object with a status", () => {
     nextScheduleTimes: ["2099-01-01T00:00:00Z", "2099-01-02T00:00:00Z"],
     token: Number.MAX_SAFE_INTEGER,
     tzdata: "2026f",
+    lastEarlyTime: "2026-01-30T17:00:00Z",
     movedTimes: [{ scheduledTime: "2027-01-31T17:00:00Z", time: "2027-01-29T17:00:00Z" }],
     resolvedSchedules: [{ schedule: "7 3 * * *", timeZone: "Europe/Berlin", name: "night" }],
     lock: { key: "lockedcron:c:team/report", holder: "run-1" },

@@ -112,7 +112,14 @@ it("every LockedCronJob sends CloudEvents, and each replica gives an event the s
   for (const { started, past } of [1, 2].map(() => replica({ cloudEventsUrl: `${url}/sink` }))) {
     started(aLockedCronJob());
     past(
-      { outcome: "Failed", reason: "DeadlineExceeded", startedAt: NOON, seconds: 9 },
+      {
+        outcome: "Failed",
+        reason: "DeadlineExceeded",
+        startedAt: NOON,
+        seconds: 9,
+        requested: { unverifiedUser: "one" },
+        stoppedBy: { unverifiedUser: "other" },
+      },
       aLockedCronJob(),
     );
   }

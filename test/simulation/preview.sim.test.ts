@@ -52,6 +52,10 @@ test("Jobs start at the times that next -f has shown, with its dates and periods
       name: metadata.ownerReferences?.[0]?.name,
       date: variable("SCHEDULED_DATE"),
       period: [variable("PREVIOUS_TIME"), variable("SCHEDULED_TIME")].map(ms),
+      moved: [
+        variable("PREVIOUS_MOVED_TIME") ?? variable("PREVIOUS_TIME"),
+        variable("MOVED_TIME") ?? variable("SCHEDULED_TIME"),
+      ].map(ms),
       minute: metadata.creationTimestamp?.slice(0, 16),
     });
     return { lastsMs: 200, stopsMs: 100, fails: false };
@@ -84,6 +88,7 @@ test("Jobs start at the times that next -f has shown, with its dates and periods
     name: run.name,
     date: run.scheduledDate,
     period: [run.previousTime, run.scheduledTime].map(ms),
+    moved: [run.previousMovedTime, run.movedTime].map(ms),
     minute: run.movedTime.slice(0, 16),
   }));
   expect(inOrder([...started.values()])).toEqual(inOrder(expected));

@@ -9,6 +9,7 @@ export async function call(
   stdin: string | readonly (string | Uint8Array)[] = [],
   now = () => NOW,
   connect?: Io["connect"],
+  ask?: Io["ask"],
 ) {
   let out = "";
   let error = "";
@@ -26,6 +27,7 @@ export async function call(
     now,
     env: {},
     connect,
+    ask,
   });
   return { code, out, error };
 }

@@ -13,6 +13,7 @@ export async function jsonEntries(types: Types): Promise<string[]> {
   const { out } = await call(["next", "--jsonl"], '{"schedule":"@daily"}\n{}\n');
   const about = foundIn("src/cli/**/*.ts", /const about = \{(.+)\};/g).join();
   return [
+    ...types.ofType("next -f: run", "src/cli/commands/next/output.ts", "RunEntry"),
     ...types.ofType("restored: entry", "src/cli/commands/restored/report.ts", "Entry"),
     ...types.ofType("fleet status: report", "src/cli/commands/fleet/report.ts", "Report"),
     ...types.ofType(

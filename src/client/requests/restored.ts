@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import type { MayHaveRun } from "../../domain/history/past-run.ts";
 import type { Backfill } from "../../domain/manual/manual.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { jobTime } from "../time/local.ts";
 import {
   idFor,
   stretchesOf,
@@ -56,13 +56,13 @@ export function startRequested(records: Records, choice: Choice, now: number): C
   const { body } = queueRequested(records, { id, ...range, policy }, now);
   const annotations = { ...body.annotations, ...(isLast && reviewed(ledger)) };
   const text = [
-    `backfill requested for ${textOf(next)}`,
+    `backfill requested for ${textOf(object, next)}`,
     ...(policy === "Forbid" ? ["Each run starts when no other run is active."] : []),
     ...(hasCalendar(object) ? ["Times that a calendar excludes do not start."] : []),
     ...(isInFleet(object) ? ["Only the runs of this cluster were checked."] : []),
     ...rest
       .filter(isLeft)
-      .map((one) => `Not requested yet: ${textOf(one)}. To add them, repeat this command.`),
+      .map((one) => `Not requested yet: ${textOf(object, one)}. To add them, repeat this command.`),
     ...chosen.flatMap((one) => whyNot(object, one) ?? []),
     isLast
       ? "Nothing is left to review, so the condition Restored and its alert end."
@@ -73,8 +73,8 @@ export function startRequested(records: Records, choice: Choice, now: number): C
 
 export const AWAITS_PERSON: readonly TimeState[] = ["Open", "Unknown", "ScheduleChanged"];
 
-const textOf = ({ count, first, last }: MayHaveRun): string =>
-  timesText(count, rfc3339(first), rfc3339(last));
+const textOf = (object: LockedCronJob, { count, first, last }: MayHaveRun): string =>
+  timesText(count, jobTime(object, first), jobTime(object, last));
 
 const toDismiss = (object: LockedCronJob): string =>
   `When nothing else has to start, end the alert: ${commandFor(object.metadata, "restored", "--dismiss")}`;
@@ -88,8 +88,8 @@ const WHY_NOT: Partial<Record<TimeState, string>> = {
 function whyNot(object: LockedCronJob, stretch: Stretch): string | undefined {
   const why = WHY_NOT[stretch.state];
   if (why === undefined) return undefined;
-  const range = ["--from", rfc3339(stretch.first), "--to", rfc3339(stretch.last)];
-  return `${textOf(stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object.metadata, "backfill", ...range)}`;
+  const range = ["--from", jobTime(object, stretch.first), "--to", jobTime(object, stretch.last)];
+  return `${textOf(object, stretch)} cannot be chosen, because ${why}. To start runs anyway: ${commandFor(object.metadata, "backfill", ...range)}`;
 }
 
 /** The same command, typed twice, is no error. */
@@ -124,7 +124,7 @@ export function dismissed(records: Records): Change {
   const left = stretchesOf(records).filter(({ state }) => AWAITS_PERSON.includes(state));
   const text = [
     "dismissed. The condition Restored and its alert end",
-    ...left.map((one) => `Not started: ${textOf(one)}.`),
+    ...left.map((one) => `Not started: ${textOf(object, one)}.`),
     ...(ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun")
       ? [
           `Times that may have run stay open until you confirm, skip or retry them. ${toListPeriods(object)}`,

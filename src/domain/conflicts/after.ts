@@ -83,7 +83,7 @@ export function requiredTimeDropped(facts: ConflictFacts): Conflict[] {
 }
 
 /** Only for a job whose times lead to a schedule. */
-function droppingJobs(facts: ConflictFacts, name: string | undefined): string[] {
+export function droppingJobs(facts: ConflictFacts, name: string | undefined): string[] {
   if (name === undefined) return [];
   const spec = facts.specOf(siblingOf(facts.key, name)) ?? {};
   return [...droppingJobs(facts, timesFrom(spec)), ...(runsEachTime(spec) ? [] : [name])];

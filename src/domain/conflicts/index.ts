@@ -28,6 +28,7 @@ import {
 } from "./locks.ts";
 import { withoutScheduledTimes } from "./manual.ts";
 import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
+import { periodDropped, wrongPeriodPair } from "./period.ts";
 import {
   containersRestart,
   delayAboveMaximum,
@@ -46,6 +47,8 @@ export type { Conflict, ConflictFacts, Spec } from "./rule.ts";
 export const CONFLICT_RULES = {
   withoutScheduledTimes,
   periodTooLong,
+  wrongPeriodPair,
+  periodDropped,
   dueBeforeUpstream,
   requiredTimeDropped,
   movedTimeDropped,

@@ -1,9 +1,16 @@
 /** spec.after between two schedules whose order spec.businessDays changes. */
 import { present } from "../../base/present.ts";
 import { neededUpTo } from "../after/needs.ts";
-import { parseSpec, type Schedule } from "../schedule/index.ts";
-import type { Conflict, ConflictFacts, NamedSpec, Spec } from "./rule.ts";
-import { sampledTicks, scheduleOwner, siblingOf } from "./times.ts";
+import type { Schedule } from "../schedule/index.ts";
+import type { Conflict, ConflictFacts, NamedSpec } from "./rule.ts";
+import {
+  calendarsOf,
+  dueDate,
+  movedTimes,
+  sampledTicks,
+  scheduleOwner,
+  siblingOf,
+} from "./times.ts";
 
 const DAY_MS = 86_400_000;
 /** A week, less a margin for clock changes. */
@@ -35,23 +42,6 @@ export function dueBeforeUpstream(facts: ConflictFacts): Conflict[] {
     return [{ path: ["after", index], message }];
   });
 }
-
-/** Cron times with their moves; calendars exclude nothing. */
-function movedTimes({ key, spec }: NamedSpec, holidays: string[] = []): Schedule | undefined {
-  const { schedule, schedules, hashSeed, timeZone, businessDays } = spec;
-  const excludes = [...(spec.excludes ?? []), { dates: holidays }];
-  const parsed = parseSpec(
-    present({ schedule, schedules, hashSeed, timeZone, businessDays, excludes }),
-    key,
-  );
-  return parsed.ok && parsed.schedule.intervalSeconds === null ? parsed.schedule : undefined;
-}
-
-const calendarsOf = ({ excludes = [] }: Spec): string[] =>
-  excludes.flatMap(({ calendar }) => calendar ?? []);
-
-const dueDate = (schedule: Schedule, tick: number): string =>
-  schedule.timestamp(schedule.movedAt(tick)).slice(0, 10);
 
 /** The part of the message that says when; undefined if the follower is never due first. */
 function whenEarly(ours: NamedSpec, theirs: NamedSpec, year: number): string | undefined {

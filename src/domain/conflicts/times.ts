@@ -3,7 +3,7 @@ import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { present } from "../../base/present.ts";
 import { MAX_UPSTREAM, timesFrom } from "../after/graph.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";
-import type { ConflictFacts, NamedSpec } from "./rule.ts";
+import type { ConflictFacts, NamedSpec, Spec } from "./rule.ts";
 
 export const siblingOf = (key: Key, name: string): Key => keyOf(splitKey(key).namespace, name);
 
@@ -97,3 +97,23 @@ export function sampledTicks(schedule: Schedule, from: number): number[] {
   }
   return ticks;
 }
+
+/** Cron times with their moves; calendars exclude nothing. */
+export function movedTimes(
+  { key, spec }: NamedSpec,
+  holidays: string[] = [],
+): Schedule | undefined {
+  const { schedule, schedules, hashSeed, timeZone, businessDays } = spec;
+  const excludes = [...(spec.excludes ?? []), { dates: holidays }];
+  const parsed = parseSpec(
+    present({ schedule, schedules, hashSeed, timeZone, businessDays, excludes }),
+    key,
+  );
+  return parsed.ok && parsed.schedule.intervalSeconds === null ? parsed.schedule : undefined;
+}
+
+export const calendarsOf = ({ excludes = [] }: Spec): string[] =>
+  excludes.flatMap(({ calendar }) => calendar ?? []);
+
+export const dueDate = (schedule: Schedule, tick: number): string =>
+  schedule.timestamp(schedule.movedAt(tick)).slice(0, 10);

@@ -9,6 +9,8 @@ export type RuleName = keyof typeof CONFLICT_RULES;
 /** A spec, and what is around it. Without a source of times, it runs daily. */
 export interface Example extends Spec {
   job?: object;
+  /** The variables that its script names, such as `PREVIOUS`. */
+  names?: string[];
   restartPolicy?: string;
   cronJob?: Parameters<typeof specWith>[1];
 }
@@ -29,6 +31,11 @@ const OTHERS: Readonly<Record<string, Spec>> = {
   "team/queued-follower": { ...after("follower"), concurrencyPolicy: "Queue" },
   "team/third-day": { schedule: "0 2 1 * *", businessDays: { offset: 2 } },
   "team/after-third-day": after("third-day"),
+  "team/early": {
+    schedule: "0 18 L * *",
+    businessDays: { roll: "Preceding" },
+    concurrencyPolicy: "Queue",
+  },
   "team/monthly": { schedule: "0 2 1 * *" },
   "team/london": { ...DAILY, timeZone: "Europe/London" },
   "team/new-york": { ...DAILY, timeZone: "America/New_York" },
@@ -44,6 +51,7 @@ export function factsOf({
   job,
   restartPolicy = "Never",
   cronJob,
+  names = [],
   ...fields
 }: Example): ConflictFacts {
   const hasTimes = (fields.schedules ?? fields.after ?? fields.cronJobRef) !== undefined;
@@ -52,7 +60,12 @@ export function factsOf({
     spec: {
       backoffLimit: 0,
       ...job,
-      template: { spec: { restartPolicy, containers: [{ name: "main" }] } },
+      template: {
+        spec: {
+          restartPolicy,
+          containers: [{ name: "main", args: names.map((name) => `$LOCKEDCRON_${name}_TIME`) }],
+        },
+      },
     },
   };
   return {
@@ -88,6 +101,10 @@ const failurePolicy = (...rules: object[]): Example => ({
   job: { podFailurePolicy: { rules } },
 });
 
+const UNMOVED: Example = { ...QUEUE, names: ["PREVIOUS", "SCHEDULED"] };
+const MOVED: Example = { ...QUEUE, names: ["PREVIOUS_MOVED", "MOVED"] };
+const EARLY: Spec = { schedule: "0 18 L * *", businessDays: { roll: "Preceding" } };
+
 interface Examples {
   /** Each with a part of its message. */
   broken: (readonly [Example, string])[];
@@ -95,6 +112,41 @@ interface Examples {
 }
 
 export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
+  wrongPeriodPair: {
+    broken: [
+      [{ ...UNMOVED, ...EARLY }, "on 2027-01-29, so no run sees the rows"],
+      [{ ...UNMOVED, ...EARLY, businessDays: { roll: "ModifiedFollowing" } }, "on 2027-01-29"],
+      [{ ...UNMOVED, ...after("early") }, "Use LOCKEDCRON_PREVIOUS_MOVED_TIME and"],
+      [
+        { ...UNMOVED, ...EARLY, schedule: "0 6 * * FRI", excludes: [{ calendar: "bank" }] },
+        "when calendar bank",
+      ],
+      [{ ...QUEUE, ...EARLY, names: ["PREVIOUS", "MOVED"] }, "have gaps or overlap"],
+      [{ ...QUEUE, ...EARLY, names: ["PREVIOUS_MOVED", "SCHEDULED"] }, "have gaps or overlap"],
+      [MOVED, "which is for jobs with businessDays"],
+    ],
+    sound: [
+      { ...MOVED, ...EARLY },
+      { ...MOVED, ...after("early") },
+      { ...MOVED, ...after("unknown") },
+      { ...EARLY, names: ["SCHEDULED"] },
+      { ...QUEUE, ...EARLY, names: ["PREVIOUS", "SCHEDULED", "MOVED"] },
+      { ...UNMOVED, ...EARLY, businessDays: { roll: "Preceding", offset: 1 } },
+      { ...UNMOVED, ...EARLY, schedule: "0 6 * * FRI" },
+    ],
+  },
+  periodDropped: {
+    broken: [
+      [{ names: ["PREVIOUS"] }, "Give this job concurrencyPolicy Queue"],
+      [
+        { ...MOVED, ...EARLY, concurrencyPolicy: "Allow" },
+        "it names LOCKEDCRON_PREVIOUS_MOVED_TIME",
+      ],
+      [{ ...UNMOVED, ...after("daily") }, "Give daily concurrencyPolicy Queue"],
+      [{ ...UNMOVED, onResume: "FromNow" }, "Remove onResume"],
+    ],
+    sound: [UNMOVED, { ...ALL, names: ["PREVIOUS"] }, { names: ["LAST_SUCCESS", "PREVIOUS"] }],
+  },
   withoutScheduledTimes: {
     broken: [
       [{ ...MANUAL, ...after("daily", 60) }, "To follow daily, remove schedule"],

@@ -17,14 +17,19 @@ const short = (time = "") => time.slice(5, 16).replace("01-14T", "");
 
 function worldOf(cluster: Simulated, work: Record<string, { seconds: number; fails: boolean }>) {
   const { api, time } = cluster.stage;
-  const starts: { name: string; time: string; period: string }[] = [];
+  const starts: { name: string; time: string; period: string; moved: string }[] = [];
   api.on<Job>("jobs", ({ before, after }) => {
     if (before) return;
     const { env } = (after!.spec as JobTemplate["spec"]).template.spec.containers[0]!;
     const of = (name: string) =>
       short(env!.find((one) => one.name === `LOCKEDCRON_${name}_TIME`)?.value);
     const name = after!.metadata.labels![NAME_LABEL]!;
-    starts.push({ name, time: of("SCHEDULED"), period: `${of("PREVIOUS")} ${of("SCHEDULED")}` });
+    starts.push({
+      name,
+      time: of("SCHEDULED"),
+      period: `${of("PREVIOUS")} ${of("SCHEDULED")}`,
+      moved: `${of("PREVIOUS_MOVED")} ${of("MOVED")}`,
+    });
   });
   const get = (name: string) => api.find("lockedcronjobs", keyOf(name)) as LockedCronJob;
   const run = (line: string) => cluster.command(...line.split(" "));
@@ -63,6 +68,8 @@ function worldOf(cluster: Simulated, work: Record<string, { seconds: number; fai
     /** Of its Jobs, in the order of their creation. */
     times: (name: string) => starts.filter((one) => one.name === name).map((one) => one.time),
     periods: (name: string) => starts.filter((one) => one.name === name).map((one) => one.period),
+    movedPeriods: (name: string) =>
+      starts.filter((one) => one.name === name).map((one) => one.moved),
     requests: (name: string) => get(name).status!.requests!,
     outcomes: async (name: string): Promise<string[]> =>
       JSON.parse((await run(`history ${name} -o json`)).out).map(

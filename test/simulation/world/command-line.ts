@@ -1,4 +1,5 @@
 /** The real command line and the real controller, on the simulated API server and virtual time. */
+import type { Io } from "../../../src/cli/framework/command.ts";
 import { lendTime } from "./stand-ins.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { COMMANDS } from "../../../src/cli/commands/index.ts";
@@ -58,17 +59,23 @@ function createSimulated({
   const now = (): number => stage.time.now;
   startNodes(stage, workOf);
 
-  function commandThrough(own: KubeClient, argv: string[]) {
+  function commandThrough(own: KubeClient, argv: string[], ask?: Io["ask"]) {
     const connected = Promise.withResolvers<void>();
-    const result = call(argv, "", now, (values) => {
-      connected.resolve();
-      return {
-        client: own,
-        now,
-        namespace: values.namespace ?? namespace,
-        [Symbol.asyncDispose]: async () => {},
-      };
-    });
+    const result = call(
+      argv,
+      "",
+      now,
+      (values) => {
+        connected.resolve();
+        return {
+          client: own,
+          now,
+          namespace: values.namespace ?? namespace,
+          [Symbol.asyncDispose]: async () => {},
+        };
+      },
+      ask,
+    );
     stage.time.pauseFor(Promise.race([connected.promise, result]));
     return result;
   }

@@ -2,6 +2,7 @@
 import { GROUP, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
+import { jobTime } from "../../../client/time/local.ts";
 import { conditionOf, healthOf } from "../../../domain/status/condition-of.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
@@ -176,7 +177,7 @@ function noteOf(item: LockedCronJob, now: number): string {
   const suspension = suspensionOf(item, now);
   const other = activeIn(item);
   return [
-    suspension && untilAndWhy(suspension).trim(),
+    suspension && untilAndWhy(suspension, (ms) => jobTime(item, ms)).trim(),
     suspension && goesOnElsewhere(item) && withoutUs(item),
     other && `active in cluster ${other}`,
     ...(item.status?.waiting ?? []).map(({ reason, on, until }) => {

@@ -1,15 +1,23 @@
 /** The flag --after of `lockedcron next`. */
-import { parseInstant } from "../../../domain/schedule/index.ts";
-import { quote } from "../../framework/command.ts";
+import { readTypedTime, timeProblem } from "../../../client/time/read.ts";
+import { loadZone } from "../../../domain/schedule/zone.ts";
 
-/** @param _timeZone of the job, or of --time-zone, which is not checked yet */
+/**
+ * After a day or a month means after its end.
+ * @param timeZone of the job, or of --time-zone. A wrong one gets its own error
+ */
 export function readAfter(
   text: string | undefined,
-  _timeZone: string,
+  timeZone: string,
   now: number,
 ): { ok: true; ms: number } | { ok: false; message: string } {
-  const ms = text === undefined ? now : parseInstant(text);
-  return ms === null
-    ? { ok: false, message: `--after: ${quote(text)} is not a time such as 2026-11-30T12:00:00Z` }
-    : { ok: true, ms };
+  const input = [
+    "--after",
+    text ?? "now",
+    { timeZone: loadZone(timeZone).ok ? timeZone : "UTC", now },
+  ] as const;
+  const message = timeProblem(...input);
+  return message === undefined
+    ? { ok: true, ms: readTypedTime(...input).to }
+    : { ok: false, message };
 }

@@ -69,7 +69,7 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
     {
       name: "after",
       value: "TIME",
-      help: "Show only later times. Write it as 2026-11-30T12:00:00Z.",
+      help: "Show only what comes after this time, day or month in the schedule's zone, such as 2026-11-30T12:00 or 2026-12.",
       fallback: "now",
     },
     { name: "count", value: "N", help: "How many times to show, 1 to 10000.", fallback: "5" },

@@ -61,7 +61,7 @@ export async function previewOf(
       "warning",
       `has no preview: it has its times from CronJob ${spec.cronJobRef.name}. Give that schedule to --schedule`,
     );
-  const after = readAfter(o.after, spec.timeZone ?? spec.schedules?.[0]?.timeZone ?? "UTC", o.now);
+  const after = readAfter(o.after, spec.schedules?.[0]?.timeZone ?? spec.timeZone ?? "UTC", o.now);
   if (!after.ok) return refuse(after.message);
   const parsed = parseSpec(spec, key, await o.calendarsAt(after.ms));
   if (!parsed.ok) return refuse(`${origin === job ? "" : `in ${first}, `}${parsed.message}`);

@@ -176,7 +176,7 @@ async function list(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const { objects, found } = await recordsIn(cluster, call, io);
   const entries = found.flatMap((records) => entryOf(records) ?? []);
   if (call.values.output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
-  else if (entries.length > 0) await io.out(reportText(entries));
+  else if (entries.length > 0) await io.out(reportText(entries, objects));
   else io.error(nothingIn(cluster, call));
   // Only the operator recognises a restore.
   const working = await workingReplicas(cluster);

@@ -1,10 +1,14 @@
 /** The list of `lockedcron restored`. */
 import { keyOf } from "../../../api/names.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
 import { present } from "../../../base/present.ts";
 import { AWAITS_PERSON } from "../../../client/requests/restored.ts";
 import { rfc3339 } from "../../../base/text.ts";
+import { timeZoneOf } from "../../../client/time/local.ts";
 import { stretchesOf, type Records, type TimeState } from "../../../client/view/may-have-run.ts";
+import { rangeText } from "../../../client/view/requests.ts";
 import { needsReview, restoredAt, restoreStatus } from "../../../domain/restore/review.ts";
+import { objectKey } from "../../../kube/resources.ts";
 import { table } from "../../cluster/cluster.ts";
 import { commandFor, flagsNote } from "../../../client/reader.ts";
 
@@ -46,15 +50,26 @@ const MEANINGS: Readonly<Record<TimeState, string>> = {
   ScheduleChanged: "may have run, and the schedule has other times now. Use lockedcron backfill",
 };
 
-export function reportText(entries: readonly Entry[]): string {
+/** @param objects give the times their zones */
+export function reportText(
+  entries: readonly Entry[],
+  objects: readonly LockedCronJob[] = [],
+): string {
+  const byKey = new Map(objects.map((object) => [objectKey(object), object]));
   const rows = entries.flatMap(({ namespace, name, times }) =>
-    times.map(({ first, last, count, state }) => [namespace, name, first, last, `${count}`, state]),
+    times.map(({ first, last, count, state }) => {
+      const object = byKey.get(keyOf(namespace, name));
+      const local =
+        object && timeZoneOf(object) !== "UTC" ? rangeText(object, { from: first, to: last }) : "";
+      return [namespace, name, first, last, `${count}`, state, local];
+    }),
   );
+  const localHead = rows.some((row) => row.at(-1)) ? "LOCAL TIME" : "";
   const states = new Set(entries.flatMap(({ times }) => times.map(({ state }) => state)));
   return [
     rows.length === 0
       ? ""
-      : table([["NAMESPACE", "NAME", "FIRST", "LAST", "TIMES", "STATE"], ...rows]),
+      : table([["NAMESPACE", "NAME", "FIRST", "LAST", "TIMES", "STATE", localHead], ...rows]),
     table([...states].map((state) => [`${state}:`, MEANINGS[state]])),
     table(
       entries.flatMap(({ namespace, name, problem }) =>

@@ -1,0 +1,87 @@
+import { expect, it } from "vitest";
+import { looksLikeTime, readTypedTime } from "../../src/client/time/read.ts";
+import { call } from "../../tools/lab/call.ts";
+
+/** It is 1 January in Berlin already. */
+const now = Date.parse("2026-12-31T23:30:00Z");
+const read = (text: string, timeZone = "Europe/Berlin") =>
+  readTypedTime("--from", text, { timeZone, now });
+
+it.each([
+  ["2026-11", "2026-10-31T23:00Z", "2026-11-30T23:00Z"],
+  ["2026-12", "2026-11-30T23:00Z", "2026-12-31T23:00Z"],
+  ["2028-02", "2028-01-31T23:00Z", "2028-02-29T23:00Z"],
+  ["2026-10-25", "2026-10-24T22:00Z", "2026-10-25T23:00Z"],
+  ["Today", "2026-12-31T23:00Z", "2027-01-01T23:00Z"],
+  ["yesterday", "2026-12-30T23:00Z", "2026-12-31T23:00Z"],
+  [" tomorrow ", "2027-01-01T23:00Z", "2027-01-02T23:00Z"],
+])("%s lasts from %s until just before %s", (text, from, end) => {
+  expect(read(text)).toEqual({ from: Date.parse(from), to: Date.parse(end) - 1 });
+});
+
+it.each([
+  ["2026-07-01T06:00", "2026-07-01T04:00Z"],
+  ["2026-11-01 6:00:30", "2026-11-01T05:00:30Z"],
+  ["2026-11-01 06:00 -0500", "2026-11-01T11:00Z"],
+  ["2026-10-25T02:30+01:00", "2026-10-25T01:30Z"],
+  ["2026-11-01t06:00:00.250z", "2026-11-01T06:00:00.250Z"],
+  ["now", "2026-12-31T23:30Z"],
+])("%s is %s", (text, time) => {
+  expect(read(text)).toEqual({ from: Date.parse(time), to: Date.parse(time) });
+});
+
+it.each(["America/Santiago", "America/Havana", "Africa/Cairo", "Australia/Lord_Howe"])(
+  "each day of 2026 in %s begins and ends where Intl says",
+  (timeZone) => {
+    const { format } = new Intl.DateTimeFormat("sv", { timeZone });
+    for (let day = 1; day <= 365; day++) {
+      const date = new Date(Date.UTC(2026, 0, day)).toISOString().slice(0, 10);
+      const { from, to } = read(date, timeZone);
+      expect([from - 1, from, to, to + 1].map((time) => format(time) === date)).toEqual([
+        false,
+        true,
+        true,
+        false,
+      ]);
+    }
+  },
+);
+
+it.each([
+  [
+    "2026-10-25 02:30",
+    "Write 2026-10-25T02:30:00+02:00 for the first, or 2026-10-25T02:30:00+01:00",
+  ],
+  [
+    "2027-03-28T02:30",
+    "Write 2027-03-28T01:59:59+01:00 for just before the change, or 2027-03-28T03:00:00+02:00",
+  ],
+  ["01/02/2027", "Write 2027-02-01 for 1 Feb, or 2027-01-02 for 2 Jan"],
+  ["31.01.2027 06:00", "Write 2027-01-31T06:00 for 31 Jan"],
+  ["2027-1-2", "Write 2027-01-02 for 2 Jan"],
+  ["2027-02-30", "does not exist"],
+  ["2027-13", "does not exist"],
+  ["2027-01-01T24:30", "does not exist"],
+  ["2027-01-01Z", "is not a time"],
+])("%s is refused with: %s", (text, advice) => {
+  expect(looksLikeTime(text)).toBe(true);
+  expect(() => read(text)).toThrow(`--from: "${text}" `);
+  expect(() => read(text)).toThrow(advice);
+});
+
+it("no day is read in UTC because the job's zone is not known", () => {
+  expect(() => readTypedTime("--to", "today", { timeZone: undefined, now })).toThrow(
+    "with an offset",
+  );
+});
+
+it("next --after a month begins with the next one in the schedule's zone", async () => {
+  const { out } = await call([
+    "next",
+    "--schedule=@daily",
+    "--time-zone=Europe/Berlin",
+    "--after=2026-12",
+    "--count=1",
+  ]);
+  expect(out).toContain("2027-01-01T00:00:00+01:00");
+});

@@ -1,0 +1,152 @@
+/** Commands with the dates of a team in Berlin, where each midnight is on the day before in UTC. */
+import { expect, it } from "vitest";
+import { withJobs, type World } from "./world.ts";
+import { skipTo, statesOf } from "./open-times.ts";
+
+const BERLIN = { timeZone: "Europe/Berlin" };
+
+/** 1 February succeeds, 1 March fails, and 1 April succeeds. It is 1 April then. */
+const withQuarter = (play: (w: World) => Promise<void>) =>
+  withJobs(
+    { book: { schedule: "0 0 1 * *", ...BERLIN }, mail: { after: [{ name: "book" }] } },
+    async (w) => {
+      for (const month of [2, 3, 4]) {
+        w.pods("book", { fails: month === 3 });
+        await skipTo(w, `2027-0${month}-01T08:00Z`);
+      }
+      await play(w).finally(() => w.replicas.killAll(true));
+    },
+    { stepMs: 86_400_000 },
+  );
+
+/** @returns the question, if there was one */
+async function onTerminal(w: World, line: string, answer: string) {
+  let question: string | undefined;
+  const { code } = await w.commandThrough(w.client, line.split(" "), async (text) => {
+    question = text;
+    return answer;
+  });
+  await w.wait(10);
+  return { code, question };
+}
+
+it.each([
+  "backfill book --from 2027-03-01 --to 2027-03-31",
+  "backfill book --from 2027-03 --to 2027-03",
+  "retry book --run 2027-03-01",
+  "retry book --run 2027-03-01T00:00",
+  "retry book --from 2027-03 --to now",
+])("%s runs only the first of March, and calls it so", (line) =>
+  withQuarter(async (w) => {
+    expect(await w.ask(line)).toContain("2027-03-01T00:00:00+01:00");
+    await w.wait();
+    expect(await statesOf(w, "book")).toEqual(["Done", "Done", "Done"]);
+    expect(await w.ask("confirm mail --run 2027-03")).toContain("2027-03-01T00:00:00+01:00");
+  }),
+);
+
+it("backfill asks on a terminal before it repeats a success or starts over 100 runs, unless the call is a released one", () =>
+  withQuarter(async (w) => {
+    const april = "backfill book --from today --to today";
+    expect(await onTerminal(w, `${april} --downstream`, "")).toEqual({
+      code: 1,
+      question: expect.stringMatching(
+        /the time 2027-04-01T00:00:00\+02:00.*succeeded before.*Then mail runs 1.*--all/s,
+      ),
+    });
+    expect(
+      (await onTerminal(w, "backfill book --from 2017-01 --to 2026-12", "n")).question,
+    ).toContain("120 of the times");
+    expect(w.times("book")).toHaveLength(3);
+    expect((await onTerminal(w, april, "y")).code).toBe(0);
+    for (const line of [
+      `${april} --yes`,
+      "backfill book --from 2027-03-01T00:00:00Z --to 2027-03-31T23:59:59Z",
+      "backfill book --from 2027-03 --to 2027-03",
+    ])
+      expect(await onTerminal(w, line, "n")).toEqual({ code: 0 });
+    expect(w.times("book").slice(3)).toEqual([
+      "03-31T22:00",
+      "03-31T22:00",
+      "03-31T22:00",
+      "02-28T23:00",
+    ]);
+  }));
+
+it("the dates of history stay in UTC, and it gives the command for the job's zone where that differs", () =>
+  withQuarter(async (w) => {
+    const { out, error } = await w.run("history book --from 2027-03-01 --outcome Failed");
+    expect(out).toBe("");
+    const row = /\n2027-02-28T23:00:00Z +Failed.* 2027-03-01T00:00:00\+01:00\n$/;
+    expect(await w.ask(/lockedcron (history .*)/.exec(error)![1]!)).toMatch(row);
+    expect(await w.ask("history book --from 2027-03 --to 2027-03")).toMatch(row);
+    expect((await w.run("history book --from 2027-03-10")).error).toBe("");
+    expect((await w.run("history book --days")).error).toContain("--periods");
+  }));
+
+it("a day with several runs lists them, and each command chooses among the runs that it can act on", () =>
+  withJobs(
+    { load: { schedule: "1,2,3 13 * * *", ...BERLIN }, night: { schedule: "@daily", ...BERLIN } },
+    async (w) => {
+      await w.until("12:01:10");
+      w.pods("load", { seconds: 50 });
+      await w.until("12:02:05");
+      expect(await w.ask("stop load --run today --wait")).toContain("has ended");
+      const choices =
+        /one:\n  --run 2027-01-14T13:01:00\+01:00 +(Done|Succeeded)\n  --run 2027-01-14T13:02:00\+01:00 +Stopped\n$/;
+      for (const verb of ["retry", "confirm", "logs", "restored --start"])
+        expect(await w.run(`${verb} load --run today`)).toMatchObject({
+          code: 1,
+          error: expect.stringMatching(choices),
+        });
+      expect((await w.run("retry load --run yesterday")).error).toContain("has no run");
+      expect(await w.ask("skip night --run tomorrow")).toContain(
+        "2027-01-15T00:00:00+01:00 is skipped",
+      );
+      expect(w.times("load")).toHaveLength(2);
+    },
+  ));
+
+it("a suspension lasts to the end of its day in the zone of each job", () =>
+  withJobs(
+    {
+      east: { schedule: "@daily", ...BERLIN },
+      west: { schedule: "@daily", timeZone: "America/New_York" },
+    },
+    async (w) => {
+      expect((await w.run("suspend east --until 2027-01-14T12:30")).error).toContain("has passed");
+      await w.ask("suspend --all --until today");
+      expect(["east", "west"].map((name) => w.get(name).spec.suspendUntil)).toEqual([
+        "2027-01-14T23:00:00Z",
+        "2027-01-15T05:00:00Z",
+      ]);
+      expect(
+        (await w.run("suspend --cluster --operator-namespace system --until today")).error,
+      ).toContain("with an offset");
+    },
+  ));
+
+it("a day of @every has the times that its runs have had", () =>
+  withJobs(
+    { load: { schedule: "@every 7h" } },
+    async (w) => {
+      await skipTo(w, "2027-01-15T10:00Z");
+      await w.ask("backfill load --from today --to today");
+      await w.wait();
+      w.replicas.killAll(true);
+      expect(w.times("load").slice(3)).toEqual(["01-15T02:00", "01-15T09:00"]);
+      expect(await statesOf(w, "load")).toEqual(["Done", "Repeated", "Repeated"]);
+    },
+    { stepMs: 3_600_000 },
+  ));
+
+it("list --problems shows a date that an edit has dropped, until a backfill of that day", () =>
+  withJobs({ book: { schedule: "0 0 25 * *", ...BERLIN } }, async (w) => {
+    w.edit("book", { schedule: "0 0 10 * *" });
+    await w.wait();
+    expect(await w.ask("list --problems")).toContain("DateDropped");
+    await w.ask("backfill book --from 2027-01-10 --to 2027-01-10");
+    await w.wait();
+    expect(await w.ask("list --problems")).toBe("");
+    expect(await w.ask("confirm book --run 2026-01-10")).toContain("Check the date");
+  }));
