@@ -9,11 +9,16 @@ export interface Words {
   description: string;
 }
 
+/** An exchange or a bank is open for a part of the day, so it is a working day. */
+export const HALF_DAY =
+  /\bearly[-_ ]?clos(?:e|ing|ure)s?|clos(?:es?|ing) early|\b(?:half|partial|shortened)[-_ ]?(?:trading|day|session|holiday)s?|halber (?:feier)?tag|半日/;
+
 /** In a name or a category. A description may explain the workdays that belong to a holiday. */
 const SIGNS: readonly (readonly [Doubt, RegExp])[] = [
   ["workday", /[补補]班|(?<![不停止])上班|[(【[]班[)】\]]|^班(?= |$)/],
   ["workday", /alternate-workday|(?<!non[- ]?|not an? |no |ne|home)work(?:ing)? ?day/],
   ["workday", /^рабочий день|^рабочая суббота/],
+  ["workday", HALF_DAY],
   ["observance", /^observances?$|\(observance\)|not a public holiday/],
   ["regional", /regional holiday/],
 ];
@@ -31,7 +36,7 @@ export function describe(words: Words, isGuessed: boolean): Omit<CalendarEvent, 
   const labels = [...new Set([...marks, labelOf(heading), labelOf(lead)])];
   const isGarbled = isGuessed && labels.some((label) => /\P{ASCII}/u.test(label));
   const doubt =
-    signIn(marks) ??
+    signIn([name, ...kinds]) ??
     signInDescription(lead.trim(), advice) ??
     (isGarbled ? { kind: "encoding" as const } : undefined);
   return { name, labels, ...(doubt && { doubt }) };
@@ -39,7 +44,9 @@ export function describe(words: Words, isGuessed: boolean): Omit<CalendarEvent, 
 
 function signIn(marks: readonly string[]): CalendarEvent["doubt"] {
   for (const [kind, sign] of SIGNS) {
-    for (const mark of marks) {
+    const whole = marks.find((mark) => sign.exec(labelOf(mark))?.[0] === labelOf(mark));
+    if (whole !== undefined) return { kind, text: whole.trim() };
+    for (const mark of marks.map(labelOf)) {
       const found = sign.exec(mark);
       if (found === null) continue;
       const [text] = found;
@@ -55,6 +62,7 @@ function signInDescription(heading: string, advice: string): CalendarEvent["doub
   const isHidable = heading !== "" && advice.includes("Google") && advice.includes(">");
   if (isHidable || /^(?:\w+ )?observance$/i.test(heading))
     return { kind: "observance", text: heading };
+  if (HALF_DAY.exec(labelOf(heading))?.index === 0) return signIn([heading]);
   if (REGIONAL.test(heading)) return { kind: "regional", text: heading };
   if (/^observance in\b/i.test(heading)) return { kind: "observance", text: "Observance in*" };
   if (/^public holiday in\b/i.test(heading))

@@ -62,12 +62,26 @@ function eventsIn(name: string, file: Decoded, now: number): CalendarEvent[] | R
 /** A folded text of YAML has all lines in one. A single date may be a part of the name. */
 const JOINED = /\d{4}-\d\d-\d\d (?:#|\d{4}-\d\d-\d\d)/;
 
+/** Empty for a line that is only a mistyped date. */
+function conversionHint(name: string, line: string): string {
+  const [text = ""] = line.split("#");
+  const formats = {
+    JSON: /^\s*[[{]/.test(text),
+    CSV: /\.[ct]sv$/i.test(name) || /\S[,;\t|]\S/.test(text),
+    "a list in another format": /\p{L}{3}|\d[./]\d\d?[./]\d/u.test(text),
+  };
+  const [format] = Object.entries(formats).find(([, fits]) => fits) ?? [];
+  return format === undefined
+    ? ""
+    : `. The file looks like ${format}, which lockedcron calendar converts`;
+}
+
 function datesIn(name: string, { text, isGuessed }: Decoded): CalendarEvent[] | Refusal {
   const read = readDateLines(text);
   if ("wrongLine" in read) {
     const hint = /^BEGIN:VCALENDAR/i.test(read.line)
       ? ". The name of an iCalendar file must end with .ics"
-      : "";
+      : conversionHint(name, read.line);
     const message = `line ${read.wrongLine} of ${name} is not ${DATE_FORMS}${hint}`;
     return { ok: false, message, line: read.line };
   }

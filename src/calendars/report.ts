@@ -106,7 +106,7 @@ export function daysOf(events: readonly CalendarEvent[], now: number): string[] 
 }
 
 /** Whole days as spec.excludes has them, with both ends. */
-function periodText({ from, to }: Period, isReading: boolean): string {
+export function periodText({ from, to }: Period, isReading: boolean): string {
   const shown = (at: number, length: number): string => formatInstant(at * 1000).slice(0, length);
   if (!isReading) return `${shown(from, 20)}/${shown(to, 20)}`;
   if (from % SECONDS_PER_DAY !== 0 || to % SECONDS_PER_DAY !== 0)
