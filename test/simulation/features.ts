@@ -178,6 +178,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   next: READS,
   lint: READS,
   convert: READS,
+  calendar: READS,
   completion: READS,
   list: READS,
   status: READS,

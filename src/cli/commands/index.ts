@@ -7,6 +7,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "next", summary: "show the next scheduled times of a schedule", load: async () => (await import("./next/index.ts")).next },
     { name: "lint", summary: "find mistakes in manifests", load: async () => (await import("./lint/index.ts")).lint },
     { name: "convert", summary: "turn CronJobs into LockedCronJobs, and back", load: async () => (await import("./convert/index.ts")).convert },
+    { name: "calendar", summary: "turn a published list of holidays into a calendar", load: async () => (await import("./calendar/index.ts")).calendar },
     { name: "completion", summary: "complete commands, flags and names in your shell", load: async () => (await import("./completion/index.ts")).completion },
   ],
   "Your LockedCronJobs": [

@@ -1,0 +1,143 @@
+/** Which columns have the dates and the names, and which divide the rows into groups that the user must choose from. */
+import { shellWord } from "../../../base/text.ts";
+import { excludedTimes, labelOf, matcherOf } from "../../../domain/schedule/index.ts";
+import { quote } from "../../framework/command.ts";
+import { findDate, weekdayOf } from "./spellings.ts";
+import {
+  cellOf,
+  columnNamed,
+  columnsOf,
+  distinct,
+  listed,
+  METADATA,
+  SECTION,
+  valuesOf,
+  type Row,
+} from "./table.ts";
+
+const REGION =
+  /region|state|countr|count(?:y|ies)|division|jurisdiction|province|canton|land$|exchange|market$|currenc/i;
+const KIND = /type|kind|status|categor|clos|open|session|hours|half/i;
+const NAME = /name|title|summary|^nom|名/i;
+/** These describe a holiday, and do not say for whom it is one. */
+const REMARK =
+  /note|remark|comment|descr|info|url|link|source|week|year|month|^(?:day|bunting|fixed)$/i;
+const YES_OR_NO = /^(?:true|false|yes|no|[ynx01]|)$/i;
+const EVERYWHERE = /^(?:all|national|nationwide|)$/i;
+
+/** A cell may list several regions. In "all except A, B" they mean the opposite. */
+const itemsOf = (cell: string): string[] =>
+  /except|excl/i.test(cell) ? [cell] : cell.split(/ ?[,;|] ?/);
+
+/** Several values for one column are alternatives. @returns also the columns that are decided */
+export function rowsWhere(
+  all: Row[],
+  where: readonly string[],
+  notes: string[],
+): [Row[], string[]] {
+  const byColumn = Map.groupBy(where, (text) =>
+    columnNamed(all, text.split("=")[0] ?? "", "--where"),
+  );
+  const times = excludedTimes({ readings: [], instants: [] });
+  const decided = [...byColumn.keys()];
+  let rows = all;
+  for (const [column, texts] of byColumn) {
+    const values = valuesOf(all, column);
+    const wanted = new Set(
+      texts.flatMap((text) => {
+        const matches = matcherOf(text.slice(text.indexOf("=") + 1));
+        const found = values.filter((name) =>
+          matches({ name, times, labels: [name, ...itemsOf(name)].map(labelOf) }),
+        );
+        if (found.length > 0) return found;
+        throw new Error(
+          `--where ${quote(text)} matches no row. Choose from ${listed(distinct(values.flatMap(itemsOf)))}`,
+        );
+      }),
+    );
+    const isRegion = REGION.test(column) && !values.every((value) => YES_OR_NO.test(value));
+    const { taken = [], left = [] } = Object.groupBy(rows, (row) =>
+      wanted.has(cellOf(row, column)) || (isRegion && EVERYWHERE.test(cellOf(row, column)))
+        ? "taken"
+        : "left",
+    );
+    if (left.length > 0)
+      notes.push(
+        `left ${left.length} of ${rows.length} rows, whose ${quote(column)} is ${listed(valuesOf(left, column))}`,
+      );
+    // In Nager.Date's files, "global" only repeats that a row has no region.
+    if (isRegion && values.includes("")) decided.push("global");
+    rows = taken;
+  }
+  return [rows, decided];
+}
+
+/** Names such as "1 May" and opening times count only where no column has whole dates. */
+export function dateColumns(rows: readonly Row[]): string[] {
+  const columns = columnsOf(rows).filter((column) => column !== SECTION && !METADATA.test(column));
+  const found = (isStrict: boolean): string[] =>
+    columns.filter((column) => {
+      const dates = valuesOf(rows, column)
+        .filter((cell) => /[\p{L}\d]/u.test(cell))
+        .map(findDate);
+      const leading = dates.filter(
+        (date) => date?.before === "" && !(isStrict && /^[T ]\d/.test(date.after)),
+      );
+      return leading.some((date) => date?.hasYear) || leading.length > dates.length / 2;
+    });
+  const strict = found(true);
+  return strict.length > 0 ? strict : found(false);
+}
+
+/** The columns that may say more of a day than its date does, the one with its name first. */
+export function textColumns(rows: readonly Row[], dates: readonly string[]): [string, ...string[]] {
+  const columns = columnsOf(rows).filter(
+    (column) =>
+      (!dates.includes(column) &&
+        !METADATA.test(column) &&
+        !valuesOf(rows, column).every(
+          (cell) => cell === "" || /^\d{4}$/.test(cell) || weekdayOf(cell) !== undefined,
+        )) ||
+      column === SECTION,
+  );
+  const count = (column: string): number =>
+    valuesOf(rows, column).filter((cell) => /\p{L}{2}/u.test(cell) && !YES_OR_NO.test(cell)).length;
+  const names = columns
+    .filter(
+      (column) =>
+        column !== SECTION && !REGION.test(column) && !KIND.test(column) && count(column) > 0,
+    )
+    .toSorted((a, b) => count(b) - count(a));
+  const name = names.find((column) => NAME.test(column)) ?? names[0] ?? "";
+  return [name, ...columns.filter((column) => column !== name)];
+}
+
+/** Refuses a column of regions or of kinds of days. Under an unknown header, values that repeat show it. */
+export function requireOneGroup(
+  rows: readonly Row[],
+  column: string,
+  name: string,
+  date: string,
+): void {
+  const values = valuesOf(rows, column);
+  if (distinct(values.map(labelOf)).length < 2) return;
+  const pairs = (other: string): number =>
+    distinct(rows.map((row) => `${cellOf(row, other)}\n${cellOf(row, column)}`)).length;
+  const isText = column === name || NAME.test(column) || REMARK.test(column);
+  const isGroup =
+    column === SECTION ||
+    REGION.test(column) ||
+    KIND.test(column) ||
+    (isText
+      ? column === name &&
+        values.length <= rows.length / 2 &&
+        pairs(date) > 1.25 * valuesOf(rows, date).length
+      : values.every((value) => YES_OR_NO.test(value)) ||
+        values.length < 0.75 * (name === "" ? rows : valuesOf(rows, name)).length ||
+        (values.length < rows.length && pairs(date) > 1.25 * valuesOf(rows, date).length));
+  if (!isGroup) return;
+  const items = column === SECTION ? values : distinct(values.flatMap(itemsOf));
+  throw new Error(
+    `its rows differ in the column ${quote(column)}: ${listed(items)}. Choose your days off with --where ${shellWord(`${column}=VALUE`)}, or take all with --where ${shellWord(`${column}=*`)}`,
+  );
+}

@@ -1,0 +1,179 @@
+/** The rows of CSV and of plain text, without titles, comments and footnotes. */
+import { parse } from "csv-parse/sync";
+import { describe } from "../../../calendars/doubts.ts";
+import { quote } from "../../framework/command.ts";
+import { beginsWithDate, findDate, rangeEnd } from "./spellings.ts";
+import { METADATA, SECTION, tidy, wrongRow, type Row } from "./table.ts";
+
+interface Line {
+  number: number;
+  cells: string[];
+}
+
+const isYear = (text: string): boolean => /^(?:19|20)\d\d$/.test(text);
+const filled = ({ cells }: Line): string[] => cells.filter((cell) => cell !== "");
+const isComment = (text: string): boolean => /^(?:#|\/\/|\*|†|\(?\d\) )/.test(text);
+
+function split(text: string, delimiter: string): Line[] | undefined {
+  const lines: Line[] = [];
+  try {
+    parse(text, {
+      delimiter,
+      ltrim: delimiter !== "\t",
+      relax_quotes: true,
+      relax_column_count: true,
+      on_record(cells: string[], { lines: last }): null {
+        const [, ...more] = cells.join(delimiter).split("\n");
+        // A stray quote would join the next holidays into one name.
+        if (more.some(beginsWithDate)) throw new Error("stray quote");
+        lines.push({
+          number: last - more.length,
+          cells: cells.map((cell) => tidy(cell).replace(/^(`|\*\*)(.+)\1$/, "$2")),
+        });
+        return null;
+      },
+    });
+    return lines;
+  } catch {
+    return undefined;
+  }
+}
+
+/** Text before the date puts the date into the second column, so that a remark differs from the list. */
+function splitAtDate(line: string): string[] {
+  const text = tidy(line).replace(/^[-•] /, "");
+  const date = findDate(text);
+  // Digits beside a date may be more days, as in "24-26 December".
+  if (
+    date === undefined ||
+    /\d(?:\W|st|nd|rd|th|and|to)*$/.test(date.before) ||
+    (/^(?:\S?| ?(?:[-–&,]|and|to) ?)\d/.test(date.after) && !rangeEnd(date))
+  )
+    return [text];
+  const { after } = rangeEnd(date) ?? date;
+  const cells = [
+    date.before.replace(/[-–—:,;" ]+$/, ""),
+    text.slice(date.before.length, text.length - after.length),
+    after.replace(/^[-–—:#,;" ]+/, ""),
+  ];
+  return cells.filter((cell) => cell !== "");
+}
+
+/** The separator is the one that gives the most lines a date in a cell of its own. */
+function linesOf(text: string): Line[] {
+  const plain = text.split("\n").map((line, i) => ({ number: i + 1, cells: splitAtDate(line) }));
+  const dated = plain.filter(({ cells }) => cells.some(findDate));
+  const withYear = new Set(
+    dated
+      .filter(({ cells }) => cells.some((cell) => findDate(cell)?.hasYear))
+      .map(({ number }) => number),
+  );
+  let best = { lines: plain, score: dated.length / 2 - 0.5 };
+  for (const delimiter of ["\t", ";", "|", ","].filter((one) => text.includes(one))) {
+    const lines = split(text, delimiter);
+    if (
+      lines === undefined &&
+      text.split(delimiter).length > dated.length &&
+      best.lines === plain &&
+      delimiter === ","
+    )
+      throw new Error('its quotes do not pair up. Close each ", or save it as CSV again');
+    const score = (lines ?? []).filter(
+      ({ number, cells }) =>
+        cells.length > 1 &&
+        cells.some((cell) => {
+          const date = findDate(cell);
+          // A comma may be that of "January 1, 2027".
+          return (
+            date?.before === "" &&
+            (date.hasYear || delimiter !== "," || !withYear.has(number)) &&
+            /^\W*(?:$|\(|T?\d)/.test(date.after)
+          );
+        }),
+    ).length;
+    if (lines !== undefined && score > Math.max(0, best.score)) best = { lines, score };
+  }
+  return best.lines.filter(({ cells }) => /[\p{L}\d]/u.test(cells.join("")));
+}
+
+export function textRows(text: string, skip: readonly string[], notes: string[]): Row[] {
+  const lines = linesOf(text.replaceAll(/\r{1,2}\n?/g, "\n"));
+  const isLeft = (line: Line): boolean =>
+    skip.includes(String(line.number)) || METADATA.test(filled(line).join(" "));
+  const dated = new Set(
+    lines.filter(
+      (line) => !isLeft(line) && !isComment(line.cells[0] ?? "") && line.cells.some(beginsWithDate),
+    ),
+  );
+  const [first, last] = [[...dated][0]?.number ?? 0, [...dated].at(-1)?.number ?? 0];
+  const [bare, ...more] = [...dated].filter((line) => filled(line).length === 1);
+  if (bare && more.length === 0 && dated.size > 2 && [first, last].includes(bare.number))
+    throw wrongRow(
+      `line ${bare.number}`,
+      filled(bare).join(""),
+      "may be the date of the file. Give it a name as the others have",
+    );
+  const above = lines.filter(
+    (line) => line.number < first && !isLeft(line) && !line.cells.some(findDate),
+  );
+  let header = above.findLast(
+    (line) => filled(line).length > 1 && !/\d[-/.]\d/.test(line.cells.join(" ")),
+  );
+  let [section, year]: [string, string | undefined] = ["", undefined];
+  const rows: Row[] = [];
+  for (const line of lines) {
+    const [place, words] = [`line ${line.number}`, filled(line).join(" ")];
+    if (dated.has(line)) {
+      rows.push(...rowsOf(line, header?.cells ?? [], section, year));
+      continue;
+    }
+    notes.push(`left ${place}: ${quote(words)}`);
+    if (isLeft(line)) continue;
+    const isInside = line.number > first && line.number < last;
+    if (line.cells.some(isYear) && filled(line).length > 1 && filled(line).slice(1).every(isYear)) {
+      [header, section] = [line, filled(line).find((cell) => !isYear(cell)) ?? section];
+    } else if (header !== undefined && words === filled(header).join(" ")) continue;
+    else if (
+      isComment(words) &&
+      !describe({ name: words, kinds: [], description: "" }, false).doubt
+    )
+      continue;
+    else if (
+      !isComment(words) &&
+      line.number > (header?.number ?? 0) &&
+      (findDate(words) || /\d[-/.]\w+[-/.]\d/.test(words) || (isInside && filled(line).length > 1))
+    ) {
+      throw wrongRow(place, words, "has no date that can be read. Write it as 2027-12-24");
+    } else {
+      const years = words.match(/\b(?:19|20)\d\d(?:[-/]\d+)?\b/g) ?? [];
+      if (years.length > 0)
+        year = isYear(years.join(",")) && !findDate(words) ? years[0] : undefined;
+      section = tidy(words.replaceAll(/\b\d{4}\b/g, "")) || section;
+    }
+  }
+  return rows;
+}
+
+/** A table with a column for each year gives a row for each year. */
+function rowsOf(line: Line, header: readonly string[], section: string, year?: string): Row[] {
+  const place = `line ${line.number}`;
+  const cells = line.cells.map((cell, i): [string, string] => {
+    const name = header[i] ?? "";
+    return [
+      name === "" || name === SECTION || header.indexOf(name) < i ? String(i + 1) : name,
+      cell,
+    ];
+  });
+  cells.push([SECTION, section]);
+  if (!header.some(isYear)) return [{ place, cells: new Map(cells), year }];
+  if (line.cells.length !== header.length)
+    throw wrongRow(
+      place,
+      line.cells.join(" "),
+      "does not fit the years of the header. Give it as many cells",
+    );
+  const others = cells.filter(([name]) => !isYear(name));
+  return cells
+    .filter(([name, cell]) => isYear(name) && !/^\W*(?:n\/a)?$/i.test(cell))
+    .map(([name, cell]) => ({ place, cells: new Map([...others, ["date", cell]]), year: name }));
+}
