@@ -25,7 +25,7 @@ spec:
      - {name: Timezone, type: string, jsonPath: "..['spec.timeZone','status.cronJob.timeZone']", description: Time zone of the schedule}
      - {name: Suspend, type: string, jsonPath: '.status.conditions[?(@.type=="Suspended")].status', description: Whether new runs are stopped}
      - {name: Active, type: integer, jsonPath: .status.activeCount, description: Active Jobs}
-     - {name: Last Schedule, type: date, jsonPath: .status.lastScheduleTime, description: Time since the latest scheduled time that has started}
+     - {name: Last Schedule, type: date, jsonPath: ".status['lastEarlyTime','lastScheduleTime']", description: "Time since the latest scheduled time that has started, or since its earlier moved time"}
      - {name: Age, type: date, jsonPath: .metadata.creationTimestamp, description: Time since the object was created}
      - {name: Next, type: string, jsonPath: .status.nextScheduleTime, description: When the next run is due}
      - {name: Ready, type: string, jsonPath: '.status.conditions[?(@.type=="Ready")].status', description: Whether the manifest has no mistake}
@@ -2998,6 +2998,7 @@ spec:
             scheduledTime: {description: Its unmoved time., type: string, format: date-time}
             time: {description: When it is due., type: string, format: date-time}
           x-kubernetes-list-type: atomic
+         lastEarlyTime: {description: "Only if businessDays has moved the run of lastScheduleTime to an earlier time: that time.", type: string, format: date-time}
          resolvedSchedules:
           description: The schedules as the operator reads them, with a number for each H. Absent when spec says the same.
           type: array

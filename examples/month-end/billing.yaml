@@ -3,7 +3,7 @@
 #   kubectl create secret generic billing --from-literal=PGHOST=... (and PGUSER, PGPASSWORD, PGDATABASE)
 #   kubectl apply -f examples/month-end/
 # To bill October and November 2026 now, or again after rows have come late:
-#   lockedcron backfill book --from 2026-11-01T00:00:00+01:00 --to 2026-12-01T00:00:00+01:00 --downstream
+#   lockedcron backfill book --from 2026-11-01 --to 2026-12-01 --downstream
 # To repeat only the months that are not done, and to prove that each is done once:
 #   lockedcron retry book --all --downstream --wait
 #   lockedcron history invoice --periods --check
@@ -13,6 +13,7 @@ metadata:
   name: book
 spec:
   # The scheduled time stays the first of the month, so the period is a calendar month.
+  # If you let runs move to an earlier day, see docs/schedules.md#periods-of-moved-runs.
   schedule: "0 0 1 * *"
   timeZone: Europe/Berlin
   businessDays: { roll: Following, offset: 2 }

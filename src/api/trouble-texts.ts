@@ -13,7 +13,7 @@ export const TROUBLE: Rows = {
   ],
   CalendarDoubtful: [
     "A calendar in `excludes` has events that may be working days, or that have a mistake. No run starts during them.",
-    "[Choose the events](../schedules.md#choose-events) that count, or correct the file. `lockedcron lint` names them.",
+    "[Choose the events](../calendars.md#choose-events) that count, or correct the file. `lockedcron lint` names them.",
   ],
   CalendarOutdated: [
     "A calendar in `excludes` was edited, and the operator could not read it to its end. The dates from before the edit still count.",
@@ -21,11 +21,11 @@ export const TROUBLE: Rows = {
   ],
   CalendarRunsOut: [
     "A calendar in `excludes` ends within 30 days, or has ended. Later runs start on holidays too.",
-    "Ask your administrator to [add the next days](../schedules.md#when-a-calendar-runs-out).",
+    "Ask your administrator to [add the next days](../calendars.md#when-a-calendar-runs-out).",
   ],
   CalendarUnavailable: [
     "A calendar in `excludes` does not exist or cannot be read, or `only` chooses none of its events. No run starts.",
-    "Ask your administrator for the [calendar](../schedules.md#not-on-holidays). The message says what is wrong.",
+    "Ask your administrator for the [calendar](../calendars.md#not-on-holidays). The message says what is wrong.",
   ],
   ClockSkew: [
     "The clock of this replica is wrong by 30 seconds or more. It starts no runs.",

@@ -151,7 +151,9 @@ describe("lockedcron next", () => {
     expect(error).toContain("--schedul is not a flag of this command. Did you mean --schedule?");
     expect(error).toContain("--schedule is missing");
     expect(error).toContain('--count: "0" is not a whole number from 1 to 10000');
-    expect(error).toContain('--after: "soon" is not a time such as 2026-');
+    expect(error).toContain(
+      '--after: "soon" is not a time, or does not exist. Write it like 2027-',
+    );
   });
 
   test("a schedule and a zone that are not valid are wrong flags too", async () => {

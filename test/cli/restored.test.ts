@@ -264,7 +264,7 @@ it.each([
   ["report --start", "Choose the times in one way"],
   ["report --start --all --run 2026-01-01T00:00:00Z", "Choose the times in one way"],
   ["--start --all", "NAME is missing"],
-  ["report --start --run yesterday", '--run: "yesterday" is not a time'],
+  ["report --start --run monday", '--run: "monday" is not a time'],
   ["report --start --from 2026-01-02T00:00:00Z --to 2026-01-01T00:00:00Z", "Swap them"],
   ["report --run 2026-01-01T00:00:00Z", "--run works only with --start"],
   ["report --start --dismiss", "--start and --dismiss do not go together"],

@@ -12,7 +12,7 @@ test.each([
   ["suspend --cluster", "--operator-namespace is missing. Add --operator-namespace"],
   ["resume a --operator-namespace b", "--operator-namespace works only with --cluster."],
   ["resume --cluster --operator-namespace b --note c", "--note does not work with --cluster."],
-  ["suspend a --until noon", '--until: "noon" is not a time such as 2027-01-04T06:00:00Z, nor'],
+  ["suspend a --until noon", '--until: "noon" is not a time such as 2027-01-04T06:00, nor'],
   ["suspend a --until 2020-01-01T00:00:00Z", '--until: "2020-01-01T00:00:00Z" has passed.'],
   [`suspend a --note ${"x".repeat(201)}`, "--note: write one line of at most 200 characters."],
 ])("lockedcron %s is refused with a way out", async (words, problem) => {

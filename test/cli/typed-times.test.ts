@@ -1,6 +1,7 @@
+import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { looksLikeTime, readTypedTime } from "../../src/client/time/read.ts";
-import { call } from "../../tools/lab/call.ts";
+import { call, lockedCronJob } from "../../tools/lab/call.ts";
 
 /** It is 1 January in Berlin already. */
 const now = Date.parse("2026-12-31T23:30:00Z");
@@ -31,11 +32,11 @@ it.each([
 });
 
 it.each(["America/Santiago", "America/Havana", "Africa/Cairo", "Australia/Lord_Howe"])(
-  "each day of 2026 in %s begins and ends where Intl says",
+  "each day of 2023 in %s begins and ends where Intl says",
   (timeZone) => {
     const { format } = new Intl.DateTimeFormat("sv", { timeZone });
     for (let day = 1; day <= 365; day++) {
-      const date = new Date(Date.UTC(2026, 0, day)).toISOString().slice(0, 10);
+      const date = new Date(Date.UTC(2023, 0, day)).toISOString().slice(0, 10);
       const { from, to } = read(date, timeZone);
       expect([from - 1, from, to, to + 1].map((time) => format(time) === date)).toEqual([
         false,
@@ -84,4 +85,17 @@ it("next --after a month begins with the next one in the schedule's zone", async
     "--count=1",
   ]);
   expect(out).toContain("2027-01-01T00:00:00+01:00");
+});
+
+it("the manual's table of moved periods has the dates of next -f", async () => {
+  const job = lockedCronJob('schedule: "0 18 L * *"', "businessDays: { roll: Preceding }");
+  const { out } = await call(["next", "-f", "-", "-o=json", "--after=2026-12", "--count=3"], job);
+  const rows = (JSON.parse(out) as Record<string, string>[]).map((run) =>
+    [run.previousTime, run.scheduledTime, run.previousMovedTime, run.movedTime]
+      .map((time) => new Date(time!).toUTCString().slice(0, 11).replace(",", ""))
+      .join(" | "),
+  );
+  expect(readFileSync("docs/schedules.md", "utf8").replaceAll(/ +/g, " ")).toContain(
+    `| ${rows.join(" |\n| ")} |`,
+  );
 });

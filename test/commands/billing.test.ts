@@ -110,10 +110,10 @@ describe.concurrent("billing by the calendar", () => {
     await nextIs(-1);
     await close(`${date(-3)}/${date(0)}`);
     expect(await outcomes("moved-too", 1)).toEqual(["Succeeded"]);
-    await close(`${date(-2)}/${date(0)}`);
-    await until("the status has the new day", async () =>
-      (await site.get("moved")).status?.movedTimes?.[0]?.time.startsWith(date(-3)),
-    );
+    // The next run moves too, which shows that the operator has the edit.
+    await close(`${date(-2)}/${date(0)}\n${date(20)}/${date(70)}`);
+    await nextIs(19);
+    expect((await site.get("moved")).status?.movedTimes?.[0]?.time).toContain(date(-4));
     expect(await variablesOf("moved")).toMatchObject([
       { SCHEDULED_TIME: tick.toISOString(), SCHEDULED_DATE: date(0) },
     ]);

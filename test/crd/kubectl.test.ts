@@ -384,6 +384,22 @@ describe("an object with a status", () => {
     expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed"]);
   });
 
+  test("shows the age of a run that started before its scheduled time, and of any other", async () => {
+    const daysAgo = (days: number) =>
+      new Date(Date.now() - days * 86_400_000 - 60_000).toISOString();
+    const ages = [];
+    for (const [lastEarlyTime, days] of [
+      [daysAgo(10), -2],
+      [null, 20],
+    ] as const) {
+      await patchStatus({ lastEarlyTime, lastScheduleTime: daysAgo(days) });
+      ages.push(
+        columns(await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`, "--no-headers"]))[5],
+      );
+    }
+    expect(ages).toEqual(["10d", "20d"]);
+  });
+
   test("shows the holder of the lock and the token on demand", async () => {
     const wide = await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`, "--output=wide"]);
     const [header, row] = wide.trim().split("\n");

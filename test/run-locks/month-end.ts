@@ -29,7 +29,7 @@ const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
 
 export function monthEnd(scene: () => Scene): void {
   describe("examples/month-end", () => {
-    it("books each row once, through a failure, a drain, a backfill and a repair of all open months", async () => {
+    it("books each row once, through a failure, a drain, a backfill, a repair of all open months, and runs on the last business day", async () => {
       await using own = await openScene({ within: scene(), namespace: NAMESPACE });
       const { cluster } = own;
       const kubectl = (args: string[], stdin = "") =>
@@ -47,13 +47,7 @@ export function monthEnd(scene: () => Scene): void {
         );
       const backfill = async (from: string): Promise<void> => {
         expect(
-          await command(
-            "backfill",
-            "book",
-            `--from=${from}T00:00:00+01:00`,
-            "--to=2025-12-01T00:00:00+01:00",
-            "--downstream",
-          ),
+          await command("backfill", "book", `--from=${from}`, "--to=2025-12-01", "--downstream"),
         ).toMatchObject({ code: 0 });
       };
 
@@ -136,6 +130,50 @@ export function monthEnd(scene: () => Scene): void {
       expect(await postgres.sql("SELECT total FROM invoice ORDER BY invoice_date LIMIT 3")).toBe(
         "6\n7\n8",
       );
+
+      // On the last business day, the rows of each hour arrive as they would. 31 August 2025 is a Sunday.
+      const unbookedBy = async (
+        name: string,
+        variables: (text: string) => string,
+      ): Promise<string> => {
+        const [book = ""] = example("billing.yaml").split("---");
+        await kubectl(
+          ["apply", "-f", "-"],
+          variables(book)
+            .replace("name: book", `name: ${name}`)
+            .replace("0 0 1 * *", "0 18 L * *")
+            .replace("Following, offset: 2", "Preceding")
+            .replace("  businessDays:", past),
+        );
+        await postgres.sql("TRUNCATE offer, booking, usage");
+        const months = [
+          ["2025-08", "2025-07-31 18:00+02", "2025-08-29 17:00+02", "2025-01-01"],
+          // The calendar gets the day of the first run afterwards.
+          ["2025-09", "2025-08-29 18:00+02", "2025-09-30 17:00+02", "2025-08-29"],
+        ];
+        for (const [index, [month, first, last, days]] of months.entries()) {
+          await kubectl(["patch", "configmap", "bank-holidays", `-p={"data":{"days":"${days}"}}`]);
+          await postgres.sql(
+            `INSERT INTO usage (customer, used_at, amount) SELECT 'a', generate_series(timestamptz '${first}', '${last}', '1 hour'), 1`,
+          );
+          await command("backfill", name, `--from=${month}`, `--to=${month}`);
+          expect((await outcomes(name, index + 1)).at(-1)).toBe("Succeeded");
+        }
+        expect(await postgres.sql("SELECT count(*) - count(DISTINCT usage_id) FROM offer")).toBe(
+          "0",
+        );
+        return postgres.sql(
+          "SELECT count(*) FROM usage WHERE id NOT IN (SELECT usage_id FROM booking)",
+        );
+      };
+      expect(await unbookedBy("unmoved", (text) => text)).toBe("48");
+      expect(
+        await unbookedBy("moved", (text) =>
+          text
+            .replaceAll("PREVIOUS_TIME", "PREVIOUS_MOVED_TIME")
+            .replace("SCHEDULED_TIME", "MOVED_TIME"),
+        ),
+      ).toBe("0");
     });
   });
 }

@@ -49,3 +49,6 @@
 - why: After a run that businessDays had moved to an earlier day, the column showed `<invalid>`. It is the same for all other runs.
   entries:
     - "v1alpha1 LockedCronJob column Last Schedule = .status.lastScheduleTime"
+- why: The names of people stay in the cluster. No release has sent this field.
+  entries:
+    - 'CloudEvent: example.data.stoppedBy.unverifiedUser = "bob"'

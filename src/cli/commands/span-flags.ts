@@ -1,5 +1,5 @@
 /** `--from` and `--to` of the commands that take a day or a time. */
-import { readTypedTime, TIME_FORMS, timeProblem } from "../../client/time/read.ts";
+import { instantIn, readTypedTime, TIME_FORMS, timeProblem } from "../../client/time/read.ts";
 import type { Call, Flag, Mistake } from "../framework/command.ts";
 
 export const SPAN_FLAGS: readonly Flag[] = [
@@ -27,6 +27,8 @@ export const notATime = (flag: string, text: string | undefined, now: number): M
 export function rangeProblems({ from, to }: Call["values"], now: number): Mistake[] {
   const problems = [notATime("from", from, now), notATime("to", to, now)];
   if (from === undefined || to === undefined || problems.some(Boolean)) return problems;
+  // Only the job's zone can order a local time and one with an offset.
+  if ((instantIn(from, now) === null) !== (instantIn(to, now) === null)) return [];
   // The two zones that are furthest from UTC, so the order is wrong in each zone.
   const isSwapped = ["Etc/GMT+12", "Etc/GMT-14"].every(
     (timeZone) =>

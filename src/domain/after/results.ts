@@ -75,7 +75,9 @@ export function resultsOf(
       (ledger &&
         previousTime({ owner, ledger, schedule: own ?? NO_TIMES, past: recorded }, tick)) ??
       null,
-    fixedMove: (tick: number): number => fixedMove(ledger ?? {}, own ?? NO_TIMES, tick),
+    ...(ledger?.movedTimes && {
+      fixedMove: (tick: number): number => fixedMove(ledger, own ?? NO_TIMES, tick),
+    }),
     origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,
     subMinute: true,

@@ -12,8 +12,8 @@ import { isOfTrigger, requestOf, runsAtWork } from "./retries.ts";
 const NEWEST_KEPT = 64;
 
 /** Also after spec.businessDays is removed, so that the next period begins where the last one ended. */
-export const hasMovedPeriods = ({ movedTimes }: Ledger, { isMoved }: Schedule): boolean =>
-  isMoved || movedTimes !== undefined;
+export const hasMovedPeriods = ({ movedTimes }: Ledger, schedule: Schedule): boolean =>
+  schedule.isMoved || (schedule.fixedMove ?? movedTimes) !== undefined;
 
 /**
  * The stored moved time of a tick, or else that of the schedule, in order with the stored ones.

@@ -1,5 +1,6 @@
 /** Commands with the dates of a team in Berlin, where each midnight is on the day before in UTC. */
 import { expect, it } from "vitest";
+import { blocksOf } from "../../../tools/docs/blocks.ts";
 import { withJobs, type World } from "./world.ts";
 import { skipTo, statesOf } from "./open-times.ts";
 
@@ -32,7 +33,6 @@ async function onTerminal(w: World, line: string, answer: string) {
 
 it.each([
   "backfill book --from 2027-03-01 --to 2027-03-31",
-  "backfill book --from 2027-03 --to 2027-03",
   "retry book --run 2027-03-01",
   "retry book --run 2027-03-01T00:00",
   "retry book --from 2027-03 --to now",
@@ -44,6 +44,15 @@ it.each([
     expect(await w.ask("confirm mail --run 2027-03")).toContain("2027-03-01T00:00:00+01:00");
   }),
 );
+
+const shown = blocksOf("docs/schedules.md").find(({ text }) => text.includes("backfill"))!;
+
+it("a backfill of a month prints what the manual shows", () =>
+  withQuarter(async (w) => {
+    expect(await w.ask(shown.text.trim().replace("lockedcron ", ""))).toBe(shown.output);
+    await w.wait();
+    expect(w.periods("book").slice(3)).toEqual(["01-31T23:00 02-28T23:00"]);
+  }));
 
 it("backfill asks on a terminal before it repeats a success or starts over 100 runs, unless the call is a released one", () =>
   withQuarter(async (w) => {

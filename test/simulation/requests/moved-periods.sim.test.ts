@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { NAMESPACE } from "../../../src/api/names.ts";
+import { NAMESPACE } from "../world/replicas.ts";
 import { withJobs } from "./world.ts";
 import { skipTo } from "./open-times.ts";
 import { resources } from "../../../src/kube/kinds.ts";

@@ -270,7 +270,7 @@ it("history says what it has forgotten, and still has an open time of that span"
     await w.until("12:02:15");
     w.api.delete("histories", w.keyOf("load"));
     expect((await w.run("history load --to 2027-01-14T12:00:30Z")).error).toBe(
-      "No record matches.\nThe records begin at 2027-01-14T12:00:40Z. Earlier runs are forgotten.\n",
+      "No record matches.\nThe records begin at 2027-01-15T01:00:40+13:00. Earlier runs are forgotten.\n",
     );
     expect((await statesOf(w, "load", "--to 2027-01-15")).slice(0, 4)).toEqual([
       "Failed",

@@ -110,9 +110,9 @@ async function logsOfRun(cluster: Cluster, typed: Call, io: Io): Promise<ExitCod
 
 async function withRunNamed(cluster: Cluster, call: Call, now: number): Promise<Call> {
   const { run: text } = call.values;
-  if (text === undefined || !looksLikeTime(text)) return call;
+  if (text === undefined || !looksLikeTime(text) || parseInstant(text) !== null) return call;
   const known = await read(cluster, call);
-  const runs = [...known.past, ...known.runs].map(({ tick, outcome }) => ({
+  const runs = [...known.runs, ...known.past].map(({ tick, outcome }) => ({
     tick,
     state: outcome,
   }));
