@@ -8,7 +8,7 @@ import { askAbout } from "./login/about.ts";
 import { showSignedIn } from "./login/signed-in.tsx";
 import { signIn } from "./login/sign-in.tsx";
 import { followToken, storedToken, takeToken } from "./login/token.ts";
-import { timeText, zonedTimeText } from "./parts/time.tsx";
+import { zonedTimeText } from "./parts/time.tsx";
 import { LOGIN_REQUIRED } from "../client/about.ts";
 import { setReader } from "../client/reader.ts";
 import { hasReason } from "../kube/errors.ts";

@@ -9,7 +9,7 @@ import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
 import { Expired, OtherClusters } from "./notices.tsx";
 import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
-import { timeText, zonedTimeText } from "../parts/time.tsx";
+import { zonedTimeText } from "../parts/time.tsx";
 import { setReader } from "../../client/reader.ts";
 
 /** page.css; see tools/ui/build.ts. */

@@ -1,17 +1,14 @@
 /** The recipe of docs/schedules.md#every-other-friday. Its ten years include 2032, which has 53 weeks. */
 import { expect, test } from "vitest";
+import { parse } from "yaml";
 import { readCalendar } from "../../../src/calendars/read.ts";
 import { listTimes } from "../../../src/domain/ledger/backlog.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import { calendarHealth } from "../../../src/domain/status/calendar-health.ts";
+import { blocksOf } from "../../../tools/docs/blocks.ts";
 
-const OFF_WEEKS = `BEGIN:VCALENDAR
-BEGIN:VEVENT
-DTSTART;VALUE=DATE:20270101
-RRULE:FREQ=WEEKLY;INTERVAL=2
-END:VEVENT
-END:VCALENDAR
-`;
+const recipe = blocksOf("docs/schedules.md").find(({ text }) => text.includes("weeks.ics"))!;
+const OFF_WEEKS: string = parse(recipe.text).data["weeks.ics"];
 const THURSDAYS = `BEGIN:VEVENT
 DTSTART;VALUE=DATE:20261224
 RRULE:FREQ=WEEKLY

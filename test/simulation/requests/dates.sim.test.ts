@@ -108,7 +108,7 @@ it("a day with several runs lists them, and each command chooses among the runs 
           code: 1,
           error: expect.stringMatching(choices),
         });
-      expect((await w.run("retry load --run yesterday")).error).toContain("has no run");
+      expect((await w.run("retry load --run tomorrow")).error).toContain("has no run");
       expect(await w.ask("skip night --run tomorrow")).toContain(
         "2027-01-15T00:00:00+01:00 is skipped",
       );

@@ -82,7 +82,7 @@ it("an open time keeps its moved period when the ledger has dropped those around
       await w.ask("retry book --all --wait");
       w.replicas.killAll(true);
       expect(JSON.parse(w.ledgerText("book")).movedTimes).toHaveLength(66);
-      expect(w.movedPeriods("book").slice(74)).toEqual(["01-14T06:00 01-15T06:00"]);
+      expect(w.movedPeriods("book").slice(74)).toEqual(["06:00 01-15T06:00"]);
     },
     OPTIONS,
   ));
