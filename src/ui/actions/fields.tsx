@@ -25,12 +25,15 @@ export function TimeField({ label, text, change, isRequired }: TimeFieldProps) {
           onInput={({ currentTarget }) => change(currentTarget.value)}
         />
       </label>
-      <input
-        type="date"
-        aria-label="Or choose a day"
-        value={/^\d{4}-\d\d-\d\d/.exec(text)?.[0] ?? ""}
-        onInput={({ currentTarget }) => change(currentTarget.value)}
-      />
+      <label class="picker">
+        Pick a day
+        <input
+          type="date"
+          onClick={({ currentTarget }) => currentTarget.showPicker()}
+          value={/^\d{4}-\d\d-\d\d/.exec(text)?.[0] ?? ""}
+          onInput={({ currentTarget }) => change(currentTarget.value)}
+        />
+      </label>
     </div>
   );
 }
