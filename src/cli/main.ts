@@ -12,7 +12,9 @@ process.stdout.on("error", (error: NodeJS.ErrnoException) => {
 /** The end of the input is an empty answer. */
 async function ask(question: string): Promise<string> {
   const { createInterface } = await import("node:readline");
-  process.stderr.write(question);
+  // The person may not see what goes to a pipe or a file.
+  if (process.stderr.isTTY) process.stderr.write(question);
+  else await (await import("node:fs/promises")).appendFile("/dev/tty", question);
   using lines = createInterface({ input: process.stdin });
   const { value = "" } = (await lines[Symbol.asyncIterator]().next()) as { value?: string };
   return value;
@@ -25,7 +27,7 @@ const exitCode = await runCli(process.argv.slice(2), {
       process.stdout.write(text, (error) => resolve(!error));
     }),
   isTerminal: process.stdout.isTTY,
-  ask: process.stdin.isTTY && process.stderr.isTTY ? ask : undefined,
+  ask: process.stdin.isTTY ? ask : undefined,
   error: (text) => void process.stderr.write(text),
   now: Date.now,
   env: process.env,

@@ -1,6 +1,6 @@
 import { symlink } from "node:fs/promises";
 import { expect, test } from "vitest";
-import { blockWith } from "../../tools/docs/blocks.ts";
+import { blocksOf, blockWith } from "../../tools/docs/blocks.ts";
 import { call } from "../../tools/lab/call.ts";
 import { calendar, CLOSED, folderWith, job, PAY, together } from "./given-files.ts";
 
@@ -72,4 +72,27 @@ test("lint guesses no field of a pod", async () => {
 test("the call in the manual finds nothing", async () => {
   const words = blockWith("docs/manifests.md", "lockedcron lint").trim().split(" ");
   expect(await call(words.slice(1))).toMatchObject({ code: 0, out: "" });
+});
+
+test("lint warns if businessDays would move the Fridays that a calendar is to leave out", async () => {
+  const weekly = job(
+    "pay",
+    'schedule: "0 6 * * FRI"',
+    "businessDays: {}",
+    "excludes: [{ calendar: off-weeks }]",
+  );
+  const offWeeks = blocksOf("docs/schedules.md").find(({ text }) =>
+    text.includes("weeks.ics"),
+  )!.text;
+  expect((await lint(weekly, offWeeks)).out).toContain("24 of the 52 times of a year");
+  expect((await lint(weekly, offWeeks.replace("INTERVAL=2", "INTERVAL=9"))).code).toBe(0);
+});
+
+test("a warning about the variables of a template has its line", async () => {
+  const text = job("pay", 'schedule: "@daily"').replace(
+    /( +)image:.*/,
+    "$&\n$1args: [$(LOCKEDCRON_PREVIOUS_TIME)]",
+  );
+  const line = text.split("\n").indexOf("  jobTemplate:") + 1;
+  expect((await lint(text)).out).toContain(`-:${line}: warning: spec.jobTemplate: it names`);
 });

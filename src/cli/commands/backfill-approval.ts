@@ -49,10 +49,14 @@ function factsToApprove(
   const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
   const successes = later.reduce((sum, stage) => sum + successesOf(stage), repeats.succeeded);
-  if (past !== undefined && successes === 0 && runs <= LARGE_BACKFILL) return undefined;
+  if (past !== undefined && successes + repeats.active === 0 && runs <= LARGE_BACKFILL)
+    return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
   return [
     `${objectKey(object)}: this runs ${timesText(repeats.periods, first, last)}.`,
+    ...(repeats.begin === undefined
+      ? []
+      : [`That is the work from ${jobTime(object, repeats.begin)} to ${last}.`]),
     past === undefined ? WITHOUT_HISTORY : repeatText(repeats),
     ...later.map(
       (stage) =>

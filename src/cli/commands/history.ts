@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { jobTime, jobTimeUnlessUtc, spanIn } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
+import { movedInNote } from "../../client/time/run.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { DAY_COLUMNS, MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
@@ -102,6 +103,8 @@ ${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC
     const code = call.switches.has("periods")
       ? await showPeriods(await requireRecords(reading, ""), chosen, call, io)
       : await showRuns(kept, chosen, call, io);
+    const moved = movedInNote(kept, chosen);
+    if (moved !== "") io.error(`${moved}\n`);
     const others = otherRuns(kept.object);
     io.error(beginningText(kept, chosen, call) + (others === undefined ? "" : `${others}.\n`));
     return code;

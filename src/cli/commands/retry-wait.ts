@@ -3,8 +3,9 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import { readSeen } from "../../client/cluster.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
+import { actionsText } from "../../client/view/actions.ts";
 import type { Records, Span } from "../../client/view/may-have-run.ts";
-import { openText } from "../../client/view/open-times.ts";
+import { giveUpActions, openText } from "../../client/view/open-times.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
 import { knownLedger } from "../../client/view/requests.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -67,12 +68,20 @@ export async function awaitOpenTimes(
     );
   });
   const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
-  return tellResult(object, left, io);
+  return tellResult(object, ledger, left, io);
 }
 
-async function tellResult(object: LockedCronJob, left: number, io: Io): Promise<ExitCode> {
+async function tellResult(
+  object: LockedCronJob,
+  { openTimes, decisions }: Ledger,
+  left: number,
+  io: Io,
+): Promise<ExitCode> {
   const { name } = object.metadata;
-  if (left > 0) io.error(`${name}: ${openText(left)}. ${toListPeriods(object)}\n`);
+  if (left > 0)
+    io.error(
+      `${name}: ${openText(left)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(openTimes, decisions))}\n`,
+    );
   else await io.out(`${name}: done. None of these times is open now.\n`);
   return left > 0 ? 1 : 0;
 }
@@ -109,7 +118,7 @@ export async function awaitFollowers(
         (isOfRequest(ledger, tick, newestRequest) || (listed && from <= tick && tick <= to)),
     );
     const { remaining = 0 } = findRequest(ledger, shared.at(-1)?.id ?? "") ?? {};
-    if ((await tellResult(object, left.length || remaining, io)) !== 0) return 1;
+    if ((await tellResult(object, ledger, left.length || remaining, io)) !== 0) return 1;
   }
   return 0;
 }

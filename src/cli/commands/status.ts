@@ -187,12 +187,12 @@ function actionsSection(
   actions: readonly Action[],
   refusals?: Refusals,
 ): string {
-  const rows = actions.map((action) => {
+  const rows = actions.flatMap((action) => {
     const line = commandOf(object, action);
     const refusal = refusals?.get(line)?.replaceAll("\n", " ");
-    return refusal === undefined
-      ? [`To ${action.purpose}:`, line]
-      : [`No retry of ${action.name ?? "it"}:`, refusal];
+    if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
+    // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
+    return action.name === undefined ? [["No retry of it:", refusal]] : [];
   });
   return rows.length === 0 ? "" : section("Actions", rows);
 }

@@ -7,6 +7,7 @@ import { listTimes } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
@@ -113,13 +114,16 @@ export interface Repeats {
   periods: number;
   /** So many of them have succeeded before, also under an older schedule. */
   succeeded: number;
+  /** So many have a run that may still succeed. */
+  active: number;
+  /** The scheduled times at both ends, and where the first period begins, ms. */
+  first: number;
+  last: number;
+  begin: number | undefined;
 }
 
 /** Of the newest periods, as far as they are counted. */
-export function repeatsOf(
-  { object, ledger, past }: Records,
-  asked: AskedBackfill,
-): Repeats & { first: number; last: number } {
+export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfill): Repeats {
   const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
   const schedule = timesOfAsked(asked, facts.schedule);
   const first =
@@ -127,15 +131,25 @@ export function repeatsOf(
   const periods = adjacentPeriods(listTimes(schedule, first, { to: asked.to }), (tick) =>
     previousTime(facts, tick),
   );
+  const oldest = schedule.next(asked.from - 1) ?? asked.from;
+  const active = new Set(runsAtWork(ledger).map(({ tick }) => tick));
   return {
-    first: schedule.next(asked.from - 1) ?? asked.from,
+    first: oldest,
+    begin: previousTime(facts, oldest),
+    active: periods.filter(({ tick }) => active.has(tick)).length,
     last: periods.at(-1)?.tick ?? asked.to,
     periods: periods.length,
     succeeded: periods.filter(successCheck(object, past)).length,
   };
 }
 
-export function repeatText({ periods, succeeded }: Repeats): string {
+export function repeatText(repeats: Repeats): string {
+  const { periods, active } = repeats;
+  if (active === 0) return successText(repeats);
+  return `${successText(repeats)} A run of ${periods === 1 ? "it" : `${active} of them`} is active now, and may be repeated even if it succeeds.`;
+}
+
+function successText({ periods, succeeded }: Repeats): string {
   if (succeeded === 0)
     return `The history has no success of ${periods === 1 ? "this period" : "these periods"}.`;
   if (periods === 1) return "This period has succeeded before, and runs again.";

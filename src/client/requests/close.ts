@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   MAX_QUEUED_REQUESTS,
@@ -15,10 +15,12 @@ import { closableIn, isUndecided } from "../../domain/open-times/resolve.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
+import { movedInNote } from "../time/run.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
 import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
 import { lacksQueue } from "../view/requests.ts";
+import { writtenTimes } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
 
 export interface Word extends SpanTexts {
@@ -109,8 +111,17 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const { from, to } = spanIn(object, word, now);
   const ranges = closableIn(records.ledger, from, to);
   const active = countOf(between(all, from, to)) - countOf(ranges);
-  const rest =
-    active > 0 ? `\nLeft out, because a run is active: ${active} of the open times.` : "";
+  const coming =
+    writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;
+  const rest = [
+    active > 0 && `Left out, because a run is active: ${active} of the open times.`,
+    action === "GiveUp" &&
+      coming <= to &&
+      "The coming runs of this span still start. Skip each with --run, or use spec.excludes.",
+    movedInNote(records, { from, to }),
+  ]
+    .map((note) => (note ? `\n${note}` : ""))
+    .join("");
   const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
   if (unknown && from <= unknown.first && unknown.last <= to) spans.push(unknown);
   if (spans.length === 0) return { text: `this span has no open time to close${rest}` };

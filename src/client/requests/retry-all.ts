@@ -16,6 +16,7 @@ import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
+import { movedInNote } from "../time/run.ts";
 import { actionsText } from "../view/actions.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
@@ -65,7 +66,8 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
       .filter((tick) => !openAt(list, tick))
       .map((tick) => notOpenText(records, tick, now)),
     ...leftOut(records, selection, periods.length),
-  ];
+    times ? "" : movedInNote(records, span),
+  ].filter(Boolean);
   const [first, last] = [periods[0]?.tick, periods.at(-1)?.tick];
   if (first === undefined || last === undefined)
     return {

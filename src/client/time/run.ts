@@ -67,6 +67,16 @@ export function runNamed(
   throw new Refusal(`${lead} several runs. Choose one:${choices.join("")}${more}`);
 }
 
+/** A span chooses by scheduled times. Empty unless that leaves out a run which has moved into it. */
+export function movedInNote({ object, ledger }: Seen, { from, to }: TypedSpan): string {
+  const isIn = (time: number): boolean => from <= time && time <= to;
+  const [tick, moved = 0] =
+    ledger?.movedTimes?.findLast(([time, its]) => isIn(its) && !isIn(time)) ?? [];
+  return tick === undefined
+    ? ""
+    : `The run that moved to ${jobTime(object, moved)} is not in this span, because its scheduled time counts. To include it: ${tick < from ? "--from" : "--to"} ${jobTime(object, tick)}`;
+}
+
 /** By their scheduled times. */
 const knownMoves = ({ object, ledger }: Seen): Map<number, number> =>
   new Map([

@@ -1,5 +1,8 @@
 /** The open times of a job, in the words of the commands and the page. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/history/past-run.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import {
@@ -8,8 +11,10 @@ import {
   isRepeatable,
   lastOf,
   needsEachTime,
+  openAt,
   type OpenRange,
   type OpenTimes,
+  type SharedTimes,
 } from "../../domain/open-times/list.ts";
 import { listOfStatus } from "../../domain/open-times/status.ts";
 import { timesText } from "../../domain/restore/review.ts";
@@ -33,11 +38,35 @@ export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]):
 export const choicesAt = ({ first: tick, job }: OpenRange): Action[] =>
   choicesFor(job ?? "", false).map((action) => ({ ...action, job, tick }));
 
+/**
+ * No retry can close an outdated time that a job before this one has given up.
+ * @param decisions of the ledger or the status
+ */
+export function giveUpActions(
+  list: SharedTimes | undefined,
+  decisions: readonly { tick: number; reason: string }[],
+): Action[] {
+  const newest = new Map(decisions.map(({ tick, reason }) => [tick, reason]));
+  return [...newest]
+    .filter(
+      ([tick, reason]) =>
+        reason === Reason.UpstreamSkipped && openAt(list, tick)?.state === "Outdated",
+    )
+    .map(([tick]) => ({ purpose: "give it up, as a job before this one has", verb: "skip", tick }));
+}
+
 export function openTimesActions({ status }: LockedCronJob): Action[] {
   const { ranges = [] } = listOfStatus(status);
   const doubt = ranges.find((range) => !isRepeatable(range));
   return [
     { purpose: "list each period", verb: "history", words: ["--periods"] },
+    ...giveUpActions(
+      { ranges },
+      decisionsOf(status).map(({ scheduledTime, reason }) => ({
+        tick: parseTime(scheduledTime),
+        reason,
+      })),
+    ),
     ...(ranges.some(isRepeatable)
       ? [{ purpose: "repeat all open times", verb: "retry", words: ["--all"] }]
       : []),

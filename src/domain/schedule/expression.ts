@@ -267,7 +267,7 @@ function adviceOn(text: string, bounds: Bounds): string {
   }
   if (bounds === DAY_OF_MONTH && /^l/i.test(text)) return ". L stands alone, as a capital letter";
   if (bounds === DAY_OF_WEEK && /l$/i.test(text)) {
-    return ". L works only as the day of the month. There is no last Friday";
+    return ". L works only as the day of the month. For the last Friday, write it there, and set businessDays: {roll: Preceding, weekdays: FRI}";
   }
   const name = bounds.names.find((each) => text.toLowerCase().startsWith(each));
   return name === undefined ? "" : `. Write ${name.toUpperCase()}`;

@@ -66,7 +66,9 @@ test.each([
 });
 
 test("for a form that has no equal here, the message names the part", () => {
-  expect(said("0 15 10 ? * 6L *")).toMatch(/^refused: .*Quartz.*There is no last Friday$/);
+  expect(said("0 15 10 ? * 6L *")).toMatch(
+    /^refused: .*Quartz.*For the last Friday, .*weekdays: FRI\}$/,
+  );
 });
 
 test.each(["*/90 * * * *", "*/45 * * * *", "0 3/20 * * *", "0 0 */30 * *", "* */2 * * *"])(

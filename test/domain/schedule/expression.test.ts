@@ -40,7 +40,10 @@ describe("a schedule that cannot be read says what and where", () => {
     ["1-2-3 * * * *", 'too many hyphens in minute (0-59): "1-2-3"'],
     ["1/2/3 * * * *", 'too many slashes in minute (0-59): "1/2/3"'],
     ["* * L-3 * *", /^"L" is not a number in .*: "L-3"\. L stands alone, as a capital letter$/],
-    ["* * * * 5L", /: "5L"\. L works only as the day of the month\. There is no last Friday$/],
+    [
+      "* * * * 5L",
+      /: "5L"\. L works only as the day of the month\. For the last Friday, .*weekdays: FRI\}$/,
+    ],
     ["* * * * Friday", /: "Friday"\. Write FRI$/],
     [
       "* * * * fri#6",

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { blocksOf } from "../../../tools/docs/blocks.ts";
 import { withJobs, type World } from "./world.ts";
-import { skipTo, statesOf } from "./open-times.ts";
+import { failAt, skipTo, statesOf } from "./open-times.ts";
 
 const BERLIN = { timeZone: "Europe/Berlin" };
 
@@ -159,3 +159,26 @@ it("list --problems shows a date that an edit has dropped, until a backfill of t
     expect(await w.ask("list --problems")).toBe("");
     expect(await w.ask("confirm book --run 2026-01-10")).toContain("Check the date");
   }));
+
+it("backfill also asks while a run of its month is active, and says which work that is", () =>
+  withJobs({ book: { schedule: "@monthly", ...BERLIN } }, async (w) => {
+    w.pods("book", { seconds: 50 });
+    const line = "backfill book --from 2026-05 --to 2026-05";
+    expect(await onTerminal(w, line, "n")).toEqual({ code: 0 });
+    expect((await onTerminal(w, line, "n")).question).toMatch(
+      /work from 2026-04-01T00:00:00\+02:00 .*is active now/s,
+    );
+    expect(await w.ask("skip book --from 2027-03 --to 2027-04")).toContain("still start");
+  }));
+
+it("the status of a follower offers no backfill of the repaired job before it", () =>
+  withJobs(
+    { load: { schedule: "1 * * * *" }, mail: { after: [{ name: "load", waitSeconds: 0 }] } },
+    async (w) => {
+      await failAt(w, "load", [1], 1);
+      await w.ask("retry load --all --wait");
+      const text = await w.ask("status mail");
+      expect(text).toContain("retry mail -n team --all");
+      expect(text).not.toContain("backfill load");
+    },
+  ));

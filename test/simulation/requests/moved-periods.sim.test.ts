@@ -28,12 +28,17 @@ it("moved periods join in a pipeline, although a calendar edit moves a past run"
       w.pods("book", {});
       await w.wait();
       const { status } = w.get("book");
+      const spans = [
+        await w.ask("retry book --from today --to today"),
+        (await w.run("history book --periods --to today")).error,
+      ];
       await skipTo(w, "2027-02-25T19:00Z");
       await w.ask("retry book --run 2027-01-29 --downstream --wait");
       await w.ask("trigger book --wait");
       w.replicas.killAll(true);
       const [january, february] = ["12-31T18:00 01-29T18:00", "01-29T18:00 02-25T18:00"];
       expect(w.movedPeriods("book")).toEqual([january, february, january, " "]);
+      for (const text of spans) expect(text).toContain("To include it: --to 2027-01-31T18:00:00Z");
       expect(w.movedPeriods("mail")).toEqual([february, january]);
       expect(status).toMatchObject({
         lastScheduleTime: "2027-01-31T18:00:00Z",

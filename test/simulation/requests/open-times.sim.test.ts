@@ -104,7 +104,13 @@ describe("an open time", () => {
       expect(openOf(w, "mail")).toEqual(["12:01 Outdated"]);
       expect((await w.run(`retry load --run ${at(1)}`)).error).toContain(`--run ${at(1)} --all`);
       await w.ask(`skip load --run ${at(1)}`);
-      expect((await w.run("retry mail --all --wait")).code).toBe(1);
+      const advice = `lockedcron skip mail -n team --run ${at(1)}`;
+      expect(await w.run("retry mail --all --wait")).toMatchObject({
+        code: 1,
+        error: expect.stringContaining(advice),
+      });
+      await w.wait(5);
+      expect(await w.ask("status mail")).toContain(advice);
       await w.ask(`skip mail --run ${at(1)}`);
       expect((await statesOf(w, "mail"))[0]).toBe("Skipped");
     }));

@@ -35,7 +35,12 @@ export function outlineOf(
     key,
     spec,
     template: jobTemplate && templateFactsOf(jobTemplate),
-    lines: new Map(pathsIn(spec, []).map((path) => [path.join("."), lineOf(["spec", ...path])])),
+    lines: new Map(
+      pathsIn({ ...spec, jobTemplate: null }, []).map((path) => [
+        path.join("."),
+        lineOf(["spec", ...path]),
+      ]),
+    ),
   };
 }
 

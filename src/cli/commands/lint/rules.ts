@@ -14,6 +14,7 @@ import {
   readExclude,
   type CalendarOf,
   type ParseScheduleResult,
+  type Schedule,
 } from "../../../domain/schedule/index.ts";
 import type { Path } from "../../manifests/manifests.ts";
 import { OF_OBJECT_NAME } from "./advice.ts";
@@ -193,4 +194,23 @@ export function checkDoubts(subject: Subject, now: number, warn: Report): void {
     warn(where, "runs each second. An interval below one second counts as one second");
   }
   for (const change of schedule.clockChanges(now)) warn(where, describeClockChange(change));
+  const moved = schedule.isMoved ? manyExcluded(subject, schedule, now) : undefined;
+  if (moved !== undefined) warn(["spec", "businessDays"], moved);
+}
+
+const YEAR_MS = 365 * 86_400_000;
+const WEEKS_IN_YEAR = 52;
+/** Holidays take a smaller share of a weekly schedule, also together with weekends. */
+const MOST_EXCLUDED = 0.45;
+
+/** Exclusions that are meant to thin a schedule out, as for every other Friday. */
+function manyExcluded(subject: Subject, moved: Schedule, now: number): string | undefined {
+  const { businessDays: _, ...spec } = subject.spec;
+  const unmoved = parseSubject({ ...subject, spec });
+  if (!unmoved.ok) return undefined;
+  const all = moved.countFires(now, now + YEAR_MS);
+  const excluded = all - unmoved.schedule.countFires(now, now + YEAR_MS);
+  return all >= WEEKS_IN_YEAR && excluded > MOST_EXCLUDED * all
+    ? `excludes has ${excluded} of the ${all} times of a year, but they all run, on other days. To leave them out, remove businessDays`
+    : undefined;
 }
