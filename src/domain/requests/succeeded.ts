@@ -10,7 +10,7 @@ import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
-import { isSameWork } from "../ledger/retries.ts";
+import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { isRepeatable, openAt } from "../open-times/list.ts";
 import { isDone, linesOfTimes, outcomesOf, stateOfLine } from "../open-times/outcome.ts";
@@ -80,6 +80,13 @@ export function whyServed(
   if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
   if (last && isNew(last) && stateOfLine(last) === "InDoubt")
     return `${run} may have finished meanwhile, as Job ${last.job}`;
+  const next = past.some((one) => one.tick === tick && passesPeriodOn(one))
+    ? [...past.filter(hasStarted), ...runsAtWork(ledger)].find(
+        (one) => (one.token ?? 0) > since && (one.previous ?? tick) < tick && tick < one.tick,
+      )
+    : undefined;
+  if (next !== undefined)
+    return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
   const middle = tick - (listed?.ms ?? 0) / 2;
   const hasCovered = (one: PastRun): boolean =>

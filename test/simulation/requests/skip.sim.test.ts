@@ -63,6 +63,19 @@ describe("skip", () => {
       );
     }));
 
+  it("keeps a waiting backfill from a period that the next run has got meanwhile", () =>
+    withJobs({ load: MINUTELY }, async (w) => {
+      await w.ask("skip load --next");
+      await w.ask("suspend load");
+      await w.until("12:01:10");
+      await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
+      await w.until("12:02:10");
+      await w.ask("resume load");
+      await w.wait();
+      expect(w.periods("load")).toEqual(["12:00 12:02"]);
+      expect(w.requests("load")[0]!.message).toContain("has got its period");
+    }));
+
   it("gives up a failed time, whose period no run gets", () =>
     withJobs({ load: MINUTELY, mail: after("load") }, async (w) => {
       await failAt(w, "load", [1], 1);

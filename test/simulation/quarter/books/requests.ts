@@ -1,5 +1,4 @@
 /** What each `retry` and `backfill` has asked of each job, by the command line and the team's own timetables. */
-import { stamp } from "../../world/time.ts";
 import { timesIn } from "../timetable.ts";
 import {
   flagOf,
@@ -63,7 +62,9 @@ export function firstPart(books: Books, command: Command): Part {
   if (command.periods !== undefined) {
     const named = (states: ReadonlySet<string>) =>
       timesWith(command.periods!, states).filter(
-        (time) => !argv.includes("--run") || argv.includes(stamp(time)),
+        (time) =>
+          !argv.includes("--run") ||
+          argv.some((word, i) => argv[i - 1] === "--run" && Date.parse(word) === time),
       );
     const states = argv.includes("--unfinished") ? OPEN : REPEATABLE;
     return {
