@@ -333,7 +333,7 @@ describe("lockedcron", () => {
       ["backfill", "a", "--to=noon", "--policy=Skip"],
       [
         "--from is missing",
-        '--to: "noon" is not a time such as 2026-01-31T00:00:00Z.',
+        '--to: "noon" is not a time, or does not exist. Write it like 2027-01,',
         '--policy: "Skip" is not one of Forbid, Allow.',
       ],
     ],

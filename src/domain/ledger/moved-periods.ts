@@ -36,20 +36,21 @@ export function fixedMove(
 
 /** Where unfinished work meets other periods. */
 function boundsInUse(ledger: Ledger): Set<number> {
-  const { lastLaunched, retries = [], openTimes } = ledger;
+  const { lastLaunched, lastMissed, retries = [], openTimes } = ledger;
   const work = [
     ...runsAtWork(ledger),
     ...retries.filter((retry) => !isOfTrigger(requestOf(retry))),
   ];
   const bounds = [
     lastLaunched,
+    lastMissed,
     ...work.flatMap(({ previous, tick }) => [previous, tick]),
     ...(openTimes?.ranges ?? []).flatMap((range) => [range.first - range.ms, lastOf(range)]),
   ];
   return new Set(bounds.filter((tick) => tick !== undefined));
 }
 
-/** For the write of a claim, and with the old schedule for that of an edit. */
+/** For the write of a claim or a restore, and with the old schedule for that of an edit. */
 export function withFixedMoves(ledger: Ledger, schedule: Schedule, now: number): Ledger {
   const bounds = boundsInUse(ledger);
   const movedTimes: MovedTime[] = [...(ledger.movedTimes ?? [])];

@@ -80,11 +80,15 @@ export function whyServed(
   if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
   if (last && isNew(last) && stateOfLine(last) === "InDoubt")
     return `${run} may have finished meanwhile, as Job ${last.job}`;
-  const next = past.some((one) => one.tick === tick && passesPeriodOn(one))
-    ? [...past.filter(hasStarted), ...runsAtWork(ledger)].find(
-        (one) => (one.token ?? 0) > since && (one.previous ?? tick) < tick && tick < one.tick,
-      )
-    : undefined;
+  const next =
+    source !== "Upstream" && past.some((one) => one.tick === tick && passesPeriodOn(one))
+      ? [
+          ...past.filter((one) => hasStarted(one) && isScheduled(owner, one)),
+          ...runsAtWork(ledger).filter(({ manual }) => !manual),
+        ].find(
+          (one) => (one.token ?? 0) > since && (one.previous ?? tick) < tick && tick < one.tick,
+        )
+      : undefined;
   if (next !== undefined)
     return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;

@@ -4,6 +4,7 @@
  */
 import { leastAnchor } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { withFixedMoves } from "../ledger/moved-periods.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { holdDue, type Scene } from "./restore.ts";
 import { restoredAt } from "./review.ts";
@@ -57,5 +58,8 @@ export function reopenedAnchor(ledger: Ledger, source: Results, now: number): nu
 export function withMoves(before: Ledger, scene: Scene, anchor: number): Ledger {
   const { unknownUntil, ...rest } = before;
   const ledger: Ledger = { ...rest, anchor, moved: true };
-  return unknownUntil === undefined ? ledger : holdDue(ledger, unknownUntil, scene);
+  if (unknownUntil === undefined) return ledger;
+  const held = holdDue(ledger, unknownUntil, scene);
+  // The restored calendar is the nearest to the one that the lost runs have had.
+  return scene.schedule?.isMoved ? withFixedMoves(held, scene.schedule, scene.now) : held;
 }

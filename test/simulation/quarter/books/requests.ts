@@ -56,15 +56,16 @@ export function firstUseOf(books: Books, command: Command): Command | undefined 
   );
 }
 
+export const namesTime = (argv: readonly string[], time: number): boolean =>
+  argv.some((word, i) => argv[i - 1] === "--run" && Date.parse(word) === time);
+
 /** The part of the job that the command names. */
 export function firstPart(books: Books, command: Command): Part {
   const { argv, startedAt, wroteAt = startedAt } = command;
   if (command.periods !== undefined) {
     const named = (states: ReadonlySet<string>) =>
       timesWith(command.periods!, states).filter(
-        (time) =>
-          !argv.includes("--run") ||
-          argv.some((word, i) => argv[i - 1] === "--run" && Date.parse(word) === time),
+        (time) => !argv.includes("--run") || namesTime(argv, time),
       );
     const states = argv.includes("--unfinished") ? OPEN : REPEATABLE;
     return {

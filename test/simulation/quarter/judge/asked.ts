@@ -1,6 +1,5 @@
 /** Rule 1: each Job was asked for by the schedule, a try, or a request that was still open. */
 import type { Violation } from "../../judge/seen.ts";
-import { stamp } from "../../world/time.ts";
 import {
   closingsOf,
   jobOf,
@@ -13,7 +12,7 @@ import {
   type Run,
 } from "../books/books.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
-import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
+import { cancelsOf, idOf, namesTime, requestOfRun, type Request } from "../books/requests.ts";
 import { isDroppedTime, isPassedOn, isWaived, timetablesOf } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
@@ -87,7 +86,7 @@ function faultOfRequested(
   const checked = earlier.findLastIndex(
     ({ job, time, createdAt }) =>
       argv.includes("--unfinished") &&
-      (argv.includes(job) || (argv.includes(stamp(time)) && createdAt < request.at)),
+      (argv.includes(job) || (namesTime(argv, time) && createdAt < request.at)),
   );
   if (
     isRepair &&

@@ -14,7 +14,7 @@ import {
 } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { cancelsOf, type Request } from "../books/requests.ts";
-import { dueTimes, isCovered, isPassedOn, timesBehind } from "../books/times.ts";
+import { dueTimes, isCovered, isPassedOn, skippedTimes, timesBehind } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofCommand } from "./violations.ts";
 
@@ -138,7 +138,24 @@ const isNoLongerOpen = (wanted: Wanted): boolean => {
   );
 };
 
+/** "A time that the schedule has still to start runs once." After a skip, that is within the next scheduled run. */
+const isInNextRun = (wanted: Wanted): boolean => {
+  const { books, job, time, request } = wanted;
+  return (
+    (shownOf(wanted)?.skipped ?? 0) > 0 &&
+    skippedTimes(books, job).includes(time) &&
+    runsOf(books, job.name).some(
+      (run) =>
+        run.id === undefined &&
+        run.createdAt > request.at &&
+        run.previous < time &&
+        time < run.time,
+    )
+  );
+};
+
 const ENDS = [
+  isInNextRun,
   hasRun,
   isNoLongerOpen,
   hasRunOtherwise,
