@@ -15,8 +15,9 @@ async function ask(question: string): Promise<string> {
   // The person may not see what goes to a pipe or a file.
   if (process.stderr.isTTY) process.stderr.write(question);
   else await (await import("node:fs/promises")).appendFile("/dev/tty", question);
-  using lines = createInterface({ input: process.stdin });
+  const lines = createInterface({ input: process.stdin });
   const { value = "" } = (await lines[Symbol.asyncIterator]().next()) as { value?: string };
+  lines.close();
   return value;
 }
 
