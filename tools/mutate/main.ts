@@ -52,6 +52,7 @@ function readOptions(): { seed: number; count: number; only?: number[]; stages: 
 function copyTree(copy: string): void {
   for (const name of [
     "src",
+    "docs",
     "test",
     "tools",
     "package.json",
