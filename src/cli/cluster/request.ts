@@ -53,9 +53,9 @@ export async function readOrRequest(
 const STATUS_MS = 3_000;
 const LOOK_MS = 200;
 
-/** After a request: waits a moment for its answer. @returns the last look; undefined after an error */
+/** Waits a moment for the operator's answer. @returns the last look; undefined after an error */
 export async function lookFor(
-  { client }: Cluster,
+  { client }: Pick<Cluster, "client">,
   { metadata }: LockedCronJob,
   isAnswer: (seen: Seen) => boolean,
 ): Promise<Seen | undefined> {

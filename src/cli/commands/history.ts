@@ -25,6 +25,7 @@ import { changesText, requesterText } from "../../client/view/requested.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { historyIn } from "../../kube/history.ts";
 import { withCluster, lockedCronJobs, table, type Named } from "../cluster/cluster.ts";
+import { lookFor } from "../cluster/request.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { flagsNote } from "../../client/reader.ts";
@@ -157,7 +158,15 @@ export function recordsOf(
   named: Named,
   why = "retry needs the history, to see whether the run has succeeded",
 ): Promise<Records> {
-  return requireRecords(historyOf(named), why);
+  return requireRecords(historyWithLedger(named), why);
+}
+
+/** A script may follow `kubectl apply` before the operator has created the ledger. */
+async function historyWithLedger(named: Named): Promise<Kept & Seen> {
+  const kept = await historyOf(named);
+  if (kept.ledger !== undefined) return kept;
+  await lookFor(named, kept.object, ({ ledger }) => ledger !== undefined);
+  return historyOf(named);
 }
 
 /** Where the records begin, if the span may reach further back; otherwise empty. */

@@ -182,3 +182,12 @@ it("the status of a follower offers no backfill of the repaired job before it", 
       expect(text).not.toContain("backfill load");
     },
   ));
+
+it("a backfill of a pipeline may follow its creation at once", () =>
+  withJobs({}, async (w) => {
+    w.create("book", { schedule: "@monthly", ...BERLIN });
+    w.create("mail", { after: [{ name: "book" }] });
+    await w.ask("backfill book --from 2026-11 --to 2026-11 --downstream");
+    await w.wait();
+    expect(w.periods("mail")).toEqual(["09-30T22:00 10-31T23:00"]);
+  }));
