@@ -2,8 +2,8 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { commandFor } from "../../client/reader.ts";
-import { jobTime, timeZoneOf, type SpanTexts } from "../../client/time/local.ts";
-import { readTypedTime, type TypedSpan } from "../../client/time/read.ts";
+import { jobTime, readSpan, timeZoneOf } from "../../client/time/local.ts";
+import type { TypedSpan } from "../../client/time/read.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { readDates } from "../../domain/schedule/dates.ts";
 import { loadZone } from "../../domain/schedule/zone.ts";
@@ -11,25 +11,13 @@ import type { Call } from "../framework/command.ts";
 
 export const DAY_MS = 86_400_000;
 
-function spanOn(
-  values: SpanTexts,
-  now: number,
-  zoneOf: (text: string) => string | undefined,
-): TypedSpan {
-  const endAt = (end: "from" | "to", text = values[end]): number | undefined =>
-    text === undefined
-      ? undefined
-      : readTypedTime(`--${end}`, text, { timeZone: zoneOf(text), now })[end];
-  return { from: endAt("from") ?? -Infinity, to: endAt("to") ?? Infinity };
-}
-
 /** The rows of `--days` are days in UTC, so each form is. */
 export const historySpan = (
   object: LockedCronJob,
   { values, switches }: Call,
   now: number,
 ): TypedSpan =>
-  spanOn(values, now, (text) =>
+  readSpan(values, now, (text) =>
     switches.has("days") || readDates(text) !== undefined ? "UTC" : timeZoneOf(object),
   );
 
@@ -49,7 +37,7 @@ export function utcNote(
 ): string {
   const [{ values, switches }, timeZone = "UTC"] = [call, timeZoneOf(object)];
   if (!loadZone(timeZone).ok) return "";
-  const [span, local] = [historySpan(object, call, now), spanOn(values, now, () => timeZone)];
+  const [span, local] = [historySpan(object, call, now), readSpan(values, now, () => timeZone)];
   const hasOtherDate = (tick: number): boolean =>
     switches.has("days") &&
     isWithin(tick, span) &&

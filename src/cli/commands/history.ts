@@ -1,7 +1,7 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { jobTime, jobTimeUnlessUtc, spanIn } from "../../client/time/local.ts";
+import { jobTime, differsFromUtc, spanIn } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
 import { movedInNote } from "../../client/time/run.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
@@ -223,7 +223,7 @@ function shownRuns(kept: Kept & Seen, hasEachTry: boolean): Shown[] {
 
 function runsTable(object: LockedCronJob, runs: readonly Shown[]): string {
   const more = OF_MANUAL_RUNS.filter(([, textOf]) => runs.some(textOf));
-  if (runs.some(({ run }) => jobTimeUnlessUtc(object, run.tick)))
+  if (runs.some(({ run }) => differsFromUtc(object, run.tick)))
     more.push(["LOCAL TIME", ({ run }) => jobTime(object, run.tick)]);
   return table([
     ["SCHEDULED", "OUTCOME", "STARTED", "TOOK", "REASON", "JOB", ...more.map(([name]) => name)],

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { MOST_NAMED, retryAllRequested, type RetryAll } from "../../client/requests/retry-all.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
-import { pastTimes, runNamed } from "../../client/time/run.ts";
+import { needsLookup, pastTimes, runNamed } from "../../client/time/run.ts";
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster.ts";
@@ -93,6 +93,7 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
 }
 
 async function runsNamed(named: Named, texts: readonly string[], now: number): Promise<string[]> {
+  if (!texts.some(needsLookup)) return [...texts];
   const records = await recordsOf(named);
   return texts.map((text) => runNamed(records, text, now, pastTimes(records, now)));
 }

@@ -6,7 +6,7 @@ import { commandFor } from "../../client/reader.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { MANY_TIMES } from "../../client/requests/manual-runs.ts";
 import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
-import { jobTime, jobTimeUnlessUtc } from "../../client/time/local.ts";
+import { jobTime, differsFromUtc } from "../../client/time/local.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { knownLedger, lacksQueue, openBackfills } from "../../client/view/requests.ts";
 import { hasCalendar, type Seen } from "../../client/view/runs.ts";
@@ -146,7 +146,7 @@ function planText(stages: readonly Stage[], now: number): string {
       isStopped(object, ledger, now) && "runs although it is suspended",
       hasCalendar(object) && "a calendar may exclude some",
       isChosenWithoutCalendar(stage) && "chosen without its calendar",
-      ends.some((time) => jobTimeUnlessUtc(object, time)) &&
+      ends.some((time) => differsFromUtc(object, time)) &&
         `local time ${ends.map((time) => jobTime(object, time)).join(" to ")}`,
     ];
     const note =

@@ -37,27 +37,39 @@ export const jobTime = (object: LockedCronJob, ms: number): string =>
 export const shownJobTime = (object: LockedCronJob, ms: number): string =>
   shownTime(ms, timeZoneOf(object));
 
-/** To stand beside a time in UTC; undefined if it would be the same. */
-export const jobTimeUnlessUtc = (object: LockedCronJob, ms: number): string | undefined =>
-  jobTime(object, ms) === rfc3339(ms) ? undefined : jobTime(object, ms);
+/** A column in UTC needs the local time beside it. */
+export const differsFromUtc = (object: LockedCronJob, ms: number): boolean =>
+  jobTime(object, ms) !== rfc3339(ms);
 
 export interface SpanTexts {
   from?: string | undefined;
   to?: string | undefined;
 }
 
-/** From the start of the first text to the end of the second one. @throws Refusal */
+const FLAGS = { from: "--from", to: "--to" };
+
+/** From the start of the first text to the end of the second one, in any order. @throws Refusal */
+export function readSpan(
+  texts: SpanTexts,
+  now: number,
+  zoneOf: (text: string) => string | undefined,
+  fields = FLAGS,
+): TypedSpan {
+  const endAt = (end: "from" | "to", text = texts[end]): number | undefined =>
+    text === undefined
+      ? undefined
+      : readTypedTime(fields[end], text, { timeZone: zoneOf(text), now })[end];
+  return { from: endAt("from") ?? -Infinity, to: endAt("to") ?? Infinity };
+}
+
+/** In the job's zone. @throws Refusal also if it ends before it begins */
 export function spanIn(
   object: LockedCronJob,
   texts: SpanTexts,
   now: number,
-  fields = { from: "--from", to: "--to" },
+  fields = FLAGS,
 ): TypedSpan {
-  const endAt = (end: "from" | "to"): number | undefined =>
-    texts[end] === undefined
-      ? undefined
-      : readTypedTime(fields[end], texts[end], clockOf(object, now))[end];
-  const [from = -Infinity, to = Infinity] = [endAt("from"), endAt("to")];
+  const { from, to } = readSpan(texts, now, () => timeZoneOf(object), fields);
   if (from <= to) return { from, to };
   throw new Refusal(`${fields.to}: ${quote(texts.to)} is before ${quote(texts.from)}. Swap them`);
 }

@@ -5,7 +5,7 @@ import { typedTime } from "../../domain/schedule/at-advice.ts";
 import { dayOf, dayOfDate, SECONDS_PER_DAY } from "../../domain/schedule/civil.ts";
 import { readDates } from "../../domain/schedule/dates.ts";
 import { formatInstant, parseInstant } from "../../domain/schedule/rfc3339.ts";
-import { firstInstantOf, loadZone, type Zone } from "../../domain/schedule/zone.ts";
+import { firstInstantOf, instantOf, loadZone, type Zone } from "../../domain/schedule/zone.ts";
 
 /** Both ends are included, ms. They are equal for a time. */
 export interface TypedSpan {
@@ -105,12 +105,8 @@ function daysIn(text: string, today: number): { first: number; next: number } | 
 
 /** When the clocks of a zone show a reading: never, once or twice. Seconds. */
 function instantsAt(reading: number, zone: Zone): number[] {
-  const offsets = new Set(
-    [-1, 1].map((days) => zone.spanAt(reading + days * SECONDS_PER_DAY).offset),
-  );
-  return [...offsets]
-    .map((offset) => reading - offset)
-    .filter((at) => at + zone.spanAt(at).offset === reading);
+  const instants = new Set([false, true].map((later) => instantOf(reading, zone, later)));
+  return [...instants].filter((at) => at + zone.spanAt(at).offset === reading);
 }
 
 function mistakeIn(text: string): string {

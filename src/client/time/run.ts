@@ -21,6 +21,10 @@ export type RunsIn = (span: TypedSpan) => readonly NamedRun[];
 
 const MOST_CHOICES = 12;
 
+/** `runNamed` returns any other text as it is, so no records have to be read for it. */
+export const needsLookup = (text: string): boolean =>
+  looksLikeTime(text) && parseInstant(text) === null;
+
 /**
  * A day or a month names the one run that was scheduled for it, or that spec.businessDays has moved into it.
  * @param kind what the runs are, for a message
@@ -37,7 +41,7 @@ export function runNamed(
   const { object } = seen;
   const { name } = object.metadata;
   const isJob = text.startsWith(`${name}-`) && /^\w{8,}$/.test(text.slice(name.length + 1));
-  if (isJob || parseInstant(text) !== null || !looksLikeTime(text)) return text;
+  if (isJob || !needsLookup(text)) return text;
   const span = readTypedTime("--run", text, clockOf(object, now));
   if (span.from === span.to) return jobTime(object, span.from);
   const moves = knownMoves(seen);

@@ -6,7 +6,7 @@ import { bisect } from "../../base/bisect.ts";
 import { lastOf } from "../open-times/list.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, MovedTime } from "./ledger.ts";
-import { isOfTrigger, requestOf, runsAtWork } from "./retries.ts";
+import { workUnderWay } from "./retries.ts";
 
 /** So many of the newest ones stay for backfills, beside those of unfinished work. */
 const NEWEST_KEPT = 64;
@@ -36,15 +36,11 @@ export function fixedMove(
 
 /** Where unfinished work meets other periods. */
 function boundsInUse(ledger: Ledger): Set<number> {
-  const { lastLaunched, lastMissed, retries = [], openTimes } = ledger;
-  const work = [
-    ...runsAtWork(ledger),
-    ...retries.filter((retry) => !isOfTrigger(requestOf(retry))),
-  ];
+  const { lastLaunched, lastMissed, openTimes } = ledger;
   const bounds = [
     lastLaunched,
     lastMissed,
-    ...work.flatMap(({ previous, tick }) => [previous, tick]),
+    ...workUnderWay(ledger).flatMap(({ previous, tick }) => [previous, tick]),
     ...(openTimes?.ranges ?? []).flatMap((range) => [range.first - range.ms, lastOf(range)]),
   ];
   return new Set(bounds.filter((tick) => tick !== undefined));

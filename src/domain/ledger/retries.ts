@@ -50,9 +50,11 @@ export const runsAtWork = ({ runs }: Ledger): Run[] =>
   runs.filter(({ ended, manual }) => !ended && !isOfTrigger(manual));
 
 /** Those runs, and the tries that wait. */
-export const workUnderWay = (ledger: Ledger): Work[] => [
+export const workUnderWay = (ledger: Ledger): (Work & Pick<Run, "previous">)[] => [
   ...runsAtWork(ledger),
-  ...(ledger.retries ?? []).map(workOfTry).filter(({ manual }) => !isOfTrigger(manual)),
+  ...(ledger.retries ?? [])
+    .map((retry) => ({ ...retry, ...workOfTry(retry) }))
+    .filter(({ manual }) => !isOfTrigger(manual)),
 ];
 
 /**

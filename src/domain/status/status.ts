@@ -91,8 +91,7 @@ function nextTicks(
 }
 
 /** With its jitter. No later edit of a calendar changes it. */
-function wasDueAt({ schedule: parsed }: StatusFacts, ledger: Ledger, tick: number): number {
-  const schedule = parsed.ok ? parsed.schedule : NO_TIMES;
+function wasDueAt(schedule: Schedule, ledger: Ledger, tick: number): number {
   return fixedMove(ledger, schedule, tick) + schedule.dueAt(tick) - schedule.movedAt(tick);
 }
 
@@ -118,7 +117,9 @@ function movedTimes(
     [...ticks].map((tick) => ({
       scheduledTime: rfc3339(tick),
       time: rfc3339(
-        tick === ledger?.lastLaunched ? wasDueAt(facts, ledger, tick) : dueAtOf(facts, tick),
+        tick === ledger?.lastLaunched
+          ? wasDueAt(schedule.schedule, ledger, tick)
+          : dueAtOf(facts, tick),
       ),
     })),
   );

@@ -3,8 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { looksLikeTime } from "../../../client/time/read.ts";
-import { runNamed } from "../../../client/time/run.ts";
+import { needsLookup, runNamed } from "../../../client/time/run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
@@ -110,7 +109,7 @@ async function logsOfRun(cluster: Cluster, typed: Call, io: Io): Promise<ExitCod
 
 async function withRunNamed(cluster: Cluster, call: Call, now: number): Promise<Call> {
   const { run: text } = call.values;
-  if (text === undefined || !looksLikeTime(text) || parseInstant(text) !== null) return call;
+  if (text === undefined || !needsLookup(text)) return call;
   const known = await read(cluster, call);
   const runs = [...known.runs, ...known.past].map(({ tick, outcome }) => ({
     tick,
