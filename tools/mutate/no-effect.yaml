@@ -32,6 +32,8 @@
     src/domain/ledger/rebuild.ts:
       - ["0", "1", "undefined ? 0"]
       - ["0", "1", "inMark.until : 0"]
+    src/domain/requests/outdated.ts:
+      - ["0", "1", "lastFire(0"]
     src/domain/status/overdue.ts:
       - ["0", "1", "isBeside ? 0"]
       - ["0", "1", "(before?.at ?? 0"]
@@ -186,3 +188,10 @@
     src/domain/decide/clock.ts:
       - ["skewMs > 0", "((skewMs) >= (0))"]
       - ["0", "1", "${skewMs > 0"]
+
+- reason: The type needs the value, and the function that gets it does not read it in this case.
+  mutants:
+    src/domain/open-times/resolve.ts:
+      - ['state: "Missed"', "...{}"]
+    src/domain/requests/cancel.ts:
+      - ["unserved ?? []", "(unserved)"]

@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { parseLedger, parseTerms, serializeLedger } from "../../../src/domain/ledger/json.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import { aDecision, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
+import { aRequest } from "../../builders/queue.ts";
 
 const on = { mutex: "team/db", reason: "MutexBusy", message: "held", isExternal: true } as const;
 const waiting = { by: "me/1", since: 1, until: 2, retryMs: 3, on };
@@ -35,6 +36,7 @@ const full = aLedger({
   decisions: [{ ...aDecision(), job: "report-1", outcome: "Failed" }],
   past: { count: 1, lines: ["line"] },
   carried: [8],
+  requests: [aRequest({ state: "Done" })],
   ahead: aRun(),
   lastCluster: "east",
   handedOver: { at: 9, count: 1 },
@@ -87,6 +89,7 @@ const REQUIRED = [
   ...fields("runs.0.lock.semaphores.0.", "name slots"),
   "runs.1.waiting",
   "ahead.tick",
+  ...fields("requests.0.", "id kind source state at from to policy periods total"),
 ];
 const OPTIONAL = [
   ...fields(
@@ -109,6 +112,8 @@ const OPTIONAL = [
   ...fields("", "runs.0.lock.semaphores runs.1.waiting.on.isExternal"),
   ...fields("runs.0.manual.requested.", "unverifiedUser verifiedUser tool env args"),
   "runs.1.waiting.on",
+  ...fields("", "requests needsVersion moved movedTimes unknownUntil"),
+  ...fields("requests.0.", "later remaining token skipped decided upstream downstream"),
 ];
 
 describe("a stored ledger", () => {

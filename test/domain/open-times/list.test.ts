@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { OpenState } from "../../../src/api/status.ts";
-import { addPast } from "../../../src/domain/history/past-run.ts";
+import { addPast, missedRun } from "../../../src/domain/history/past-run.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import {
   closed,
@@ -94,6 +94,17 @@ describe("the list of open times", () => {
         ).ledger,
       );
     expect([leftAfter(2, 5), leftAfter(1, 4), leftAfter(1, 5)]).toEqual([203, 203, 200]);
+  });
+
+  it("keeps the span since the last decided time, if no schedule can name the missed ones", () => {
+    const before = written(aLedger({ lastTick: hour(2) }));
+    const line = missedRun({ tick: hour(5), reason: "UpstreamFailed", replica: "a" }, 3);
+    const after = { ...before, lastTick: hour(5), past: addPast(before.past, line) };
+    expect(written(before, after).openTimes?.unknown).toEqual({
+      first: hour(2) + 1,
+      last: hour(5),
+      count: 3,
+    });
   });
 
   it("has no failure from before the upgrade", () => {

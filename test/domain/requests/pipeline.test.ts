@@ -6,6 +6,7 @@ import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
 import { listTimes } from "../../../src/domain/ledger/backlog.ts";
 import { toRanges } from "../../../src/domain/ledger/period-ranges.ts";
 import { manualJobName } from "../../../src/domain/manual/manual.ts";
+import { asRanges } from "../../../src/domain/open-times/list.ts";
 import { whyCancelled } from "../../../src/domain/requests/cancel.ts";
 import { partOfFollower } from "../../../src/domain/requests/downstream.ts";
 import { HOUR } from "../../../tools/samples/objects.ts";
@@ -87,15 +88,26 @@ describe("a job with inherited times", () => {
     expect(why?.cause).toBe("it was cancelled in load");
   });
 
-  it("recommends --downstream for a time that has had a success", () => {
+  it("inherits a time from before an edit while that waits, and after that only from a record", () => {
+    const stored = { anchor: hour(1.1), carried: [hour(0), hour(1)], lastTick: hour(0) };
+    expect(timesOf(job("load", HOURLY, [], undefined, stored))).toEqual([hour(1)]);
+  });
+
+  it.each([
+    ["with", { openTimes: { since: 1, lines: 0, ranges: asRanges(hourly(0), "Failed") } }],
+    ["without", {}],
+  ])("recommends --downstream after a success, %s a list of open times", (_, stored) => {
     const past = [
       failure(hour(0)),
       requested("load", 0),
       { ...requested("load", 0, 10), outcome: "Failed" as const },
     ];
     const adviceAfter = (count: number) =>
-      stepIn(follower({ ...after("load"), ...QUEUE }, [job("load", HOURLY, past.slice(0, count))]))
-        .message;
+      stepIn(
+        follower({ ...after("load"), ...QUEUE }, [
+          job("load", HOURLY, past.slice(0, count), undefined, stored),
+        ]),
+      ).message;
     expect(adviceAfter(1)).toMatch(/retry load .*Z$/);
     expect(adviceAfter(3)).toMatch(/retry load .*Z --downstream$/);
   });

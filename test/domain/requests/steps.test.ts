@@ -43,6 +43,14 @@ it("a backfill that an older release has begun keeps the schedule from before an
   ).toMatchObject({ do: "acceptRequest", scheduleText: ledger.schedule });
 });
 
+it("the step that cancels a request says why", () => {
+  expect(stepIn({ now, ledger: { ...decided, requests: [aRequest()] } })).toMatchObject({
+    do: "cancelRequest",
+    reason: "BackfillCancelled",
+    message: "a person or a deploy removed its annotation",
+  });
+});
+
 describe("an annotation whose range has no time left", () => {
   const stepFor = (to: number, stored = {}) =>
     stepIn({
