@@ -20,6 +20,7 @@ import { jobTime, shownJobTime } from "../time/local.ts";
 import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
+import { choicesAt } from "../view/open-times.ts";
 import { toListPeriods } from "../view/periods.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
@@ -69,9 +70,12 @@ export function refuseDone(
   const { state, line, listed } = outcome;
   const time = shownJobTime(object, line.tick);
   const refuse = (why: string): never => {
-    const open = listed && (isRepeatable(listed) ? "--all" : "--unfinished");
+    if (listed && !isRepeatable(listed))
+      throw new Refusal(
+        `${why}, but the time is in doubt now. Check its results.${actionsText(object, choicesAt(listed))}`,
+      );
     throw new Refusal(
-      `${why}. To run it anyway: ${open ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), open) : backfillOfTime(object, line.tick)}`,
+      `${why}. To run it anyway: ${listed ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), "--all") : backfillOfTime(object, line.tick)}`,
     );
   };
   const done =
