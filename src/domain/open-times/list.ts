@@ -3,7 +3,7 @@ import type { LockedCronJobSpec } from "../../api/spec/index.ts";
 import type { OpenState } from "../../api/status.ts";
 import { bisect } from "../../base/bisect.ts";
 import { orNone, present } from "../../base/present.ts";
-import type { Past, Requested, TimeRange } from "../history/past-run.ts";
+import type { Past, PastRun, Requested, TimeRange } from "../history/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import { isManual } from "../schedule/spec.ts";
 
@@ -105,6 +105,24 @@ export function between(
 export function openAt({ ranges = [] }: SharedTimes = {}, tick: number): OpenRange | undefined {
   const range = ranges[bisect(ranges, (one) => lastOf(one) >= tick)];
   return range && between([range], tick, tick)[0];
+}
+
+/**
+ * The open times whose retry would do the work of this period twice. It has most of theirs, as after an edit, or lies within
+ * theirs, as the period of a skipped time does in that of the next run.
+ */
+export function coveredBy(
+  ranges: readonly OpenRange[] = [],
+  { tick, previous }: Pick<PastRun, "tick" | "previous">,
+): OpenRange[] {
+  if (previous === undefined) return [];
+  return ranges.flatMap((range) =>
+    between(
+      [range],
+      Math.min(previous + range.ms / 2 + 1, tick + 1),
+      Math.max(tick + range.ms / 2, previous + range.ms),
+    ),
+  );
 }
 
 /** The list would have this time if it were open. */

@@ -22,8 +22,8 @@ import { findRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import {
   asRanges,
-  between,
   closed,
+  coveredBy,
   doubted,
   MAX_LISTED_TIMES,
   needsEachTime,
@@ -124,13 +124,9 @@ function stateOfEnd(
   return told === "Stopped" && wasDone ? "InDoubt" : told;
 }
 
-/** After an edit, the run of another time may have had most of an open period. */
-function withSuccess(list: OpenTimes, { tick, previous = tick }: PastRun): OpenTimes {
-  const rest = closed(list, tick);
-  const covered = rest.ranges?.flatMap((range) =>
-    between([range], previous + range.ms / 2 + 1, tick + range.ms / 2),
-  );
-  return doubted(rest, "InDoubt", covered);
+function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
+  const rest = closed(list, line.tick);
+  return doubted(rest, "InDoubt", coveredBy(rest.ranges, line));
 }
 
 /** Times that were missed together have one line, so only the schedule of this moment can name them. */

@@ -12,7 +12,7 @@ import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
-import { isRepeatable, openAt } from "../open-times/list.ts";
+import { coveredBy, isRepeatable, openAt } from "../open-times/list.ts";
 import { isDone, linesOfTimes, outcomesOf, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { remainingOf } from "./open.ts";
@@ -92,12 +92,8 @@ export function whyServed(
   if (next !== undefined)
     return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
-  const middle = tick - (listed?.ms ?? 0) / 2;
   const hasCovered = (one: PastRun): boolean =>
-    isNew(one) &&
-    one.outcome === "Succeeded" &&
-    (one.previous ?? middle) < middle &&
-    middle <= one.tick;
+    isNew(one) && one.outcome === "Succeeded" && coveredBy(listed && [listed], one).length > 0;
   if (onlyOpen && listed && !isRepeatable(listed) && (!unfinished || past.some(hasCovered)))
     return `another run may have done the work of ${run} meanwhile`;
   // The scheduled run of a retry is the one that it repeats.

@@ -139,6 +139,14 @@ describe("the list of open times", () => {
     ]);
   });
 
+  it("doubts a time whose period contains that of a success, however short", () => {
+    const ranges = [{ ...range(5), ms: 5 * HOUR }];
+    const ledger = aLedger({ openTimes: { since: NOON, lines: 0, ranges } });
+    const isDoubted = (time: number) =>
+      ended(ledger, time, "Succeeded").openTimes?.ranges?.[0]?.state === "InDoubt";
+    expect([0, 0.5, 1, 4, 5.5, 6].filter(isDoubted)).toEqual([1, 4]);
+  });
+
   it("of two clusters is the newer one, or else doubts where they differ", () => {
     const old = { ranges: [range(1, 3)], changes: { a: 1 } };
     const [a, b] = [
