@@ -14,7 +14,8 @@ it("a billing team gets the runs that it asks for, and no others", async () => {
 /** Each has an order of edits, crashes and requests that fewer than one quarter in a thousand has. */
 const RARE = [
   486, 713, 1237, 1301, 1327, 1381, 1585, 1776, 1949, 1984, 3076, 3229, 3387, 4559, 4652, 4885,
-  5265, 5389, 6355, 6844, 6995, 7616, 8298, 8533, 11_900, 12_492, 15_944, 24_625, 33_842,
+  5265, 5287, 5389, 6355, 6844, 6995, 7616, 8298, 8533, 11_900, 12_492, 15_944, 24_625, 33_842,
+  60_190, 60_394,
 ];
 
 if (!IS_QUICK) {

@@ -1,6 +1,7 @@
 /** What each `retry` and `backfill` has asked of each job, by the command line and the team's own timetables. */
 import { timesIn } from "../timetable.ts";
 import {
+  closingsOf,
   flagOf,
   isOrFollows,
   jobOf,
@@ -97,7 +98,11 @@ export function firstPart(books: Books, command: Command): Part {
       timesIn({ ...table, holidays }, from, to),
     ),
   );
-  const may = sorted(lists.flat());
+  // A backfill takes a confirmation back, also of a time that an edit has removed since.
+  const isConfirmed =
+    from === to &&
+    closingsOf(books, job.name, to, ["confirm"]).some((one) => one.wroteAt < wroteAt);
+  const may = isConfirmed ? [to] : sorted(lists.flat());
   return { must: may.filter((time) => lists.every((list) => list.includes(time))), may };
 }
 

@@ -62,8 +62,11 @@ function timesBefore(books: Books, job: BookedJob, time: number, by: number): nu
   if (recorded !== undefined) return [recorded.previous, ...written];
   const due = dueTimes(books, job, time);
   if (!due.includes(time) && !isDroppedTime(books, job, time)) return written;
-  const started = startedTimes(books, job, by).findLast((one) => one < time) ?? 0;
-  return [...written, ...due.filter((one) => started <= one && one < time)];
+  // The cure of `DateDropped` starts a scheduled time that never came due.
+  const started = startedTimes(books, job, by)
+    .filter((one) => one < time)
+    .slice(-1);
+  return [...written, ...started, ...due.filter((one) => (started[0] ?? 0) < one && one < time)];
 }
 
 /** The times of a job before it that a run with another schedule may rest on: those of its period, and the latest one. */
