@@ -54,6 +54,11 @@
 
 - reason: The caller has a run, so the ledger exists. Where the job is read, it has checked that too.
   mutants:
+    src/domain/decide/gate-input.ts:
+      - [
+          "owner === undefined || ledger === undefined",
+          "((owner === undefined) && (ledger === undefined))",
+        ]
     src/domain/decide/mutex-wait.ts:
       - ["ledgerOf(input) ?? {}", "(ledgerOf(input))"]
       - ["owner && ledger", "true"]
