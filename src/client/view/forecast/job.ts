@@ -1,0 +1,148 @@
+/** What a forecast knows of one job: from its ledger, or else from its status. All times are in ms. */
+import { decisionsOf } from "../../../api/deprecated.ts";
+import { Reason } from "../../../api/reasons.ts";
+import { present } from "../../../base/present.ts";
+import { parseTime } from "../../../base/text.ts";
+import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
+import type { Retry } from "../../../domain/ledger/ledger.ts";
+import { outcomesOf } from "../../../domain/open-times/outcome.ts";
+import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { stoppedUntil } from "../../../domain/suspend/pause.ts";
+import { knownTimes, scheduledWait, type KnownTimes, type SeenNamed } from "../coming-times.ts";
+import { openBackfills, type OpenBackfill } from "../requests.ts";
+import type { Seen } from "../runs.ts";
+
+/** Why a run starts later than it is due. */
+export interface Delay {
+  /**
+   * `Resume`: the end of a suspension, or of a pause after failures. `ClusterResume`: that of the whole cluster. `Retry`: a job
+   * before it has failed. `Upstream`: a job before it has still to succeed. `ActiveRun`: one of its own. `Other`: see status.waiting.
+   */
+  readonly kind: "Resume" | "ClusterResume" | "Retry" | "Upstream" | "ActiveRun" | "Other";
+  /** Of the other job, or of what status.waiting names. */
+  readonly name?: string | undefined;
+}
+
+export interface Start {
+  /** At the earliest. With `needsPerson`: if that person acts now. */
+  readonly at: number;
+  readonly waitsFor?: Delay | undefined;
+  readonly needsPerson?: boolean;
+  readonly isUnsure?: boolean;
+}
+
+export interface Prospect extends Start {
+  /** `starts` includes a run that is active. `leftOut` is on purpose, and `failed` is each other end without a success. */
+  readonly is: "starts" | "succeeded" | "leftOut" | "failed";
+  readonly tick: number;
+  /** A run that waits for a retry of another job is missed then. */
+  readonly givesUpAt?: number | undefined;
+}
+
+export interface KnownJob extends Seen, KnownTimes {
+  now: number;
+  /** From when triggers and backfills may start. */
+  unpaused: Start;
+  /** From when scheduled runs and tries may start. */
+  resumed: Start;
+  /** As `from`, and after the times that onResume FromNow drops. */
+  countsFrom: number;
+  tries: readonly (Retry & { isUnsure?: boolean })[];
+  backfills: readonly OpenBackfill[];
+  /** The newest results, oldest first. */
+  results(): readonly PastRun[];
+  other(name: string): KnownJob | undefined;
+  /** Each job after it asks about the same times. */
+  prospects: Map<number, Prospect>;
+}
+
+/** The one that holds a run back longest. Of equal ones, the first. */
+export function latest<T extends Start>(first: T, ...others: T[]): T {
+  const all = [first, ...others];
+  const at = Math.max(...all.map((one) => one.at));
+  const cause = all.find((one) => one.needsPerson) ?? all.find((one) => one.at === at) ?? first;
+  return { ...cause, at, isUnsure: all.some((one) => one.isUnsure) };
+}
+
+/** @param until as if the job was suspended until then, whatever its spec says */
+export function knownJob(seen: Seen, now: number, named?: SeenNamed, until?: number): KnownJob {
+  const jobs = new Map<string, KnownJob | undefined>();
+  function read(one: Seen, end: number | undefined, path: readonly string[]): KnownJob {
+    const facts = factsOf(one, now, knownTimes(one, now, named), end);
+    const before = new Map<string, KnownJob | undefined>();
+    // A step that closes a cycle does not count.
+    for (const { name } of one.object.spec.after ?? []) {
+      if (path.includes(name)) continue;
+      const found = jobs.has(name) ? undefined : named?.(name);
+      if (found !== undefined) jobs.set(name, read(found, undefined, [...path, name]));
+      before.set(name, jobs.get(name));
+    }
+    return { ...facts, other: (name) => before.get(name) };
+  }
+  return read(seen, until, [seen.object.metadata.name]);
+}
+
+function factsOf(
+  seen: Seen,
+  now: number,
+  times: KnownTimes,
+  until = stoppedUntil(seen.object, seen.ledger ?? seen.object.status, now),
+): Omit<KnownJob, "other"> {
+  const { object, ledger } = seen;
+  const endOf = (kind: Delay["kind"], end: number | undefined): Start =>
+    end === undefined
+      ? { at: now }
+      : { at: end === Infinity ? now : end, needsPerson: end === Infinity, waitsFor: { kind } };
+  const [own, unpaused] = [endOf("Resume", until), endOf("ClusterResume", clusterPauseEnd(seen))];
+  // The operator may not have seen the end of a suspension yet.
+  const isMarked = ledger ? ledger.suspended : scheduledWait(object)?.reason === Reason.Suspended;
+  const drops = object.spec.onResume === "FromNow" && (until !== undefined || isMarked === true);
+  const { from, schedule } = times;
+  let results: PastRun[] | undefined;
+  return {
+    ...seen,
+    ...times,
+    now,
+    unpaused,
+    resumed: latest(own, unpaused),
+    countsFrom: (drops ? schedule.lastFire(from, schedule.unmovedAt(own.at - 1)) : null) ?? from,
+    tries: ledger === undefined ? triesInStatus(seen) : (ledger.retries ?? []),
+    backfills: object.status?.requests?.length === 0 ? [] : openBackfills(seen, Infinity),
+    results: () => (results ??= resultsOf(seen)),
+    prospects: new Map(),
+  };
+}
+
+/** Only the wait of a run tells when the pause ends. */
+export function clusterPauseEnd({ object }: Seen): number | undefined {
+  const wait = object.status?.waiting?.find(({ reason }) => reason === Reason.ClusterPaused);
+  const isPaused = (wait ?? conditionOf(object, "Ready"))?.reason === Reason.ClusterPaused;
+  return isPaused ? parseTime(wait?.until) || Infinity : undefined;
+}
+
+/** During a suspension, the status does not tell when the delay of a try ends. */
+const triesInStatus = ({ object: { status } }: Seen): KnownJob["tries"] =>
+  (status?.waiting ?? [])
+    .filter(({ source }) => source === "Retry")
+    .map(({ request = "", scheduledTime, reason, until }) => ({
+      id: request,
+      tick: parseTime(scheduledTime),
+      at: reason === Reason.RetryDelay ? parseTime(until) : 0,
+      isUnsure: reason === Reason.Suspended || reason === Reason.PausedAfterFailures,
+    }));
+
+function resultsOf({ object, ledger }: Seen): PastRun[] {
+  const lines = runsOfLines(ledger?.past?.lines);
+  const told = decisionsOf(object.status).flatMap((one): PastRun[] => {
+    const { decision, reason, replica, job } = one;
+    const outcome = decision === "Missed" ? decision : one.outcome;
+    const [tick, startedAt] = [parseTime(one.scheduledTime), job && parseTime(one.time)];
+    if (outcome === undefined || lines.some((line) => line.tick === tick && line.job === job))
+      return [];
+    return [
+      { tick, outcome, reason, replica, ...present({ job, startedAt: startedAt || undefined }) },
+    ];
+  });
+  const outcomes = outcomesOf({ owner: object, past: [...told, ...lines] });
+  return [...outcomes.values()].map(({ line }) => line).toSorted((a, b) => a.tick - b.tick);
+}
