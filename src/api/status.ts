@@ -106,6 +106,10 @@ export interface WaitingStatus {
       | "Redis";
     name: string;
   };
+  /** Up to three runs that hold the mutex or the slots. `lockedCronJob` is `namespace/name`. */
+  holders?: { lockedCronJob: string; job: string }[];
+  /** The times of the job in `on` that it lacks. `time` is the first in its way. The others are only for `require: All`. */
+  lacks?: { time: string; count?: number; ranges?: { first: string; last: string }[] };
   /** The latest end of this wait. Absent: there is no limit. */
   until?: string;
   endsWhen:

@@ -310,6 +310,12 @@ describe("an object with a status", () => {
         reason: "MutexBusy",
         message: "mutex team/db is held",
         on: { kind: "Mutex", name: "team/db" },
+        holders: [{ lockedCronJob: "team/load", job: "load-29453880" }],
+        lacks: {
+          time: "2026-01-01T01:00:00Z",
+          count: 2,
+          ranges: [{ first: "2026-01-01T01:00:00Z", last: "2026-01-01T02:00:00Z" }],
+        },
         until: "2026-01-02T02:00:00Z",
         endsWhen: "MutexIsFree",
       },

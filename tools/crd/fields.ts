@@ -240,6 +240,29 @@ function waitingField(): Field {
           "Its name. A mutex or a semaphore has namespace/name, and a lock in Redis its key.",
         ),
       }),
+      holders: {
+        description:
+          "Up to three runs that hold the mutex or the slots. Absent far back in a queue, and for a holder outside of this cluster.",
+        type: "array",
+        items: object("One run.", {
+          lockedCronJob: text("Its LockedCronJob, as namespace/name."),
+          job: text("Its Job."),
+        }),
+        "x-kubernetes-list-type": "atomic",
+      },
+      lacks: object("The scheduled times of a job in spec.after that it lacks.", {
+        time: time("The oldest one that has failed, or else the oldest one."),
+        count: { description: "With require: All, how many it lacks.", type: "integer" },
+        ranges: {
+          description: "With require: All, the oldest eight ranges of them.",
+          type: "array",
+          items: object("Times in a row.", {
+            first: time("The first one."),
+            last: time("The last one."),
+          }),
+          "x-kubernetes-list-type": "atomic",
+        },
+      }),
       until: time("The latest end of this wait. Absent when there is no limit."),
       endsWhen: text(
         "JobEnds, MutexIsFree, UpstreamSucceeds, TimePasses, BackendAnswers or UserActs.",

@@ -82,13 +82,21 @@ export function difference(
     conditions === undefined
       ? wanted
       : { ...wanted, conditions: withForeign(old.conditions ?? [], conditions) };
-  const isTold = isDeepStrictEqual(sharedPart(old), sharedPart(wanted));
-  return patchOf({ ...old }, { ...whole, ...(isTold && { decisions: old.decisions }) }, FIELDS);
+  const [before, after] = [sharedParts(old), sharedParts(wanted)];
+  const told = (["decisions", "waiting"] as const)
+    .filter((list) => isDeepStrictEqual(before[list], after[list]))
+    .map((list) => [list, old[list]] as const);
+  return patchOf({ ...old }, { ...whole, ...Object.fromEntries(told) }, FIELDS);
 }
 
-/** An older replica or CRD removes the other fields from the list. To add them again would start a contest without an end. */
-const sharedPart = ({ decisions }: LockedCronJobStatus) =>
-  decisions?.map(({ tick: _tick, job: _job, outcome: _outcome, ...shared }) => shared);
+/**
+ * An older replica or CRD removes the other fields from these lists. To add them again would start a contest without an end. The
+ * message has the same facts, so it changes with them.
+ */
+const sharedParts = ({ decisions, waiting }: LockedCronJobStatus) => ({
+  decisions: decisions?.map(({ tick: _tick, job: _job, outcome: _outcome, ...shared }) => shared),
+  waiting: waiting?.map(({ holders: _holders, lacks: _lacks, ...shared }) => shared),
+});
 
 /** A merge patch also merges nested objects, so a field that is gone has to be set to null. */
 function patchOf(

@@ -13,7 +13,7 @@ import { repeatOf } from "../requests/open.ts";
 import { requestName } from "../requests/request.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
-import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { OPEN, waitOn, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 import type { Progress, Upstream } from "../after/progress.ts";
 
 /** So many times are skipped with one write. */
@@ -61,7 +61,24 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
     until === Infinity
       ? text
       : `${text}. This run gives up at ${rfc3339(until)}${repairText(obstacle)}`;
-  return { is: "wait", reason, message, on, until, endsWhen: "UpstreamSucceeds" };
+  return {
+    is: "wait",
+    reason,
+    message,
+    on,
+    ...lacksOf(obstacle),
+    until,
+    endsWhen: "UpstreamSucceeds",
+  };
+}
+
+/** Without a schedule or a run that could count, `time` is no time of the upstream. */
+function lacksOf({ is, time, until, upstream }: Progress): Pick<Wait, "lacks"> {
+  const isKnown =
+    upstream.ledger && (upstream.origin ?? upstream).schedule && !upstream.times.isIncomplete;
+  return isKnown && is !== "absent" && until === undefined
+    ? { lacks: { time: rfc3339(time) } }
+    : {};
 }
 
 function repairText(progress: Progress): string {

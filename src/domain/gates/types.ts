@@ -51,7 +51,10 @@ export interface GateInput extends OutsideFacts {
   lingering?: ReadonlySet<string> | undefined;
 }
 
-export interface Wait extends Pick<WaitingStatus, "message" | "on" | "endsWhen"> {
+export interface Wait extends Pick<
+  WaitingStatus,
+  "message" | "on" | "endsWhen" | "holders" | "lacks"
+> {
   reason: Reason;
   /** When the wait ends by itself, ms. */
   until?: number | undefined;

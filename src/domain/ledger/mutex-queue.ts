@@ -71,6 +71,8 @@ export function waitersIn(ledgers: Iterable<[Key, { runs: readonly Run[] }]>): W
 export interface Blocker extends Busy {
   /** A live run holds the mutex, so the watch reports when it is free. */
   isHeld: boolean;
+  /** Those that the message names. */
+  holders?: readonly string[];
   /** The turn of an older waiter, whether or not the mutex is held. */
   queue?: Busy | undefined;
   /** Nothing in this cluster holds that waiter back. The text changes when that begins again. */
@@ -185,7 +187,8 @@ export function blockerOf(
   const full = places.find(({ size, holders }) => holders.length >= size);
   if (full !== undefined) {
     const busy = isFar ? queuedFor(full.queue) : heldByAll(full.queue, full.holders);
-    return { ...busy, isHeld: full.free <= 0, queue, shortensAt };
+    const holders = full.holders.slice(0, isFar ? 0 : MOST_HOLDERS).map(({ holder }) => holder);
+    return { ...busy, holders, isHeld: full.free <= 0, queue, shortensAt };
   }
   if (queue === undefined) return undefined;
   const isIdle = (waiter: Waiter): boolean =>

@@ -78,7 +78,7 @@ export function waitingStatus(
   { owner, ledger, now }: RunFacts,
 ): WaitingStatus {
   const { source, request, claim, due } = run;
-  const { reason, message, on, endsWhen, until = Infinity } = wait;
+  const { reason, message, on, holders, lacks, endsWhen, until = Infinity } = wait;
   // During a suspension the oldest time stands for all, so that the status does not change with each one.
   const isSuspended = due !== undefined && isStopped(owner, ledger, now);
   const tick = isSuspended ? (due.schedule.next(due.from) ?? run.tick) : run.tick;
@@ -90,6 +90,8 @@ export function waitingStatus(
     reason,
     message: cut(message),
     on,
+    holders,
+    lacks,
     until: until < LAST_TIME ? rfc3339(until) : undefined,
     endsWhen,
   });
