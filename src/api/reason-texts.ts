@@ -6,7 +6,7 @@ import { TROUBLE, type Row, type Rows } from "./trouble-texts.ts";
 
 export { TROUBLE };
 
-/** A run is late or missed. The page writes the meaning behind "did not start:". */
+/** A run is late or missed. The views write the first sentence of the meaning behind "did not start:". */
 export const LATE: Rows = {
   AlreadyPast: [
     "The time of `@at` had passed when the schedule was set.",
@@ -57,8 +57,8 @@ export const LATE: Rows = {
     "Run less often, or raise `queueLimit`.",
   ],
   RetryCancelled: [
-    "The next try of a failed run does not start. A newer time is due, `retry` was removed, or the job was restored or created again.",
-    "To run the time again: `lockedcron retry NAME`.",
+    "A newer time is due, `retry` was removed, or the job was restored or created again. So the next try of a failed run does not start.",
+    "To retry the time: `lockedcron retry NAME`.",
   ],
   RetryDelay: [
     "The run has failed, and its next try waits for the delay of `retry`.",
@@ -74,7 +74,7 @@ export const LATE: Rows = {
   ],
   ScheduleChanged: ["The schedule was edited, and does not have this time any more.", "Nothing."],
   Superseded: [
-    "Several runs were late, and only the latest starts. Or another request replaced it in the annotation.",
+    "Several runs were late, and only the latest starts, or another request replaced it in the annotation.",
     "To start each of them, set `catchUp.policy: All`.",
   ],
   Suspended: ["The job was suspended.", "To start runs again: `lockedcron resume NAME`."],
@@ -83,8 +83,8 @@ export const LATE: Rows = {
     "To let runs start later, raise `startingDeadlineSeconds`.",
   ],
   UpstreamFailed: [
-    "A job in `after` has failed or missed this time, or had no run for it. The run waits for a repair, and then it is missed.",
-    "Repair that job with `lockedcron retry` or `lockedcron backfill`. If this run was missed already, do the same for it.",
+    "A job in `after` has failed or missed this time, or had no run for it. The run waits for a retry of that job, and then it is missed.",
+    "Retry that time in that job, or backfill it if it had no run. If this run was missed already, do the same for it.",
   ],
   UpstreamPending: [
     "A job in `after` has still to start, finish or retry this time, or the run that replaces it. The run waits.",
@@ -98,7 +98,7 @@ export const LATE: Rows = {
 
 export const WELL: Rows = {
   AtLeastKept: [
-    "The run is over. `lock.atLeastSeconds` keeps its lock, and later runs wait for that.",
+    "A run is over, and `lock.atLeastSeconds` keeps its lock. Later runs wait for that.",
   ],
   "AttemptSettled FinalizerPending": ["The operator cleans up after it created a Job."],
   Backfill: ["You asked for this time with a backfill, which starts it."],
@@ -142,11 +142,9 @@ export const WELL: Rows = {
   ],
   QuorumReachable: ["Most Redis nodes answer."],
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
-  Confirmed: ["A person has said with `lockedcron confirm` that the work of this time is done."],
-  GivenUp: ["A person has given this past time up with `lockedcron skip`. No run gets its period."],
-  SkipRequested: [
-    "A person has left this time out with `lockedcron skip`. The next run gets its period.",
-  ],
+  Confirmed: ["A person has confirmed that the work of this time is done."],
+  GivenUp: ["A person has given this past time up. No run gets its period."],
+  SkipRequested: ["A person has left this time out. The next run gets its period."],
   TimesResolved: [
     "A person has confirmed, given up or skipped scheduled times, or has taken a skip back.",
   ],

@@ -40,7 +40,7 @@ export const TROUBLE: Rows = {
     "Run `lockedcron migrate NAME` to suspend it. If a tool deploys the CronJob, [use a reference](../migrate.md#take-over-a-cronjob).",
   ],
   CronJobGivenBack: [
-    "The CronJob of `cronJobRef` starts its runs again, after `lockedcron migrate --back`.",
+    "The CronJob of `cronJobRef` starts its runs again, because it was migrated back.",
     "Delete the LockedCronJob.",
   ],
   CronJobInUse: [
@@ -53,7 +53,7 @@ export const TROUBLE: Rows = {
   ],
   CronJobNotHeld: [
     "The operator has not yet [kept the CronJob controller](../migrate.md#what-your-tools-show) from the next time. The run waits. With `Queue` or `All`, it is missed if that controller starts a later one first.",
-    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing. Repeat a missed run with `lockedcron retry`.",
+    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing. Retry a missed run.",
   ],
   FailedCreate: [
     "The API server refuses the Job. This is the event for `CreateRefused`.",
@@ -138,7 +138,7 @@ export const TROUBLE: Rows = {
   ],
   MayHaveFinished: [
     "Its work may be done all the same, so no try follows.",
-    "Check its results, and [confirm or repeat it](../on-call.md#lockedcronjobmayhavefinished).",
+    "Check its results, and [confirm or retry it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   MayHaveRun: [
     "After a restore from a backup, no record shows whether this time has run. It does not start by itself.",
@@ -189,7 +189,7 @@ export const TROUBLE: Rows = {
     "Run `lockedcron restored`. For the result of a run, look at the data that the job writes.",
   ],
   RunOverdue: [
-    "A run is due, and no policy holds it back. It has had no Job for 30 seconds or more. In a fleet, no cluster has reported its start.",
+    "A due run has had no Job for 30 seconds or more, although no policy holds it back. In a fleet, no cluster has reported its start.",
     "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
   ],
   DateRepeated: [
@@ -241,11 +241,11 @@ export const TROUBLE: Rows = {
     "Correct the name. `lockedcron fleet status` lists the clusters.",
   ],
   UnknownTimeZone: [
-    "`timeZone` does not exist.",
+    "The time zone does not exist.",
     "The message suggests a name. Capital letters matter.",
   ],
   UnparseableSchedule: [
-    "`schedule` is not valid. No run starts.",
+    "The schedule is not valid. No run starts.",
     "The message says what is wrong.",
   ],
   UpstreamCycle: [

@@ -5,6 +5,7 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { jobTime } from "../time/local.ts";
@@ -17,6 +18,7 @@ export interface Cause {
   readonly tick?: number | undefined;
   /** What the run waits for. */
   readonly on?: WaitingStatus["on"] | undefined;
+  readonly lacks?: WaitingStatus["lacks"] | undefined;
 }
 
 export interface Action extends Pick<Cause, "job" | "tick"> {
@@ -49,17 +51,17 @@ export const actionsText = (object: LockedCronJob, actions: readonly Action[]): 
 
 export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   const { metadata, spec, status } = object;
-  const { reason, job, tick, on } = cause;
+  const { reason, job, tick, on, lacks } = cause;
   switch (reason) {
     case Reason.Suspended:
     case Reason.PausedAfterFailures:
-      return [{ purpose: "start runs again", verb: "resume" }];
+      return [{ purpose: "resume", verb: "resume" }];
     case Reason.OnRequest:
     case Reason.RunsOnce:
     case Reason.AlreadyPast:
       return [TRIGGER];
     case Reason.PodsPending: {
-      const stop = { purpose: "end the run", verb: "stop", job };
+      const stop = { purpose: "stop the run", verb: "stop", job };
       const its = ["-l", `${NAME_LABEL}=${metadata.name}`, "-n", metadata.namespace];
       const see = { purpose: "see why", verb: "kubectl", words: ["describe", "jobs,pods", ...its] };
       // The Job is known only where its pod has said why.
@@ -84,13 +86,13 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
       return spec.cronJobRef ? [] : [{ purpose: "suspend the CronJob", verb: "migrate" }];
     case Reason.UpstreamFailed: {
       if (on === undefined) return [];
-      // Only the operator's message has the times that lack.
+      // Some of the times may need a backfill, and others a retry.
       if (spec.after?.some(({ name, require }) => name === on.name && require === "All"))
         return toSee(on);
-      // Of a job with other times, retry takes the newest run that did not succeed.
-      const time = on.name === timesFrom(spec) ? tick : undefined;
-      const repair = { purpose: `repair ${on.name}`, verb: "retry", name: on.name, tick: time };
-      return [repair, ...toSee(on)];
+      // Without a time, retry takes the newest run that did not succeed.
+      const time = on.name === timesFrom(spec) ? tick : lacks && Date.parse(lacks.time);
+      const retry = { purpose: `retry ${on.name}`, verb: "retry", name: on.name, tick: time };
+      return [retry, ...toSee(on)];
     }
   }
   return [...inFleet(object, reason), ...toSee(on)];
@@ -107,13 +109,24 @@ export function beforeRepeat(object: LockedCronJob, cause: Cause): Action[] {
 
 /** For a run that may have done its work. Each command names the Job, so it acts once if two people paste it. */
 export function choicesFor(job: string, isTriggered: boolean): Action[] {
-  const purpose = "repeat it, if its work is not done";
+  const purpose = "retry it, if its work is not done";
   return [
-    { purpose: "count it as a success, if its work is done", verb: "confirm", job },
+    { purpose: "confirm it, if its work is done", verb: "confirm", job },
     isTriggered
       ? { purpose, verb: "trigger", words: ["--id", job] }
       : { purpose, verb: "retry", job, words: ["--unfinished"] },
   ];
+}
+
+/** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
+export function upstreamChoices(
+  upstream: LockedCronJob | undefined,
+  now: number,
+): Action[] | undefined {
+  const doubt = upstream && runInDoubt(upstream, now);
+  if (upstream === undefined || doubt?.job === undefined) return undefined;
+  const actions = actionsFor(upstream, { reason: doubt.reason, job: doubt.job });
+  return actions.map((one) => ({ ...one, name: upstream.metadata.name }));
 }
 
 function inFleet({ status }: LockedCronJob, reason: string): Action[] {

@@ -1,18 +1,31 @@
 /** The state of a job in a few words, and its causes in sentences that are made of facts. */
-import type { Action } from "./actions.ts";
+import { Reason } from "../../api/reasons.ts";
+import { duration, parseTime } from "../../base/text.ts";
+import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/history/past-run.ts";
+import { isDone, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { conditionOf } from "../../domain/status/condition-of.ts";
+import { endsElsewhere } from "../../domain/status/last-runs.ts";
+import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
+import { withReference } from "../../domain/takeover/reference.ts";
+import { shownJobTime } from "../time/local.ts";
+import { actionsFor, type Action } from "./actions.ts";
+import { activeIn, goesOnElsewhere, here, lastIn, standsBack } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
+import { toldBy } from "./problem.ts";
+import { recentRuns, startedRuns } from "./recent.ts";
+import { runName } from "./run-text.ts";
 import type { Seen } from "./runs.ts";
-import type { State } from "./state.ts";
+import { offered, otherClusters, type State } from "./state.ts";
+import {
+  asSentence,
+  endStatement,
+  problemStatement,
+  waitStatement,
+  type JobFacts,
+  type Statement,
+} from "./statement.ts";
 
-export interface Statement {
-  /** As in Problem. */
-  readonly reason: string;
-  /** Whole sentences, with times in the job's zone and without a command. */
-  readonly sentence: string;
-  /** The operator's message, if it says more. */
-  readonly details?: string | undefined;
-  readonly actions: readonly Action[];
-}
+export type { Statement };
 
 export interface Headline {
   readonly tone: "Problem" | "Running" | "Waiting" | "Idle" | "Healthy";
@@ -22,8 +35,221 @@ export interface Headline {
   readonly statements: readonly Statement[];
 }
 
-export function headlineOf(_seen: Seen, state: State, _now: number, _named?: SeenNamed): Headline {
-  const statements = state.problems.map((one) => ({ ...one, sentence: one.text }));
-  const [first] = statements;
-  return { tone: first ? "Problem" : "Healthy", title: first?.reason ?? "Up to date", statements };
+export function headlineOf(seen: Seen, state: State, now: number, named?: SeenNamed): Headline {
+  const facts = { ...seen, state, now, named };
+  const problem = problems(facts);
+  // The rest of the status is old.
+  if (state.problems[0]?.effect === "Unattended") return problem;
+  const parts = [
+    problem,
+    running(facts),
+    suspended(facts),
+    waiting(facts),
+    readiness(facts),
+  ].filter(({ statements }) => statements.length > 0);
+  const result = lastResult(facts, parts[0] === undefined);
+  const { tone, title } = parts[0] ?? result;
+  const statements = [
+    ...parts.flatMap((part) => part.statements),
+    ...(tone === "Problem" ? [] : result.statements),
+    ...inFleet(facts),
+  ];
+  return {
+    tone,
+    title,
+    statements: statements.map((one) => ({ ...one, actions: offered(one.actions, state) })),
+  };
+}
+
+const plain = (reason: string, sentence: string, actions: readonly Action[] = []): Statement => ({
+  reason,
+  sentence,
+  actions,
+});
+
+/** Where the words of the reason are too long for a badge, or unclear. */
+const TITLES: Readonly<Record<string, string>> = {
+  [Reason.SuccessDeadlineMissed]: "Deadline missed",
+  [Reason.PausedAfterFailures]: "Paused by failures",
+  [Reason.UnparseableSchedule]: "Invalid schedule",
+  [Reason.UpstreamFailed]: "Blocked",
+  [Reason.PodsPending]: "Pod cannot start",
+  [Reason.CreateRefused]: "Job refused",
+  [Reason.NeverFires]: "No further runs",
+};
+
+/** `CronJobNotFound` becomes `CronJob not found`. */
+const titleOf = (reason: string): string =>
+  TITLES[reason] ??
+  reason.replaceAll(/(?<=[a-z])(?<!Cron)[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
+
+function problems(facts: JobFacts): Headline {
+  const { object, state } = facts;
+  const { reason = "" } = state.problems[0] ?? {};
+  const { consecutiveFailures: failures = 0, openTimes } = object.status ?? {};
+  const counted: Readonly<Record<string, string>> = {
+    Failed: failures > 1 ? `Failed ${failures} times` : "Failed",
+    OpenTimes: openTimes?.count === 1 ? "1 time open" : `${openTimes?.count} times open`,
+  };
+  const title =
+    counted[reason] ?? titleOf(reason === state.block?.reason ? Reason.PodsPending : reason);
+  // A run that may have finished is also the last failure.
+  const same = Map.groupBy(
+    state.problems.map((problem) => problemStatement(facts, problem)),
+    ({ sentence }) => sentence,
+  );
+  const statements = [...same.values()].map((group) =>
+    group.reduce((first, next) => ({ ...first, actions: [...first.actions, ...next.actions] })),
+  );
+  return { tone: "Problem", title, statements };
+}
+
+/** With Allow, there may be 250. */
+const MOST_ACTIVE = 3;
+
+function running(facts: JobFacts): Headline {
+  const {
+    object,
+    state: { block, troubles },
+    now,
+  } = facts;
+  const runs = startedRuns(facts).filter(({ job }) => job !== block?.job);
+  const named = runs
+    .toSorted((a, b) => Number(!troubles.get(a.job)) - Number(!troubles.get(b.job)))
+    .slice(0, MOST_ACTIVE);
+  const statements = named.map((run): Statement => {
+    const { job, startedAt, isEnding } = run;
+    const details = troubles.get(job);
+    const is =
+      startedAt === undefined
+        ? "is active"
+        : `has been active for ${duration(Math.max(0, now - startedAt))}`;
+    const text = isEnding
+      ? "is being stopped"
+      : `${is}${details ? ", and its pod has a problem" : ""}`;
+    const stop = isEnding ? [] : [{ purpose: "stop the run", verb: "stop", job }];
+    const actions = [{ purpose: "read its log", verb: "logs", job }, ...stop];
+    return {
+      ...plain("Running", `${runName(object, run)} ${text}.`, actions),
+      details,
+      needsDetails: true,
+    };
+  });
+  if (runs.length > MOST_ACTIVE)
+    statements.push(plain("Running", `${runs.length} runs are active in all.`));
+  if (runs.length > 1) return { tone: "Running", title: `${runs.length} running`, statements };
+  if (conditionOf(object, "Ready")?.reason === Reason.JobSuspended)
+    return { tone: "Waiting", title: titleOf(Reason.JobSuspended), statements };
+  return { tone: "Running", title: runs[0]?.isEnding ? "Stopping" : "Running", statements };
+}
+
+function suspended({ object, now }: JobFacts): Headline {
+  const [reason, suspension] = [Reason.Suspended, suspensionOf(withReference(object), now)];
+  const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
+  if (suspension === undefined) return { tone: "Idle", title, statements: [] };
+  const sentence = `The job is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
+  return {
+    tone: "Idle",
+    title,
+    statements: [plain(reason, sentence, actionsFor(object, { reason }))],
+  };
+}
+
+const isProblem = ({ state }: JobFacts, reason: string): boolean =>
+  state.problems.some((problem) => problem.reason === reason);
+
+/** A scheduled time with one of these reasons may never start here. */
+const NO_WAIT: readonly string[] = [Reason.Suspended, Reason.OtherCluster];
+
+function waiting(facts: JobFacts): Headline {
+  const statements = (facts.object.status?.waiting ?? [])
+    .filter(
+      ({ reason, source }) =>
+        !isProblem(facts, reason) && !(source === "Schedule" && NO_WAIT.includes(reason)),
+    )
+    .map((wait) => waitStatement(facts, wait));
+  return { tone: "Waiting", title: "Waiting", statements };
+}
+
+/** The other parts tell these from newer facts. */
+const TOLD: readonly string[] = [Reason.Scheduled, Reason.Suspended, Reason.PodsPending];
+
+/** What only the condition Ready says, such as that the job runs on request, or a wait under an older operator. */
+function readiness(facts: JobFacts): Headline {
+  const { object } = facts;
+  const { reason = Reason.Scheduled, message = "" } = conditionOf(object, "Ready") ?? {};
+  const isWait =
+    !NO_WAIT.includes(reason) &&
+    object.status?.waiting?.some(
+      (wait) =>
+        wait.reason === reason || (reason === Reason.JobAlreadyActive && wait.on.kind === "Job"),
+    );
+  const isTold = TOLD.includes(reason) || isProblem(facts, reason) || isWait;
+  const statements = isTold ? [] : [problemStatement(facts, toldBy(object, { reason, message }))];
+  return { tone: "Idle", title: titleOf(reason), statements };
+}
+
+/**
+ * The newest scheduled time, and the run that ended last if that says more. Only a list of open times speaks for earlier ones.
+ * @param isQuiet no run is active or waits. The list leaves those out
+ */
+function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
+  const { object, ledger } = facts;
+  const { lastScheduleTime, lastSuccessfulTime, lastResult: told, openTimes } = object.status ?? {};
+  const past = lastIn(object) === undefined ? recentRuns(facts) : [];
+  const times = outcomesOf({ owner: object, ledger, past }, { most: 1 });
+  const tick = Math.max(...times.keys());
+  const [newest, last] = [
+    times.get(tick),
+    past.findLast((run) => hasStarted(run) && !isResolution(run)),
+  ];
+  const isCurrent = isDone(newest) && tick >= parseTime(lastScheduleTime);
+  const isNews = last && last.tick !== tick && (!isDone(newest) || last.tick > tick);
+  const runs = [isNews && last, newest?.line]
+    .flatMap((run) => run || [])
+    .toSorted((a, b) => b.tick - a.tick);
+  const statements = runs.map((run) => endStatement(object, run));
+  if (lastSuccessfulTime !== undefined && runs.every(({ outcome }) => outcome !== "Succeeded"))
+    statements.push(
+      plain(
+        "Succeeded",
+        `The last success was on ${shownJobTime(object, parseTime(lastSuccessfulTime))}.`,
+      ),
+    );
+  if (isQuiet && statements.length > 0 && openTimes?.since !== undefined)
+    statements.push(
+      plain(
+        "NoOpenTimes",
+        `No time since ${shownJobTime(object, parseTime(openTimes.since))} is open.`,
+      ),
+    );
+  const headline = (tone: Headline["tone"], title: string, fallback: string): Headline => ({
+    tone,
+    title,
+    statements: statements.length > 0 ? statements : [plain("NoResult", fallback)],
+  });
+  const unknown = `No result of a run is known${here(object)}.`;
+  if (activeIn(object) !== undefined) return headline("Running", "Running elsewhere", unknown);
+  if (standsBack(object) !== undefined || endsElsewhere(object))
+    return headline("Idle", "Runs elsewhere", unknown);
+  const outcome =
+    runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told;
+  if (outcome === "Succeeded")
+    return headline(
+      "Healthy",
+      isCurrent ? "Up to date" : "Last run succeeded",
+      "The last run succeeded.",
+    );
+  if (outcome !== undefined)
+    return headline("Idle", `Last run ${outcome.toLowerCase()}`, "The last run did not succeed.");
+  if (!isQuiet) return { tone: "Idle", title: "Idle", statements };
+  const hasRun = (lastScheduleTime ?? lastSuccessfulTime) !== undefined;
+  return hasRun
+    ? headline("Idle", "Idle", unknown)
+    : headline("Idle", "No run yet", "No run has started yet.");
+}
+
+function inFleet({ object }: JobFacts): Statement[] {
+  const clauses = otherClusters(object, conditionOf(object, "Ready")?.reason ?? "");
+  return clauses.flatMap((clause) => (clause ? plain("Fleet", asSentence(clause)) : []));
 }

@@ -68,7 +68,7 @@ export function openTimesActions({ status }: LockedCronJob): Action[] {
       })),
     ),
     ...(ranges.some(isRepeatable)
-      ? [{ purpose: "repeat all open times", verb: "retry", words: ["--all"] }]
+      ? [{ purpose: "retry all open times", verb: "retry", words: ["--all"] }]
       : []),
     ...(doubt ? choicesAt(doubt) : []),
   ];
@@ -78,7 +78,7 @@ export const unknownTimesText = (
   object: LockedCronJob,
   { first, last, count }: TimeRange,
 ): string =>
-  `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Repair them by your own books. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
+  `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Backfill those that your own books lack. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
 
 /** @throws Refusal if the job keeps no list */
 export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenTimes {

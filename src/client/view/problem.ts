@@ -12,6 +12,7 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { shownTime } from "../reader.ts";
+import { shownJobTime } from "../time/local.ts";
 import { actionsFor, beforeRepeat, type Action, type Cause, TRIGGER } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
@@ -24,6 +25,10 @@ import { failuresText } from "../../domain/suspend/pause.ts";
 export interface Problem extends Cause {
   /** Our words, or a message of the operator as it is. */
   readonly text: string;
+  /** The operator's message. */
+  readonly message?: string | undefined;
+  /** Our words alone, where `text` also quotes the message. */
+  readonly summary?: string;
   /** Unattended: no operator acts on the job, so its status is old. Held: runs do not start now. */
   readonly effect?: "Unattended" | "Held";
   readonly actions: readonly Action[];
@@ -103,16 +108,17 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
     return { reason: unseen ?? "NoOperator", effect, text, actions };
   }
   const tick = Date.parse(since);
-  const why = `${whyOverdue(object, presence)}${instead}`;
-  const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}`;
-  return { reason: "Overdue", effect, tick, text, actions };
+  const active = "a replica of the operator is active, but does not update this job";
+  const [why, message] = [presence === "active" ? active : NO_REPLICA, lastError(object)];
+  const error = message === undefined ? "" : `. Its last message: ${message}`;
+  const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}${error}${instead}`;
+  const summary = `the job is overdue since ${shownJobTime(object, tick)}, because ${why}${instead}`;
+  return { reason: "Overdue", effect, tick, text, summary, message, actions };
 }
 
-function whyOverdue(object: LockedCronJob, presence: Presence | undefined): string {
+function lastError(object: LockedCronJob): string | undefined {
   const { reason, message } = conditionOf(object, "Ready") ?? {};
-  const hasError = reason === Reason.RunOverdue || reason === Reason.ReconcileFailed;
-  const active = "a replica of the operator is active, but does not update this job";
-  return `${presence === "active" ? active : NO_REPLICA}${hasError ? `. Its last message: ${message}` : ""}`;
+  return reason === Reason.RunOverdue || reason === Reason.ReconcileFailed ? message : undefined;
 }
 
 /** The run that is due waits for a person. */
@@ -180,7 +186,7 @@ export function toldBy(
   const cause = { reason, job, ...(wait && causeOfWait(wait)) };
   const failed = reason === Reason.PausedAfterFailures ? lastFailure(object)?.job : undefined;
   const log = failed ? [{ purpose: "read the last log", verb: "logs", job: failed }] : [];
-  return { ...cause, text: message, actions: [...log, ...actionsFor(object, cause)] };
+  return { ...cause, text: message, message, actions: [...log, ...actionsFor(object, cause)] };
 }
 
 const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
@@ -213,7 +219,7 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
     return { reason, text, job, tick, actions: first.with(0, { ...first[0], ...words }) };
   const obstacle =
     first[0]?.name === undefined ? "that is free" : "the jobs before it have succeeded";
-  const purpose = first.length === 0 ? "repeat it" : `repeat it once ${obstacle}`;
+  const purpose = first.length === 0 ? "retry it" : `retry it once ${obstacle}`;
   const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
   // That problem has its own choices.

@@ -14,6 +14,8 @@ export interface State {
   /** To be joined by semicolons. */
   readonly clauses: readonly string[];
   readonly block: Block | undefined;
+  /** What Kubernetes says of the pods of each active Job, if something is wrong. */
+  readonly troubles: ReadonlyMap<string, string | undefined>;
 }
 
 export function stateOf(
@@ -22,8 +24,11 @@ export function stateOf(
   now: number,
   presence?: Presence,
 ): State {
+  const troubles = new Map(
+    object.status?.active?.map(({ name }) => [name, podTrouble(found, name, now)]),
+  );
   const troubleOf = (job = ""): string | undefined => {
-    const trouble = podTrouble(found, job, now);
+    const trouble = troubles.get(job);
     return trouble && `active run ${job}: ${trouble}`;
   };
   const blocked = blockIn(object, blocksOf(found));
@@ -32,7 +37,8 @@ export function stateOf(
   const texts = problems.map(({ text }) => text);
   const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const effect = problems[0]?.effect;
-  if (ready === undefined || effect === "Unattended") return { problems, block, clauses: texts };
+  if (ready === undefined || effect === "Unattended")
+    return { problems, block, troubles, clauses: texts };
   const trouble = object.status?.active?.map(({ name }) => troubleOf(name)).find(Boolean);
   const { message } = mutexes?.status === "False" ? mutexes : ready;
   const isSaid = effect === "Held" || texts.includes(message);
@@ -42,7 +48,12 @@ export function stateOf(
     ready.reason === Reason.Suspended ? ready.message : suspensionOf(object, now) && "suspended",
     ...otherClusters(object, ready.reason),
   ]);
-  return { problems, block, clauses: [...all].filter((clause) => typeof clause === "string") };
+  return {
+    problems,
+    block,
+    troubles,
+    clauses: [...all].filter((clause) => typeof clause === "string"),
+  };
 }
 
 /** A Job whose pod cannot start has no log. A stop comes last, because it deletes what the other actions show. */
@@ -52,14 +63,17 @@ export const offered = (actions: readonly Action[], { block }: State): Action[] 
     .toSorted((a, b) => Number(a.verb === "stop") - Number(b.verb === "stop"));
 
 /** With these reasons, the operator names the cluster that owns the job. */
-const NAMES_OWNER: readonly string[] = [
+export const NAMES_OWNER: readonly string[] = [
   Reason.OtherCluster,
   Reason.ClusterSilent,
   Reason.ClusterStuck,
   Reason.RunOverdue,
 ];
 
-function otherClusters(object: LockedCronJob, reason: string): (string | false | undefined)[] {
+export function otherClusters(
+  object: LockedCronJob,
+  reason: string,
+): (string | false | undefined)[] {
   const isOff = reason === Reason.Suspended || reason === Reason.ClusterPaused;
   const active = NAMES_OWNER.includes(reason) ? undefined : activeIn(object);
   const last = isInFleet(object) ? object.status?.lastCluster : undefined;

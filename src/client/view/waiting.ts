@@ -62,9 +62,10 @@ export function whyWaiting(object: LockedCronJob, job?: string): Wait | undefine
   return waitOf(object, job) ?? told ?? elsewhere;
 }
 
-export const causeOfWait = ({ reason, on, scheduledTime }: Wait): Cause => ({
+export const causeOfWait = ({ reason, on, lacks, scheduledTime }: Wait): Cause => ({
   reason,
   on,
+  lacks,
   tick: scheduledTime === undefined ? undefined : Date.parse(scheduledTime),
 });
 

@@ -1,10 +1,11 @@
 /** What to do about a run. */
 import { Reason } from "../../api/reasons.ts";
 import { actionsFor, type Action } from "../../client/view/actions.ts";
+import { todoOf } from "../../client/view/meaning.ts";
+import { waitOf } from "../../client/view/waiting.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { obstacleOf, type Asked } from "./explain.ts";
-import { todoOf } from "./manual.ts";
 
 /** In place of the manual's advice, which names commands for which the page has buttons. */
 const HINTS: Readonly<Record<string, string>> = {
@@ -12,9 +13,9 @@ const HINTS: Readonly<Record<string, string>> = {
   [Reason.Restored]: "For the result, look in the data of the job.",
   [Reason.MayHaveFinished]: "Look in the data of the job whether its work is done.",
   [Reason.PausedAfterFailures]: "Fix the cause first.",
-  [Reason.NeverStarted]: "Correct the cause. Then run it again.",
+  [Reason.NeverStarted]: "Correct the cause. Then retry it.",
   [Reason.PodsPending]:
-    "If the Job template is wrong, correct it. Then stop this run, and run it again.",
+    "If the Job template is wrong, correct it. Then stop this run, and retry it.",
 };
 
 export function adviceFor(asked: Asked): { text?: string | undefined; actions: readonly Action[] } {
@@ -25,7 +26,11 @@ export function adviceFor(asked: Asked): { text?: string | undefined; actions: r
   // The suspension of a run that was missed may be over.
   const isOld = run.state !== "Planned" && run.state !== "Waiting" && reason === Reason.Suspended;
   if (isOld) return { actions: [] };
-  const actions = actionsFor(object, { ...run, reason });
+  const actions = actionsFor(object, {
+    ...run,
+    reason,
+    lacks: run.on && waitOf(object, run.job)?.lacks,
+  });
   const hasNoJob = ["Waiting", "Missed", "Skipped"].includes(run.state);
   return {
     text: HINTS[reason] ?? (hasNoJob && !actions[0] ? todoOf(reason) : undefined),

@@ -1,6 +1,7 @@
 /** What is known of a run, in a few words each. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, rfc3339 } from "../../base/text.ts";
+import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
 import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
 import { timeText } from "../parts/time.tsx";
@@ -27,19 +28,17 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
   const time = (name: string, at: number | undefined, more = ""): Fact[] =>
     at === undefined
       ? []
-      : [{ name, value: `${timeText(at, timeZone)}${more}`, title: rfc3339(at) }];
+      : [{ name, value: `${shownJobTime(object, at)}${more}`, title: rfc3339(at) }];
   const text = (name: string, value: string | undefined): Fact[] =>
     value === undefined ? [] : [{ name, value }];
 
+  const [zone, yours] = [timeZoneOf(object), timeText(tick, timeZone)];
   const isUnknown = hasHiddenMoves(object) && movedTimeOf(object, tick) === undefined;
   const late = startedAt === undefined || manual !== undefined || isUnknown ? 0 : startedAt - dueAt;
   const lasts = state === "Running" && startedAt !== undefined ? now - startedAt : undefined;
   return [
-    ...time(
-      manual === "trigger" ? "Requested" : "Scheduled",
-      tick,
-      elsewhere(object, tick, timeZone),
-    ),
+    ...time(manual === "trigger" ? "Requested" : "Scheduled", tick, elsewhere(object, tick, zone)),
+    ...text("Your time", yours === timeText(tick, zone) ? undefined : yours),
     ...text("Asked by", requesterText(requested) || undefined),
     ...text("Changed", changesText(requested) || undefined),
     ...(dueAt === tick
@@ -67,7 +66,7 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
 /** A run that starts so late is worth a word, ms. */
 const LATE_MS = 10_000;
 
-/** The time on the clock of the schedule, if it differs: ` (21:00 in Asia/Tokyo)`. */
+/** The time on the clock of its own schedule, if a job has several zones: ` (21:00 +09:00)`. */
 function elsewhere(object: LockedCronJob, tick: number, timeZone: string | undefined): string {
   const schedule = writtenSchedule(object);
   if (schedule === undefined) return "";
@@ -77,9 +76,7 @@ function elsewhere(object: LockedCronJob, tick: number, timeZone: string | undef
   const here = timeText(tick, timeZone);
   if (here === there) return "";
   const [day = "", clock] = there.split(", ");
-  const zones = new Set(schedule.resolved.map((one) => one.timeZone));
-  const where = zones.size === 1 ? `in ${[...zones].join()}` : offset.replace("Z", "UTC");
-  return ` (${here.startsWith(day) ? clock : there} ${where})`;
+  return ` (${here.startsWith(day) ? clock : there} ${offset.replace("Z", "UTC")})`;
 }
 
 const SECOND = "2026-12-24T02:00:00".length;

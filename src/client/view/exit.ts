@@ -1,0 +1,30 @@
+/** Why a container ended, in words. */
+
+const NOT_STARTED = "The container could not start. Check its command.";
+
+/** As a shell and Kubernetes use them. Above 128 it is a signal. */
+const CODES: Readonly<Record<number, string>> = {
+  126: "The command is no program that can run here. Check its permissions and its platform.",
+  127: "The command was not found in the image. Check its name.",
+  128: NOT_STARTED,
+  134: "The program found an error in itself and aborted.",
+  137: "It was killed. It did not end in time when it was asked to, or the node was short of memory.",
+  139: "The program crashed, because it used memory that it does not have.",
+  143: "It was asked to end, for example because its run was stopped or its node was drained.",
+};
+
+const REASONS: Readonly<Record<string, string>> = {
+  OOMKilled:
+    "It needed more memory than its limit. Raise resources.limits.memory of the container.",
+  StartError: NOT_STARTED,
+  ContainerCannotRun: NOT_STARTED,
+  Evicted: "The node was short of memory or disk, and stopped the pod.",
+};
+
+/** @returns undefined after a success */
+export function exitText(exitCode: number | undefined, reason = ""): string | undefined {
+  if (exitCode === undefined || exitCode === 0) return undefined;
+  const why = REASONS[reason] ?? CODES[exitCode];
+  const known = reason === "" || reason === "Error" ? "" : `, ${reason}`;
+  return `Exit code ${exitCode}${known}${why === undefined ? "." : `: ${why}`}`;
+}

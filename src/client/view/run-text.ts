@@ -1,0 +1,101 @@
+/** The name of a run, and how it has ended, from its record. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { duration } from "../../base/text.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+import type { Try } from "../../domain/history/tries.ts";
+import { manualKindOf, type Manual } from "../../domain/manual/manual.ts";
+import { isLostInRestore } from "../../domain/restore/review.ts";
+import { shownNote } from "../../domain/suspend/suspension.ts";
+import { shownJobTime } from "../time/local.ts";
+import { exitText } from "./exit.ts";
+import { clauseOf } from "./meaning.ts";
+import { requesterText } from "./requested.ts";
+import { tryText } from "./tries.ts";
+
+interface NamedRun {
+  readonly tick?: number | undefined;
+  readonly job?: string | undefined;
+  readonly count?: number;
+  readonly manual?: Manual["kind"];
+  readonly try?: Try;
+}
+
+/** Begins a sentence. The Job of a retry looks like that of a backfill, so both are just the run of their time. */
+export function runName(object: LockedCronJob, run: NamedRun): string {
+  const { tick, job = "", count = 1, manual = manualKindOf(object.metadata.name, job) } = run;
+  if (tick === undefined) return manual === "trigger" ? "A requested run" : "A run";
+  const time = shownJobTime(object, tick);
+  if (count > 1) return `${count} runs up to ${time}`;
+  const which = run.try === undefined ? "" : ` (${tryText(object, run.try)})`;
+  if (manual === "trigger") return `The run requested on ${time}${which}`;
+  return manual === "retry" && which === ""
+    ? `A further try of ${time}`
+    : `The run of ${time}${which}`;
+}
+
+export function endSentence(object: LockedCronJob, run: PastRun & NamedRun): string {
+  const { outcome, reason, seconds, count = 1 } = run;
+  const [who, was] = [runName(object, run), count > 1 ? "were" : "was"];
+  if (isLostInRestore(reason)) return `${who} ${lostText(run)}.`;
+  const [decision, cause] = [byPerson(run), endCause(object, run)];
+  if (decision !== undefined) return `${who} ${was} ${decision}.`;
+  const verb = {
+    Succeeded: "succeeded",
+    Failed: "failed",
+    Stopped: "was stopped",
+    Missed: "did not start",
+    Skipped: `${was} skipped`,
+  }[outcome];
+  const end = `${who} ${verb}${seconds === undefined ? "" : ` after ${duration(seconds * 1000)}`}`;
+  if (cause === undefined || (outcome === "Failed" && cause === reason)) return `${end}.`;
+  return cause === exitText(run.exitCode, run.exitReason)
+    ? `${end}. ${cause}`
+    : `${end}: ${cause}.`;
+}
+
+/** Its outcome says "missed", "skipped" or "stopped", but it may have done its work. */
+function lostText({ outcome, reason }: PastRun): string {
+  if (reason === Reason.MayHaveRun) return "may have run: after a restore, no record shows it";
+  return outcome === "Stopped"
+    ? "has started, but its result was lost in a restore"
+    : "ran or did not start before a restore. The record is lost";
+}
+
+const DECISIONS: Readonly<Record<string, string>> = {
+  [Reason.Confirmed]: "confirmed as done",
+  [Reason.GivenUp]: "given up",
+  [Reason.SkipRequested]: "skipped",
+  [Reason.StopRequested]: "stopped",
+};
+
+/** Such as `given up by alice (verified), with the note "shop was closed"`. */
+function byPerson(run: PastRun): string | undefined {
+  // Its line has who asked for the run, and not who confirmed it.
+  if (run.outcome === "Succeeded" && mayHaveFinished(run)) return "confirmed as done by a person";
+  const verb = DECISIONS[run.reason];
+  const {
+    note,
+    tool: _,
+    ...who
+  } = (run.reason === Reason.StopRequested ? run.stoppedBy : run.requested) ?? {};
+  const noted = note === undefined ? "" : `, with the note ${JSON.stringify(shownNote(note))}`;
+  return verb && `${verb} by ${requesterText(who) || "a person"}${noted}`;
+}
+
+/** Of Jobs that Kubernetes has ended. */
+const JOB_REASONS: Readonly<Record<string, string>> = {
+  DeadlineExceeded: "it ran longer than activeDeadlineSeconds",
+  PodFailurePolicy: "a rule of podFailurePolicy ended it",
+};
+
+/** Only the why. undefined: there is nothing to explain. */
+export function endCause(object: LockedCronJob, run: PastRun): string | undefined {
+  const decision = byPerson(run);
+  if (decision !== undefined || run.outcome === "Succeeded") return decision;
+  const reason = mayHaveFinished(run) ? Reason.MayHaveFinished : run.reason;
+  const exit = exitText(run.exitCode, run.exitReason);
+  if (reason === "" || reason === Reason.JobFinished) return exit;
+  return JOB_REASONS[reason] ?? clauseOf(reason, object) ?? exit ?? reason;
+}

@@ -1,0 +1,167 @@
+/** A problem or a wait in sentences. Where no facts say more, that is the meaning of its reason. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { WaitingStatus } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
+import { countOf, isRepeatable } from "../../domain/open-times/list.ts";
+import { listOfStatus } from "../../domain/open-times/status.ts";
+import { failuresText } from "../../domain/suspend/pause.ts";
+import { TROUBLE } from "../../api/trouble-texts.ts";
+import { shownJobTime } from "../time/local.ts";
+import { actionsFor, upstreamChoices, type Action } from "./actions.ts";
+import { activeIn } from "./fleet.ts";
+import type { SeenNamed } from "./forecast.ts";
+import { meaningOf } from "./meaning.ts";
+import { openText } from "./open-times.ts";
+import type { Problem } from "./problem.ts";
+import { recentRuns, startedRuns } from "./recent.ts";
+import { endSentence, runName } from "./run-text.ts";
+import { writtenTimes, type Seen } from "./runs.ts";
+import { NAMES_OWNER, type State } from "./state.ts";
+import { blockerText, spansText, waitCause, waitEnd } from "./wait-text.ts";
+import { causeOfWait } from "./waiting.ts";
+
+export interface Statement {
+  /** As in Problem. */
+  readonly reason: string;
+  /** Whole sentences, with times in the job's zone and without a command. */
+  readonly sentence: string;
+  /** The message of the operator or of Kubernetes, if it says more. */
+  readonly details?: string | undefined;
+  /** Only `details` has the cause, such as the mistake in a schedule. So a view with room shows them at once. */
+  readonly needsDetails?: boolean;
+  readonly actions: readonly Action[];
+}
+
+export interface JobFacts extends Seen {
+  readonly state: State;
+  readonly now: number;
+  readonly named?: SeenNamed | undefined;
+}
+
+export const asSentence = (clause: string): string =>
+  `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+
+export function problemStatement(facts: JobFacts, problem: Problem): Statement {
+  const { object, state } = facts;
+  const { reason, job, text, summary, message, actions } = problem;
+  const wait = object.status?.waiting?.find((one) => one.reason === reason);
+  if (wait && blockerText(object, wait)) return waitStatement(facts, wait);
+  const told = { reason, actions, details: message };
+  if (reason === state.block?.reason) {
+    const run = runName(object, startedRuns(facts).find((one) => one.job === job) ?? { job });
+    const details = state.troubles.get(job ?? "");
+    return {
+      ...told,
+      sentence: `${run} cannot start its pod: ${reason}.`,
+      details,
+      needsDetails: true,
+    };
+  }
+  const run = runOf(facts, problem);
+  if (run !== undefined) {
+    const { sentence, ...end } = endStatement(object, run);
+    const isSeries = reason === "Failed" && (object.status?.consecutiveFailures ?? 0) > 1;
+    return {
+      ...end,
+      reason,
+      actions,
+      sentence: isSeries ? `${asSentence(text)} ${sentence}` : sentence,
+    };
+  }
+  const known = factsText(object, reason);
+  if (known !== undefined) return { ...told, sentence: known };
+  const sentence =
+    summary !== undefined || message === undefined
+      ? asSentence(summary ?? text)
+      : generalText(object, reason);
+  return { ...told, sentence, needsDetails: true };
+}
+
+function generalText(object: LockedCronJob, reason: string): string {
+  const owner = NAMES_OWNER.includes(reason) ? activeIn(object) : undefined;
+  const meaning = meaningOf(reason, object) ?? `The operator reports ${reason}.`;
+  return owner === undefined ? meaning : `${meaning} Cluster ${owner} owns the job.`;
+}
+
+/** The run whose end is the problem. The ledger knows more of it, and the status keeps a lost run for longer. */
+function runOf({ object, ledger }: Seen, { reason, job, tick }: Problem): PastRun | undefined {
+  if (reason !== "Failed" && reason !== "Missed" && reason !== Reason.MayHaveFinished)
+    return undefined;
+  const isIt = (run: PastRun): boolean =>
+    job === undefined ? run.outcome === reason && run.tick === tick : run.job === job;
+  return recentRuns({ object, ledger }).findLast(isIt) ?? recentRuns({ object }).findLast(isIt);
+}
+
+export function endStatement(object: LockedCronJob, run: PastRun): Statement {
+  const { outcome, reason, tick, job } = run;
+  const told = decisionsOf(object.status).findLast(
+    (one) => parseTime(one.scheduledTime) === tick && one.job === job,
+  );
+  return {
+    reason: outcome,
+    sentence: endSentence(object, run),
+    details: outcome === "Succeeded" ? undefined : told?.message,
+    needsDetails: reason in TROUBLE && reason !== Reason.MayHaveFinished,
+    actions: [],
+  };
+}
+
+/** For the reasons whose facts have their own fields in the status. */
+function factsText(object: LockedCronJob, reason: string): string | undefined {
+  const { successDeadline, restore, lastSuccessfulTime, consecutiveFailures } = object.status ?? {};
+  const shown = (time: string): string => shownJobTime(object, parseTime(time));
+  switch (reason) {
+    case "OpenTimes":
+      return openTimesText(object);
+    case Reason.PausedAfterFailures:
+      return `No scheduled run starts, because ${failuresText(consecutiveFailures)}.`;
+    case Reason.SuccessDeadlineMissed:
+      return (
+        successDeadline &&
+        `The run of ${shown(successDeadline.scheduledTime)} had to succeed by ${shown(successDeadline.time)}.`
+      );
+    case Reason.NoRecentSuccess:
+      return `No run has succeeded ${lastSuccessfulTime === undefined ? "yet" : `since ${shown(lastSuccessfulTime)}`}.`;
+    case Reason.MayHaveRun:
+      return (
+        restore?.mayHaveRun &&
+        `A restore has left times that may have run: ${spansText(object, restore.mayHaveRun)}.`
+      );
+    case Reason.OnRequest:
+      return timesFrom(object.spec) === undefined
+        ? "It runs only on request."
+        : `It runs only after a run of ${namesAfter(object.spec).join(" and ")}.`;
+    case Reason.RunsOnce: {
+      const [time] = writtenTimes(object)?.listed ?? [];
+      return `Its only scheduled time ${time === undefined ? "has passed" : `was ${shownJobTime(object, time)}`}.`;
+    }
+  }
+  return undefined;
+}
+
+function openTimesText(object: LockedCronJob): string {
+  const { count = 0, oldest, ranges = [] } = object.status?.openTimes ?? {};
+  const { unknown, ranges: listed = [] } = listOfStatus(object.status);
+  const since = oldest === undefined ? "" : `, from ${shownJobTime(object, parseTime(oldest))} on`;
+  const which = unknown === undefined ? `: ${spansText(object, ranges)}` : since;
+  const doubts = countOf(listed.filter((range) => !isRepeatable(range)));
+  const doubt = ` ${count === 1 ? "Its work" : `The work of ${doubts} of them`} may be done all the same.`;
+  return `${openText(count)}${which}.${doubts > 0 ? doubt : ""}`;
+}
+
+export function waitStatement({ object, now, named }: JobFacts, wait: WaitingStatus): Statement {
+  const { reason, job, on, message } = wait;
+  const cause = causeOfWait(wait);
+  const upstream = reason === Reason.UpstreamFailed ? named?.(on.name)?.object : undefined;
+  return {
+    reason,
+    sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${waitEnd(object, wait)}`,
+    details: message,
+    needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
+    actions: upstreamChoices(upstream, now) ?? actionsFor(object, cause),
+  };
+}

@@ -1,0 +1,62 @@
+/** Why a run waits, from the facts in status.waiting. An older operator gives fewer of them. */
+import { Reason } from "../../api/reasons.ts";
+import type { WaitingStatus } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { shownJobTime } from "../time/local.ts";
+import type { SeenNamed } from "./forecast.ts";
+import { clauseOf } from "./meaning.ts";
+
+export type WaitFacts = Pick<WaitingStatus, "reason"> & Partial<WaitingStatus>;
+
+/** Stands behind "waits:". */
+export const waitCause = (object: LockedCronJob, wait: WaitFacts, named?: SeenNamed): string =>
+  blockerText(object, wait, named) ?? clauseOf(wait.reason, object) ?? wait.reason;
+
+/** undefined if the facts add nothing to the meaning of the reason. */
+export function blockerText(
+  object: LockedCronJob,
+  wait: WaitFacts,
+  named?: SeenNamed,
+): string | undefined {
+  const { reason, on, holders = [], lacks } = wait;
+  if (reason === Reason.JobAlreadyActive) return "another run of this job is still active";
+  if (reason === Reason.Replaced) return "the run that it replaces is being stopped";
+  if (reason === Reason.NotDue) return "its time is still to come";
+  if (reason === Reason.MutexBusy) {
+    const lock = on === undefined ? "a mutex" : `${on.kind.toLowerCase()} ${on.name}`;
+    const names = [...new Set(holders.map(({ lockedCronJob }) => lockedCronJob))].join(" and ");
+    return `${lock} is ${names === "" ? "busy" : `held by ${names}`}`;
+  }
+  const isFailed = reason === Reason.UpstreamFailed;
+  if (on === undefined || (!isFailed && reason !== Reason.UpstreamPending)) return undefined;
+  const lack = `${on.name} has ${isFailed ? "no success for" : "not finished"}`;
+  if (lacks === undefined) return `${lack} a run that this one needs`;
+  const { time, count = 1, ranges = [] } = lacks;
+  const upstream = named?.(on.name)?.object ?? object;
+  return count > 1
+    ? `${lack} ${count} times (${spansText(upstream, ranges)})`
+    : `${lack} its run of ${shownJobTime(upstream, parseTime(time))}`;
+}
+
+/** A further sentence, with its leading blank; empty if the wait has no limit. */
+export function waitEnd(object: LockedCronJob, { until, endsWhen }: WaitFacts): string {
+  if (until === undefined) return "";
+  const time = shownJobTime(object, parseTime(until));
+  return endsWhen === "TimePasses" ? ` The wait ends on ${time}.` : ` It gives up on ${time}.`;
+}
+
+const MOST_SPANS = 3;
+
+/** Semicolons part them, because a time has a comma. */
+export function spansText(
+  object: LockedCronJob,
+  spans: readonly { first: string; last: string }[],
+): string {
+  const texts = spans
+    .slice(0, MOST_SPANS)
+    .map(({ first, last }) =>
+      [...new Set([first, last])].map((time) => shownJobTime(object, parseTime(time))).join(" to "),
+    );
+  return [...texts, ...(spans.length > MOST_SPANS ? ["and later ones"] : [])].join("; ");
+}
