@@ -183,7 +183,7 @@ async function scroll(page: Page): Promise<void> {
 
 /** The view is computed again each minute. */
 async function lookAhead(page: Page): Promise<void> {
-  await page.getByRole("link", { name: "Next 24 hours" }).click();
+  await page.getByRole("link", { name: "Upcoming" }).click();
   await page.waitForSelector(".plan .bars");
   await page.waitForTimeout(61_000);
 }

@@ -1,6 +1,6 @@
 /** The frame of the page, and which view it shows. */
 import type { ComponentChildren } from "preact";
-import { useRef } from "preact/hooks";
+import { useLayoutEffect, useRef } from "preact/hooks";
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { messageOf } from "../base/text.ts";
@@ -23,8 +23,8 @@ import { command } from "../client/reader.ts";
 const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
 
 const VIEWS = [
-  { path: [], name: "Runs" },
-  { path: ["next"], name: "Next 24 hours" },
+  { path: [], name: "Jobs" },
+  { path: ["next"], name: "Upcoming" },
   { path: ["locks"], name: "Locks" },
 ];
 
@@ -44,8 +44,8 @@ export function App({ cluster, context, chooser, account }: Props) {
   return (
     <ClusterProvider value={cluster}>
       <header class="top">
-        <a class="home" href={to([])}>
-          LockedCronJobs
+        <a class="home" href={to([])} aria-label="LockedCronJobs">
+          <Logo /> <span>LockedCronJobs</span>
         </a>
         <nav>
           {VIEWS.map(({ path, name }) => (
@@ -54,24 +54,81 @@ export function App({ cluster, context, chooser, account }: Props) {
             </a>
           ))}
         </nav>
-        {chooser}
-        <span class="context">
-          {context}, times in {timeZone}
-        </span>
-        {account && <div class="account">{account}</div>}
+        <Menu context={context}>
+          <dl>
+            <dt>Cluster</dt>
+            <dd>{context}</dd>
+            <dt>Your time zone</dt>
+            <dd>{timeZone}</dd>
+            <dt>Namespaces</dt>
+            <dd>{chooser || (cluster.namespace ?? "All")}</dd>
+          </dl>
+          {account && <div class="account">{account}</div>}
+        </Menu>
       </header>
       <main ref={main}>
         <Connection
-          otherNamespace={chooser ? "Or choose another namespace above." : <ByCommand />}
+          otherNamespace={chooser ? "Or choose another namespace in the menu." : <ByCommand />}
         />
         <Absence />
         <Boundary>
-          <Current otherNamespace={chooser ? "Choose its namespace above." : <ByCommand />} />
+          <Current otherNamespace={chooser ? "Choose its namespace in the menu." : <ByCommand />} />
         </Boundary>
       </main>
       <OpenQuestion />
     </ClusterProvider>
   );
+}
+
+/** A padlock whose body is a clock. */
+const Logo = () => (
+  <svg
+    class="logo"
+    aria-hidden="true"
+    viewBox="0 0 24 24"
+    width="24"
+    height="24"
+    fill="none"
+    stroke="currentColor"
+    stroke-width="2"
+    stroke-linecap="round"
+    stroke-linejoin="round"
+  >
+    <circle cx="12" cy="15" r="7.5" />
+    <path d="M7.5 9V6a4.5 4.5 0 0 1 9 0v3M12 11.5V15l2.5 1.5" />
+  </svg>
+);
+
+function Menu({ context, children }: { context: string; children: ComponentChildren }) {
+  const menu = useRef<HTMLDetailsElement>(null);
+  useLayoutEffect(() => (menu.current ? closeOnLeave(menu.current) : undefined), []);
+  return (
+    <details class="menu" ref={menu}>
+      <summary aria-label={`Menu: ${context}`}>
+        <span>{context}</span>
+      </summary>
+      <div>{children}</div>
+    </details>
+  );
+}
+
+/** Closes the menu on Escape and on a tap outside. @returns what ends that */
+function closeOnLeave(menu: HTMLDetailsElement): () => void {
+  const ended = new AbortController();
+  const onTap = (event: Event): void => {
+    // In Headlamp's shadow tree, the event's target is the whole plugin.
+    if (!event.composedPath().includes(menu)) menu.open = false;
+  };
+  const onKey = (event: KeyboardEvent): void => {
+    if (event.key !== "Escape" || !menu.open) return;
+    // A panel below the menu stays open.
+    event.stopPropagation();
+    menu.open = false;
+    menu.querySelector("summary")?.focus();
+  };
+  addEventListener("pointerdown", onTap, { capture: true, signal: ended.signal });
+  addEventListener("keydown", onKey, { capture: true, signal: ended.signal });
+  return () => ended.abort();
 }
 
 const ByCommand = () => (
