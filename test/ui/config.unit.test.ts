@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
-import { openSecrets, parseConfig } from "../../src/cli/commands/ui-server/config.ts";
+import { openSecrets, parseConfig } from "../../src/web/team/config.ts";
 import { logLink } from "../../src/client/view/log-link.ts";
 
 const oidc = { issuer: "https://id.example.com", clientId: "a" };

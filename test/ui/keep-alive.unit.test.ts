@@ -2,7 +2,7 @@ import { once } from "node:events";
 import type { AddressInfo } from "node:net";
 import { expect, it, onTestFinished, vi } from "vitest";
 import { WebSocket, WebSocketServer } from "ws";
-import { keepAlive } from "../../src/cli/commands/ui/pass.ts";
+import { keepAlive } from "../../src/web/pass.ts";
 
 it("a socket stays while it answers pings, and is closed 50 seconds after its last answer", async () => {
   const server = new WebSocketServer({ host: "127.0.0.1", port: 0 });

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { connect } from "node:net";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { isAllowed } from "../../src/cli/commands/ui/allowed.ts";
+import { isAllowed } from "../../src/web/allowed.ts";
 import { until } from "../../tools/until.ts";
 import { PODS, SECRET, startSite, TOKEN, type Site } from "./serving.ts";
 

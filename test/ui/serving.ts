@@ -3,11 +3,11 @@ import { once } from "node:events";
 import { request, type IncomingMessage, type RequestOptions, type ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { WebSocket } from "ws";
-import { listen, startServer } from "../../src/cli/commands/ui/server.ts";
+import { listen, startServer } from "../../src/web/server.ts";
 import { createKubeTransport } from "../../src/kube/index.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 import { PATIENCE_MS } from "../../tools/until.ts";
-import { accessByToken } from "../../src/cli/commands/ui/guard.ts";
+import { accessByToken } from "../../src/web/local/guard.ts";
 
 /** Of the address that `lockedcron ui` prints. */
 export const TOKEN = "token-of-the-page";

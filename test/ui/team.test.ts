@@ -2,7 +2,7 @@
 import { readFile, writeFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from "vitest";
-import { MAX_OF_PERSON } from "../../src/cli/commands/ui-server/impersonate.ts";
+import { MAX_OF_PERSON } from "../../src/web/team/impersonate.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { startBrowser } from "../../tools/lab/browser.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";

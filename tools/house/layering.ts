@@ -27,8 +27,9 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
   process: ["api", "domain", "telemetry", "config", "operator", "version"],
   client: ["api", "domain", "kube"],
   ui: ["api", "domain", "kube", "client"],
+  web: ["api", "kube", "telemetry", "client"],
   // oxfmt-ignore
-  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "upgrade", "client", "config", "operator", "process", "version"],
+  cli: ["api", "domain", "kube", "lock", "telemetry", "calendars", "fleet", "upgrade", "client", "web", "config", "operator", "process", "version"],
   main: ["process"],
 };
 

@@ -11,7 +11,7 @@ import type { Types } from "./types.ts";
 
 export async function jsonEntries(types: Types): Promise<string[]> {
   const { out } = await call(["next", "--jsonl"], '{"schedule":"@daily"}\n{}\n');
-  const about = foundIn("src/cli/**/*.ts", /const about = \{(.+)\};/g).join();
+  const about = foundIn("src/web/local/*.ts", /const about = \{(.+)\};/g).join();
   return [
     ...types.ofType("next -f: run", "src/cli/commands/next/output.ts", "RunEntry"),
     ...types.ofType("restored: entry", "src/cli/commands/restored/report.ts", "Entry"),

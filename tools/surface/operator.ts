@@ -91,7 +91,7 @@ export async function routeEntries(): Promise<string[]> {
       (name) => `probe parameter ${name}`,
     ),
     ...HEALTH_CHECKS.map((name) => `probe check ${name}`),
-    ...foundIn("src/cli/commands/ui/*.ts", /(?:path ===|CLUSTER =) "(\/\w*)"/g).map(
+    ...foundIn("src/web/*.ts", /(?:path ===|CLUSTER =) "(\/\w*)"/g).map(
       (route) => `route of the page ${route}`,
     ),
     ...foundIn("src/ui/app.tsx", /first === "(\w+)"/g).map((view) => `view of the page ${view}`),

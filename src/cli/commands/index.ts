@@ -26,7 +26,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "suspend", summary: "start no new runs until you resume", load: async () => (await import("./suspend/index.ts")).suspend },
     { name: "resume", summary: "start runs again after suspend", load: async () => (await import("./suspend/index.ts")).resume },
     { name: "migrate", summary: "move CronJobs that are in use to LockedCronJobs, or back", load: async () => (await import("./migrate/index.ts")).migrate },
-    { name: "ui", summary: "open the web UI: all runs, what comes next, and why a run did not start", load: async () => (await import("./ui/index.ts")).ui },
+    { name: "ui", summary: "open the web UI: all runs, what comes next, and why a run did not start", load: async () => (await import("./ui.ts")).ui },
   ],
   "Several clusters": [
     { name: "fleet join", summary: "make clusters a fleet, change its voters, or repair one", load: async () => (await import("./fleet/index.ts")).join },
@@ -39,7 +39,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "locks", summary: "show the locks of active runs", load: async () => (await import("./locks/index.ts")).locks },
     { name: "mutex-options", summary: "print what an application needs to share a mutex with jobs", load: async () => (await import("./mutex-options.ts")).mutexOptions },
     { name: "operator", summary: "run one replica of the operator, outside of a pod", load: async () => (await import("./operator.ts")).operator },
-    { name: "ui-server", summary: "serve the web UI to a team, with an OIDC login", load: async () => (await import("./ui-server/index.ts")).uiServer },
+    { name: "ui-server", summary: "serve the web UI to a team, with an OIDC login", load: async () => (await import("./ui-server.ts")).uiServer },
     { name: "redis-password", summary: "create or replace the passwords of the chart's Redis", load: async () => (await import("../chart-jobs/redis-password.ts")).redisPassword },
     { name: "redis-certificate", summary: "create or renew the certificate of the chart's Redis", load: async () => (await import("../chart-jobs/redis-certificate.ts")).redisCertificate },
     { name: "release-finalizers", summary: "remove finalizers left by an uninstalled operator", load: async () => (await import("../chart-jobs/release-finalizers.ts")).releaseFinalizers },

@@ -1,4 +1,4 @@
-/** Requests to the API server through the page's server. See cli/commands/ui/server.ts. */
+/** Requests to the API server through the page's server. See web/server.ts. */
 import { errorOfAnswer, errorOfStatus, KubeError, noAnswer } from "../../kube/errors.ts";
 import { JSON_TYPE } from "../../kube/resources.ts";
 import type { StreamReader, Transport, TransportRequest } from "../../kube/transport/transport.ts";

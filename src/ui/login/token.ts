@@ -1,4 +1,4 @@
-/** The token of `lockedcron ui`: see cli/commands/ui/guard.ts. */
+/** The token of `lockedcron ui`: see web/local/guard.ts. */
 import { askAbout } from "./about.ts";
 
 const TOKEN = "lockedcron-token";

@@ -1,6 +1,6 @@
 /** The calls that the page makes. The server passes nothing else to the API server, whatever the user may do there. */
-import { API_VERSION } from "../../../api/names.ts";
-import { isRecord } from "../../../base/is-record.ts";
+import { API_VERSION } from "../api/names.ts";
+import { isRecord } from "../base/is-record.ts";
 
 const IN = "(/namespaces/NAME)?";
 const OWN = `/apis/${API_VERSION}`;

@@ -1,11 +1,11 @@
 /** The routes that sign a person in and out. */
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Clock } from "../../../base/clock.ts";
-import { valueAt } from "../../../base/is-record.ts";
-import { isKubeError } from "../../../kube/index.ts";
-import type { Logger } from "../../../telemetry/logger.ts";
-import { redirect, refusal, say } from "../ui/answers.ts";
-import type { Route } from "../ui/server.ts";
+import type { Clock } from "../../base/clock.ts";
+import { valueAt } from "../../base/is-record.ts";
+import { isKubeError } from "../../kube/index.ts";
+import type { Logger } from "../../telemetry/logger.ts";
+import { redirect, refusal, say } from "../answers.ts";
+import type { Route } from "../server.ts";
 import type { Cookies } from "./cookies.ts";
 import { detailsOf, type Attempt, type Provider } from "./provider.ts";
 import type { Sessions } from "./session.ts";

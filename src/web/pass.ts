@@ -1,12 +1,12 @@
 /** Passes a call of the page to the API server, and the answer back. */
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { WebSocket } from "ws";
-import { PATCH_TYPE } from "../../../kube/client.ts";
-import { hasReason, type Transport } from "../../../kube/index.ts";
-import { NO_LIMIT_MS } from "../../../kube/log.ts";
+import { PATCH_TYPE } from "../kube/client.ts";
+import { hasReason, type Transport } from "../kube/index.ts";
+import { NO_LIMIT_MS } from "../kube/log.ts";
 import { strangeFieldIn } from "./allowed.ts";
 import { HEADERS, refusal, statusOf } from "./answers.ts";
-import type { StreamReader } from "../../../kube/transport/stream-reader.ts";
+import type { StreamReader } from "../kube/transport/stream-reader.ts";
 
 /** A change that the page sends has a few fields. */
 const MAX_BODY = 100_000;

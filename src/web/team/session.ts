@@ -1,13 +1,13 @@
 /** Who is signed in: from the provider's claims into a cookie, and back. */
 import { hash } from "node:crypto";
 import type { IncomingMessage, ServerResponse } from "node:http";
-import type { Clock } from "../../../base/clock.ts";
-import { fieldAt } from "../../../base/is-record.ts";
-import { refusal } from "../ui/answers.ts";
+import type { Clock } from "../../base/clock.ts";
+import { fieldAt } from "../../base/is-record.ts";
+import { refusal } from "../answers.ts";
 import type { Config } from "./config.ts";
 import type { Cookies } from "./cookies.ts";
 import type { Claims } from "./provider.ts";
-import { quote } from "../../framework/command.ts";
+import { quote } from "../../base/text.ts";
 
 export interface Session {
   readonly name: string;

@@ -1,7 +1,7 @@
 /** The authorization code flow with PKCE, by openid-client. */
 import * as client from "openid-client";
 import type { Config } from "./config.ts";
-import { valueAt } from "../../../base/is-record.ts";
+import { valueAt } from "../../base/is-record.ts";
 
 /** What the browser keeps between the two steps of a login. */
 export interface Attempt {

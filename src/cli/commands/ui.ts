@@ -1,6 +1,6 @@
 /** `lockedcron ui`: serves a page on this machine. It shows the cluster with the rights of the user's kubeconfig. */
-import type { CommandSpec } from "../../framework/command.ts";
-import { CLUSTER } from "../../framework/flags.ts";
+import type { CommandSpec } from "../framework/command.ts";
+import { CLUSTER } from "../framework/flags.ts";
 
 export const ui: CommandSpec = {
   example: "lockedcron ui",
@@ -17,5 +17,9 @@ Without --namespace, it shows all namespaces, or that of the context if you may 
     },
     ...CLUSTER,
   ],
-  run: async (call, io) => (await import("./serve.ts")).serve(call, io),
+  async run({ values }, io) {
+    const { serve } = await import("../../web/local/serve.ts");
+    await serve(values, async (text) => io.out(text));
+    return 0;
+  },
 };

@@ -1,13 +1,13 @@
 /** The API server as one person sees it: with the groups of the login, for as long as that lasts, and within a share of this replica. */
-import { PERSON_EXTRA, UI_GROUP_PREFIX, UI_USER } from "../../../api/names.ts";
-import type { Clock, Timers } from "../../../base/clock.ts";
-import { LOGIN_REQUIRED } from "../../../client/about.ts";
-import { impersonationOf } from "../../../kube/auth/identity.ts";
-import { hasReason, type Transport } from "../../../kube/index.ts";
-import type { Logger } from "../../../telemetry/logger.ts";
-import { refusal } from "../ui/answers.ts";
+import { PERSON_EXTRA, UI_GROUP_PREFIX, UI_USER } from "../../api/names.ts";
+import type { Clock, Timers } from "../../base/clock.ts";
+import { LOGIN_REQUIRED } from "../../client/about.ts";
+import { impersonationOf } from "../../kube/auth/identity.ts";
+import { hasReason, type Transport } from "../../kube/index.ts";
+import type { Logger } from "../../telemetry/logger.ts";
+import { refusal } from "../answers.ts";
 import type { Session } from "./session.ts";
-import { valueAt } from "../../../base/is-record.ts";
+import { valueAt } from "../../base/is-record.ts";
 
 /** Sockets and requests that are open at once. A tab has three sockets, and about ten with a failed job. */
 export const MAX_OF_PERSON = 200;

@@ -13,7 +13,7 @@ const TYPES = {
 };
 
 /** Beside the program in a package; in a checkout, where `make ui` puts them. */
-const PLACES = ["./ui/", "../../../../dist/ui/"];
+const PLACES = ["./ui/", "../../dist/ui/"];
 
 /** By the path of their address. */
 export async function readFiles(): Promise<ReadonlyMap<string, PageFile>> {

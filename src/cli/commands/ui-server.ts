@@ -1,6 +1,6 @@
 /** `lockedcron ui-server`: the page for a team. It acts with the groups of each login. */
-import type { CommandSpec } from "../../framework/command.ts";
-import { KUBECONFIG } from "../../framework/flags.ts";
+import type { CommandSpec } from "../framework/command.ts";
+import { KUBECONFIG } from "../framework/flags.ts";
 
 export const uiServer: CommandSpec = {
   example: "lockedcron ui-server --config ui.json --secrets secrets",
@@ -24,5 +24,9 @@ export const uiServer: CommandSpec = {
     { name: "port", value: "PORT", help: "Port for HTTP.", range: [0, 65_535], fallback: "8080" },
     KUBECONFIG,
   ],
-  run: async (call) => (await import("./serve.ts")).serve(call),
+  async run({ values }) {
+    const { serve } = await import("../../web/team/serve.ts");
+    await serve(values);
+    return 0;
+  },
 };

@@ -4,8 +4,8 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import type { AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { WebSocketServer } from "ws";
-import type { About } from "../../../client/about.ts";
-import type { Transport } from "../../../kube/index.ts";
+import type { About } from "../client/about.ts";
+import type { Transport } from "../kube/index.ts";
 import { isAllowed } from "./allowed.ts";
 import { redirect, refusal, say, statusOf } from "./answers.ts";
 import type { PageFile } from "./files.ts";
@@ -35,6 +35,8 @@ export interface Access {
 
 type Files = ReadonlyMap<string, PageFile>;
 
+/** As long as the API server itself may take for an answer (its --request-timeout). */
+export const TIMEOUT_MS = 60_000;
 /** In front of the path of a call to the API server. */
 const CLUSTER = "/cluster";
 /** The page sends nothing through a socket. */

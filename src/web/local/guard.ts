@@ -4,8 +4,8 @@
  */
 import { randomBytes, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
-import { refusal } from "./answers.ts";
-import type { Access, Visitor } from "./server.ts";
+import { refusal } from "../answers.ts";
+import type { Access, Visitor } from "../server.ts";
 
 export const newToken = (): string => randomBytes(32).toString("base64url");
 

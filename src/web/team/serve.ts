@@ -3,14 +3,12 @@ import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import type { AddressInfo } from "node:net";
 import { hostname } from "node:os";
-import { systemClock, systemTimers } from "../../../base/clock.ts";
-import { createKubeTransport, loadKubeConfig } from "../../../kube/index.ts";
-import { createLogger } from "../../../telemetry/logger.ts";
-import { createRedactor } from "../../../telemetry/redact.ts";
-import type { Call, ExitCode } from "../../framework/command.ts";
-import { readFiles } from "../ui/files.ts";
-import { TIMEOUT_MS } from "../ui/serve.ts";
-import { startServer } from "../ui/server.ts";
+import { systemClock, systemTimers } from "../../base/clock.ts";
+import { createKubeTransport, loadKubeConfig } from "../../kube/index.ts";
+import { createLogger } from "../../telemetry/logger.ts";
+import { createRedactor } from "../../telemetry/redact.ts";
+import { readFiles } from "../files.ts";
+import { startServer, TIMEOUT_MS } from "../server.ts";
 import { accessByLogin } from "./access.ts";
 import { openSecrets, parseConfig } from "./config.ts";
 import { MAX_OF_REPLICA } from "./impersonate.ts";
@@ -22,13 +20,18 @@ const KEEP_ALIVE_MS = 620_000;
 const GRACE_MS = 10_000;
 const SWEEP_MS = 100;
 
-export async function serve({ values }: Call): Promise<ExitCode> {
-  const config = parseConfig(await readFile(values.config ?? "", "utf8"));
-  const secrets = openSecrets(values.secrets ?? "");
+/** The flags of `lockedcron ui-server`. */
+type Options = Partial<
+  Record<"config" | "secrets" | "kubeconfig" | "address" | "port", string | undefined>
+>;
+
+export async function serve(options: Options): Promise<void> {
+  const config = parseConfig(await readFile(options.config ?? "", "utf8"));
+  const secrets = openSecrets(options.secrets ?? "");
   const redact = createRedactor([secrets.client(), secrets.cookie()]);
   await using log = createLogger({ level: "info", format: "json", replica: hostname(), redact });
   await using transport = createKubeTransport({
-    config: () => loadKubeConfig({ file: values.kubeconfig }),
+    config: () => loadKubeConfig({ file: options.kubeconfig }),
     userAgent: "lockedcron-ui",
     timeoutMs: TIMEOUT_MS,
   });
@@ -47,7 +50,7 @@ export async function serve({ values }: Call): Promise<ExitCode> {
   server.requestTimeout = TIMEOUT_MS;
   server.maxConnections = 4 * MAX_OF_REPLICA;
   const stopped = Promise.race([once(process, "SIGTERM"), once(process, "SIGINT")]);
-  server.listen(Number(values.port ?? 8_080), values.address);
+  server.listen(Number(options.port ?? 8_080), options.address);
   await once(server, "listening");
   const { port } = server.address() as AddressInfo;
   log.info("The page is served", { event: "Listening", port, url: config.url });
@@ -67,5 +70,4 @@ export async function serve({ values }: Call): Promise<ExitCode> {
     server.closeAllConnections(),
   );
   clearInterval(sweep);
-  return 0;
 }
