@@ -8,10 +8,17 @@ import { readFile } from "node:fs/promises";
 import { keyOf } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
+import { present } from "../../src/base/present.ts";
 import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import type { Entry } from "../../src/domain/ledger/ledger.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
 import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
+import {
+  asRanges,
+  needsEachTime,
+  opened,
+  type OpenTimes,
+} from "../../src/domain/open-times/list.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { objectWith } from "../../src/kube/history.ts";
 import { hasReason, type KubeClient } from "../../src/kube/index.ts";
@@ -37,6 +44,8 @@ export interface Sample {
   /** The newest run was missed for this reason. */
   readonly missed?: Reason;
   readonly spec?: Partial<LockedCronJobSpec>;
+  /** In place of the runs that the fields above describe. */
+  readonly past?: (sample: Sample, now: number) => PastRun[];
   /** What its pods do. */
   readonly command?: string;
 }
@@ -112,8 +121,8 @@ export function objectOfSample({ key, schedule, timeZone, spec, command }: Sampl
     kind: resources.lockedCronJobs.kind,
     metadata: { namespace, name, labels: { team: namespace } },
     spec: {
-      schedule,
-      ...(timeZone !== undefined && { timeZone }),
+      // A later job of a pipeline has these times from the first one.
+      ...(spec?.after === undefined && present({ schedule, timeZone })),
       ...spec,
       jobTemplate: {
         spec: {
@@ -143,8 +152,8 @@ const chance = (n: number): number => Math.abs(Math.sin(n * 12.9898) * 43_758.54
 /** The newest runs before now, the oldest first. */
 export function pastRuns(sample: Sample, count: number, now: number): PastRun[] {
   const { key, minutes, failing = 0, failsEach = Infinity, missed, exit } = sample;
-  const object = objectOfSample(sample);
-  const parsed = parseSpec(object.spec, key);
+  const { after: _, ...spec } = sample.spec ?? {};
+  const parsed = parseSpec(objectOfSample({ ...sample, spec }).spec, key);
   if (!parsed.ok) throw new Error(parsed.message);
   const from = now - 500 * 86_400_000;
   const ticks: number[] = [];
@@ -188,7 +197,7 @@ export async function createSamples(
   await Promise.all(
     samples.map(async (sample) => {
       await client.create(resources.lockedCronJobs, objectOfSample(sample)).catch(unlessThere);
-      await writePast(client, sample, pastRuns(sample, runs, now));
+      await writePast(client, sample, sample.past?.(sample, now) ?? pastRuns(sample, runs, now));
     }),
   );
 }
@@ -200,7 +209,7 @@ function unlessThere(error: unknown): void {
 /** As the operator would. It has created the ledger. */
 export async function writePast(
   client: KubeClient,
-  { key, log }: Pick<Sample, "key" | "log">,
+  { key, log, spec = {} }: Pick<Sample, "key" | "log" | "spec">,
   runs: readonly PastRun[],
 ): Promise<void> {
   const [namespace = "", name = ""] = key.split("/");
@@ -215,8 +224,17 @@ export async function writePast(
       if (!parsed.ok) return false;
       const { ledger } = parsed;
       const past = { count: lines.length, lines: lines.slice(-10) };
+      const open = runs.flatMap(({ tick, outcome }, i) =>
+        outcome === "Failed" && runs.findLastIndex((run) => run.tick === tick) === i
+          ? [{ tick, previous: runs[i - 1]?.tick }]
+          : [],
+      );
+      const list: OpenTimes = { since: (runs[0]?.tick ?? 1) - 1, lines: past.count };
       const contents = serializeLedger({
         ...ledger,
+        ...(needsEachTime(spec as LockedCronJobSpec) && {
+          openTimes: opened(list, asRanges(open, "Failed")),
+        }),
         past,
         consecutiveFailures: consecutive,
         decisions: [...ledger.decisions, ...saidOf(runs.at(-1))],

@@ -1,14 +1,11 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
 import { randomUUID } from "node:crypto";
-import type { Word } from "../../client/requests/close.ts";
+import { awaitsResolution, type Word } from "../../client/requests/close.ts";
 import { pastTimes, runNamed } from "../../client/time/run.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
-import { knownLedger } from "../../client/view/requests.ts";
-import type { Seen } from "../../client/view/runs.ts";
-import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
-import { MAX_NOTE, queuedResolutions } from "../../domain/manual/queued-request.ts";
+import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
@@ -69,9 +66,7 @@ export async function recordWord(
     word.run &&= runNamed(records, word.run, now, timesOf(records, now));
     return changeOf(records, word, now);
   });
-  const isWaiting = (seen: Seen): boolean =>
-    queuedResolutions(seen.object).some((one) => !isResolved(seen.object, knownLedger(seen), one));
-  const isUnheard = await warnIfUnheard(cluster, [object], io, isWaiting);
+  const isUnheard = await warnIfUnheard(cluster, [object], io, awaitsResolution);
   if (body && !isUnheard && changeOf(await read(), word, now).body)
     throw new Refusal(
       `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,

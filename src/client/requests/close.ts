@@ -4,10 +4,12 @@ import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
+import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   MAX_QUEUED_REQUESTS,
   queuedRequests,
+  queuedResolutions,
   type Resolution,
 } from "../../domain/manual/queued-request.ts";
 import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/open-times/list.ts";
@@ -19,8 +21,8 @@ import { movedInNote } from "../time/run.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
 import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
-import { lacksQueue } from "../view/requests.ts";
-import { writtenTimes } from "../view/runs.ts";
+import { knownLedger, lacksQueue } from "../view/requests.ts";
+import { writtenTimes, type Seen } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
 
 export interface Word extends SpanTexts {
@@ -145,3 +147,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
     body: resolutionBody(records, word, { action, ...seen }, now),
   };
 }
+
+/** The operator has still to record a confirmation or a skip. */
+export const awaitsResolution = (seen: Seen): boolean =>
+  queuedResolutions(seen.object).some((one) => !isResolved(seen.object, knownLedger(seen), one));

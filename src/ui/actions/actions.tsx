@@ -1,48 +1,64 @@
 /** What a person can do. Each action is offered only to those who may do it. */
-import type { VNode } from "preact";
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { comingTime } from "../../client/requests/skip.ts";
+import { lacksQueue } from "../../client/view/requests.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { openRuns } from "../../client/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
-import { FromHere } from "../pipeline/from-here.tsx";
 import type { Run } from "../runs/runs.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { ask, askButton } from "./question.tsx";
-import { Retry } from "./retry.tsx";
+import { Resolve, resolveButton } from "./resolve.tsx";
+import { PipelineButtons, RetryButtons } from "./retry-open.tsx";
 import { mayChange } from "./rights.ts";
-import { RunAgain } from "./run-again.tsx";
+import { Backfill } from "./backfill.tsx";
 import { RunNow } from "./run-now.tsx";
+import { tryOut } from "./steps.ts";
 import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
 import { dueUpTo } from "../../client/view/moved.ts";
-import { followersOf } from "../pipeline/followers.ts";
 import { isBroken } from "../runs/run.ts";
 
-/** For one LockedCronJob: run now, suspend, resume, run past times again. */
+/** For one LockedCronJob: run now, skip, suspend, resume, backfill. */
 export function JobActions({ object }: { object: LockedCronJob }) {
   const { client, now } = useCluster();
   if (!mayChange(client, object.metadata.namespace)) return null;
 
-  const runAgain = (): void => {
+  const backfill = (): void => {
     const last = lastTime(object, now.peek());
-    ask(<RunAgain object={object} from={last} to={last} />);
+    ask(<Backfill object={object} from={last} to={last} />);
   };
   return (
     <span class="actions">
       {askButton("Run now", <RunNow object={object} />)}
-      {doesNotRun(object, now.value)
-        ? askButton("Resume", <Resume objects={[object]} />)
-        : askButton("Suspend", <Suspend objects={[object]} />)}
-      <button type="button" onClick={runAgain}>
-        Run past times again
+      <SkipNext object={object} />
+      {doesNotRun(object, now.value) ? (
+        <button type="button" class="resume" onClick={() => ask(<Resume objects={[object]} />)}>
+          Resume
+        </button>
+      ) : (
+        askButton("Suspend", <Suspend objects={[object]} />)
+      )}
+      <button type="button" onClick={backfill}>
+        Backfill
       </button>
     </span>
   );
+}
+
+function SkipNext({ object }: { object: LockedCronJob }) {
+  const [{ ledger }, now] = [useRecords(object), useSlowNow()];
+  const { tick } = ledger
+    ? tryOut(() => ({ tick: comingTime({ object, ledger, past: [] }, now) }))
+    : {};
+  if (tick === undefined || lacksQueue(object)) return null;
+  return ledger?.openTimes?.skips?.some((one) => one.tick === tick)
+    ? resolveButton(object, "Unskip", [tick])
+    : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);
 }
 
 const YEAR_MS = 366 * 86_400_000;
@@ -58,9 +74,9 @@ function lastTime(object: LockedCronJob, now: number): number {
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>
   suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
 
-/** For one run: stop, retry, run again, alone or with the jobs after it. */
+/** For one run: stop, retry or backfill, alone or with the jobs after it. */
 export function RunActions({ object, run }: { object: LockedCronJob; run: Run }) {
-  const { client, jobs } = useCluster();
+  const { client } = useCluster();
   const { ledger } = useRecords(object);
   if (!mayChange(client, object.metadata.namespace)) return null;
   const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
@@ -70,35 +86,19 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   }
   const isRetry = open !== undefined || isBroken(run);
   const isLost = isLostInRestore(run.reason);
-  const withLater = (verb: string, alone: VNode): VNode =>
-    followersOf([object], jobs.found.value.objects.values()).length > 0 ? (
-      <span class="actions">
-        {askButton(
-          "Run again from here",
-          <FromHere object={object} tick={run.tick} isRetry={isRetry} />,
-        )}
-        {askButton(`${verb}, only ${object.metadata.name}`, alone)}
-      </span>
-    ) : (
-      askButton(verb, alone)
-    );
   // Without the ledger, the page cannot tell whether the time has succeeded since.
   if (isRetry && !isLost && run.manual !== "trigger" && ledger !== undefined) {
-    return withLater("Retry", <Retry object={object} tick={run.tick} />);
+    return <RetryButtons object={object} ticks={[run.tick]} />;
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
-  const hasRun = run.job !== undefined || run.reason === Reason.OtherCluster;
-  // Only scheduled times can be run again.
-  const question =
-    manual === "trigger" ? (
-      <RunNow object={object} />
-    ) : (
-      <RunAgain object={object} from={tick} to={tick} />
-    );
-  if (run.state === "Succeeded" && manual !== "trigger" && ledger !== undefined)
-    return withLater("Run again", question);
-  return askButton(isLost ? "Run it anyway" : hasRun ? "Run again" : "Run it now", question);
+  // Only a scheduled time can have a backfill.
+  if (manual === "trigger") return askButton("Run now", <RunNow object={object} />);
+  const alone = <Backfill object={object} from={tick} to={tick} />;
+  if (run.state !== "Succeeded" || ledger === undefined) return askButton("Backfill", alone);
+  return (
+    <PipelineButtons object={object} ticks={[tick]} verb="Backfill" alone={alone} isRetry={false} />
+  );
 }
 
 /** For all that the filter of the grid shows: suspend, resume. */

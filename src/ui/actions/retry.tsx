@@ -9,6 +9,7 @@ import { Refusal } from "../../domain/manual/change.ts";
 import { retryRequested } from "../../client/requests/retry.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster.ts";
+import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useRecords, useRuns } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
@@ -22,7 +23,10 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
   const last = useRuns(object).findLast((run) => run.tick === tick && run.manual !== "trigger");
-  const inDoubt = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
+  const listed = openAt(currentList(ledger), tick);
+  const failed = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
+  const inDoubt =
+    failed ?? (listed && !isRepeatable(listed) ? (listed.job ?? rfc3339(tick)) : undefined);
   /** The Job whose results the person has checked. A later one in doubt needs its own check. */
   const [checked, setChecked] = useState<string>();
   const request = { id, run: checked ?? rfc3339(tick), isUnfinished: checked !== undefined };
@@ -52,7 +56,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       steps={[retry]}
       refusal={
         inDoubt !== undefined && checked !== inDoubt
-          ? `Job ${inDoubt} failed, but may have done its work. Check its results first.`
+          ? "The old run may have done its work. Check its results first."
           : refusal
       }
     >

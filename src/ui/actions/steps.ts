@@ -69,7 +69,7 @@ export const changing =
   };
 
 /** What a change would say, or why it is refused. */
-export function tryOut<T extends Change>(changeOf: () => T): Partial<T> & { refusal?: string } {
+export function tryOut<T extends object>(changeOf: () => T): Partial<T> & { refusal?: string } {
   try {
     return changeOf();
   } catch (error) {

@@ -44,8 +44,7 @@ export function Grid() {
       {rows.length > 0 && shown.length === 0 && <p>No LockedCronJob matches.</p>}
       {rows.length === 0 && (
         <p>
-          There is no LockedCronJob yet{cluster.namespace && ` in namespace ${cluster.namespace}`}.
-          To create one, run{" "}
+          There is no LockedCronJob yet here. To create one, run{" "}
           <code>{command("kubectl", "apply", "-f", "examples/every-minute.yaml")}</code> in your
           clone.
         </p>
@@ -66,7 +65,6 @@ function Summary({ rows }: { rows: readonly Row[] }) {
   const what = rows.length === 1 ? "1 job" : `${rows.length} jobs`;
   return (
     <h1 class="summary">
-      <Mark state={wrong === 0 ? "Succeeded" : "Failed"} />
       {wrong === 0
         ? `All is well: ${what}`
         : `${wrong} of ${what} ${wrong === 1 ? "needs" : "need"} attention`}
@@ -76,7 +74,6 @@ function Summary({ rows }: { rows: readonly Row[] }) {
 
 export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter }) {
   const now = useSlowNow();
-  const { namespace } = useCluster();
   const namespaces = useMemo(
     () => [...new Set(rows.map(({ object }) => object.metadata.namespace))].toSorted(),
     [rows],
@@ -86,11 +83,12 @@ export function Filters({ rows, filter }: { rows: readonly Row[]; filter: Filter
       <input
         type="search"
         aria-label="Search"
-        placeholder="Name or label=value"
+        placeholder="Name or label"
+        title="Words of a name, or label=value"
         value={filter.search}
         onInput={({ currentTarget }) => setQuery({ search: currentTarget.value })}
       />
-      {(namespace === undefined || filter.namespace !== "") && (
+      {(namespaces.length > 1 || filter.namespace !== "") && (
         <select
           aria-label="Namespace"
           value={filter.namespace}
@@ -124,14 +122,14 @@ function Table({ rows }: { rows: readonly Row[] }) {
   const cells = useCells(heading);
   return (
     <div
-      class="grid"
+      class="grid card"
       role="grid"
       aria-label="Runs of each LockedCronJob, the newest last"
       aria-rowcount={rows.length + 1}
       onKeyDown={moveFocus}
     >
       <div class="row headings quiet" role="row" aria-rowindex={1}>
-        {["Name", "State", "Schedule", "Last run"].map((name) => (
+        {["Job", "State", "Next run", "Last run"].map((name) => (
           <span key={name} role="columnheader">
             {name}
           </span>

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { timesIn } from "../../client/requests/manual-runs.ts";
 import { ask } from "../actions/question.tsx";
 import { mayChange } from "../actions/rights.ts";
-import { RunAgain } from "../actions/run-again.tsx";
+import { Backfill } from "../actions/backfill.tsx";
 import { setQuery } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
@@ -29,7 +29,7 @@ function Bar({ object, range }: { object: LockedCronJob; range: Range }) {
   const { now } = useCluster();
   const { from } = range;
   const to = Math.min(range.to, dueUpTo(object, now.peek()));
-  const open = (): void => ask(<RunAgain object={object} from={from} to={to} />);
+  const open = (): void => ask(<Backfill object={object} from={from} to={to} />);
   useEffect(() => {
     const obey = (event: KeyboardEvent): void => {
       const isInGrid = tree.activeElement?.role === "gridcell";
@@ -45,7 +45,7 @@ function Bar({ object, range }: { object: LockedCronJob; range: Range }) {
   return (
     <div class="range-bar" role="status">
       <button type="button" onClick={open}>
-        {count === 1 ? "Run this scheduled time again" : `Run these ${count} scheduled times again`}
+        {count === 1 ? "Backfill this time" : `Backfill these ${count} times`}
       </button>
       <button type="button" aria-label="Close" onClick={close}>
         ×

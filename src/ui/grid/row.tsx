@@ -1,12 +1,14 @@
+import type { ComponentChildren } from "preact";
 import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, span } from "../../base/text.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { shownJobTime } from "../../client/time/local.ts";
+import { objectKey } from "../../kube/resources.ts";
 import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { partsOf } from "../job/schedule.ts";
-import { cityOf } from "../parts/clock.ts";
+import { newestResults } from "../job/failures.ts";
+import { scheduleText } from "../job/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import { useNextStep } from "../parts/next-step.ts";
 import { labelOf } from "../runs/run.ts";
@@ -15,33 +17,21 @@ import { useRuns } from "../runs/use-runs.ts";
 import { beginRange, chosenRange, extendRange, isInRange, type Range } from "./range.ts";
 import type { Row } from "./rows.ts";
 import { State } from "./state.tsx";
-import { foldTries } from "../../client/view/tries.ts";
 
 export function JobRow({ row, cells, index }: { row: Row; cells: number; index: number }) {
   const { key, object } = row;
   // A thousand cells at once would stop the page while it scrolls.
   const hasRuns = useNextStep();
+  const schedule = useMemo(() => scheduleText(object), [object]);
   return (
-    <div class="row" role="row" aria-rowindex={index + 1}>
-      <JobHeader object={object} />
+    <div class={object.spec.after ? "row follower" : "row"} role="row" aria-rowindex={index + 1}>
+      <JobHeader object={object}>
+        <span class="schedule">{schedule}</span>
+      </JobHeader>
       <State row={row} />
-      <Schedules object={object} />
+
       {hasRuns && <Runs job={key} object={object} count={cells} />}
     </div>
-  );
-}
-
-function Schedules({ object }: { object: LockedCronJob }) {
-  const parts = useMemo(() => partsOf(object), [object]);
-  return (
-    <span class="schedule" role="cell">
-      {parts.map(({ expression, words, timeZone }, i) => (
-        <div key={i} title={words}>
-          <code>{expression}</code> <span class="zone quiet">{cityOf(timeZone)}</span>
-        </div>
-      ))}
-      {object.spec.after && <div class="quiet">after {namesAfter(object.spec).join(", ")}</div>}
-    </span>
   );
 }
 
@@ -83,9 +73,9 @@ function Runs({ job, object, count }: { job: string; object: LockedCronJob; coun
           <LastRun runs={runs} />
         </span>
         <span class="cells">
-          {foldTries(runs, ({ state }) => state)
+          {newestResults(runs)
             .slice(-count)
-            .map(({ run }) => cellOf(run, job, chosen, range))}
+            .map((run) => cellOf(run, object, chosen, range))}
         </span>
       </>
     ),
@@ -94,20 +84,27 @@ function Runs({ job, object, count }: { job: string; object: LockedCronJob; coun
 }
 
 /** The name, which leads to the job. */
-export function JobHeader({ object }: { object: LockedCronJob }) {
+export function JobHeader({
+  object,
+  children,
+}: {
+  object: LockedCronJob;
+  children?: ComponentChildren;
+}) {
   const { namespace, name } = object.metadata;
   return (
     <span class="name" role="rowheader">
       <a href={toJob(object.metadata)} aria-label={keyOf(namespace, name)}>
         <span class="quiet">{namespace}/</span>
         <span class="own">{name}</span>
+        {children}
       </a>
     </span>
   );
 }
 
-function cellOf(run: Run, job: string, chosen: string, range: Range | undefined) {
-  const id = idOf(run);
+function cellOf(run: Run, object: LockedCronJob, chosen: string, range: Range | undefined) {
+  const [id, job] = [idOf(run), objectKey(object)];
   const isOpen = id === chosen;
   return (
     <button
@@ -117,7 +114,7 @@ function cellOf(run: Run, job: string, chosen: string, range: Range | undefined)
       class={`cell mark ${run.state}`}
       role="gridcell"
       tabIndex={-1}
-      aria-label={`${labelOf(run)}, ${timeText(run.tick)}`}
+      aria-label={`${labelOf(run)}, ${shownJobTime(object, run.tick)}`}
       aria-selected={isOpen || isInRange(range, job, run.tick)}
       onClick={(event) => {
         if (event.shiftKey) return extendRange(job, run.tick, event);

@@ -1,5 +1,8 @@
 /** Which LockedCronJobs the grid shows, and in which order. */
+import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { forecastOf } from "../../client/view/forecast.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
@@ -7,6 +10,7 @@ import { problemOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn } from "../../client/view/fleet.ts";
 import { objectKey } from "../../kube/resources.ts";
+import { reached } from "../job/graph.ts";
 
 export interface Row {
   readonly key: string;
@@ -46,25 +50,50 @@ export function rowOf(
 
 type Blocks = ReturnType<typeof blocksOf>;
 
-/** Those with a problem come first, then those that run next. */
+/** Those with a problem come first, then those that run next. A pipeline stays together, in the place of its first row. */
 export function rowsOf(
   objects: Iterable<LockedCronJob>,
   now: number,
   blocks?: Blocks,
   presenceOf?: (object: LockedCronJob, now: number) => Presence,
 ): Row[] {
-  return [...objects]
-    .map((object) => rowOf(object, now, blocks, presenceOf?.(object, now)))
-    .toSorted(
+  const rows = Array.from(objects, (object) => ({
+    ...rowOf(object, now, blocks, presenceOf?.(object, now)),
+    next: forecastOf({ object }, now)?.at ?? Number.MAX_SAFE_INTEGER,
+  }));
+  return withPipelines(
+    rows.toSorted(
       (a, b) =>
         Number(b.problem !== undefined) - Number(a.problem !== undefined) ||
-        nextOf(a).localeCompare(nextOf(b)) ||
-        a.key.localeCompare(b.key),
-    );
+        a.next - b.next ||
+        (a.key < b.key ? -1 : 1),
+    ),
+  );
 }
 
-/** Times of one form sort as text. Those without one come last. */
-const nextOf = ({ object }: Row): string => object.status?.nextScheduleTime ?? "never";
+/** Each job stands behind those that it waits for. */
+function withPipelines(rows: readonly Row[]): Row[] {
+  const byKey = new Map(rows.map((row) => [row.key, row]));
+  const earlier = ({ object: { metadata, spec } }: Row): Row[] =>
+    namesAfter(spec).flatMap((name) => byKey.get(keyOf(metadata.namespace, name)) ?? []);
+  const edges = Map.groupBy(
+    rows.flatMap((row) => earlier(row).map((first) => ({ first, row }))),
+    ({ first }) => first,
+  );
+  const neighbours = (row: Row): Row[] => [
+    ...earlier(row),
+    ...(edges.get(row) ?? []).map((edge) => edge.row),
+  ];
+  const [visited, sorted] = [new Set<Row>(), [] as Row[]];
+  function place(row: Row): void {
+    if (visited.has(row)) return;
+    visited.add(row);
+    earlier(row).forEach(place);
+    sorted.push(row);
+  }
+  for (const row of rows) if (!visited.has(row)) reached(row, neighbours).forEach(place);
+  return sorted;
+}
 
 export function isShown(row: Row, { search, namespace, only }: Filter, now: number): boolean {
   const { metadata } = row.object;

@@ -2,8 +2,8 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef, useState } from "preact/hooks";
 
-/** A row is as high as its texts need. One that was never drawn counts as a single line. */
-const LINE_PX = 34;
+/** A row is as high as its texts need. One that was never drawn counts as a plain one. */
+const LINE_PX = 56;
 /** Beyond the edges of the screen, so that fast scrolling shows no gap. */
 const SPARE_ROWS = 8;
 

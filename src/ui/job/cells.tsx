@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { Mark } from "../parts/mark.tsx";
-import { timeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 import { toJob } from "../address.ts";
@@ -11,7 +11,7 @@ export function Cells({ object, runs }: { object: LockedCronJob; runs: readonly 
     <p class="runs">
       {runs.map((run) => {
         const id = idOf(run);
-        const words = `${labelOf(run)}, ${timeText(run.tick)}`;
+        const words = `${labelOf(run)}, ${shownJobTime(object, run.tick)}`;
         return (
           <a
             key={id}

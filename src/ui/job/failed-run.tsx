@@ -2,6 +2,7 @@
 import type { ComponentChildren } from "preact";
 import { Reason } from "../../api/reasons.ts";
 import { RunActions } from "../actions/actions.tsx";
+import { Offers } from "../actions/offers.tsx";
 import { toJob } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
@@ -23,14 +24,14 @@ export function FailedRuns({ own, upstream }: Failures) {
   );
   return (
     <FailedRun failure={first}>
-      <h2>The cause is in {link(first)}</h2>
+      <h3>The cause is in {link(first)}</h3>
       <p>
         <a href={toJob(object.metadata, idOf(run))}>{subjectOf({ object, run })}</a>{" "}
         {run.state === "Waiting"
           ? "waits, and continues by itself when that job has succeeded."
-          : "did not start. “Run again from here” repeats that job, and then this one."}
+          : "did not start. “Retry from here” runs that job, and then this one."}
         {others.map((other) => (
-          <> It also needs a repair of {link(other)}.</>
+          <> It also needs a retry of {link(other)}.</>
         ))}
       </p>
     </FailedRun>
@@ -65,13 +66,13 @@ function FailedRun({ failure, children }: { failure: Failure; children?: Compone
           {next.state === "Running" ? "is active." : `waits: ${causeOf(asked(next))}`}
         </p>
       )}
-      <div class="offers repair">
+      <Offers object={object} actions={[]} details={run.message}>
         {!isRepeated && run.reason !== Reason.AlreadyPast && (
           <RunActions object={object} run={run} />
         )}
-        <a href={toJob(object.metadata, idOf(run))}>Details</a>
+        <a href={toJob(object.metadata, idOf(run))}>See the run</a>
         <LogSystemLink object={object} run={run} />
-      </div>
+      </Offers>
       {job !== undefined && watched !== undefined && (
         <Log key={job} object={object} job={job} run={run} watched={watched} />
       )}

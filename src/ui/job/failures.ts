@@ -6,7 +6,7 @@ import { foldTries } from "../../client/view/tries.ts";
 import { counts } from "../../domain/after/results.ts";
 import { endOf } from "../../domain/history/past-run.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
-import { isBroken, type Run } from "../runs/run.ts";
+import { isBroken, isResultOfTime, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 
 export interface JobRuns {
@@ -145,4 +145,10 @@ export function isCovered({ own, upstream }: Failures, action: Action): boolean 
     meant !== undefined &&
     workOf(meant) === workOf(own.run)
   );
+}
+
+/** One for each scheduled time and each trigger, so a failure that was retried with success is not red any more. */
+export function newestResults(runs: readonly Run[]): Run[] {
+  const folded = foldTries(runs.filter(isResultOfTime), ({ state }) => state);
+  return [...new Map(folded.map(({ run }) => [workOf(run), run])).values()];
 }

@@ -64,7 +64,7 @@ export function pipelineOf(own: string, all: ReadonlyMap<string, LockedCronJob>)
 }
 
 /** The nearest ones first. */
-function reached(start: string, next: (name: string) => string[]): Set<string> {
+export function reached<T>(start: T, next: (one: T) => T[]): Set<T> {
   const found = new Set([start]);
   for (const name of found) for (const other of next(name)) found.add(other);
   return found;

@@ -1,10 +1,10 @@
 /** The jobs before and after this one: a grid of their runs, and their graph for the chosen time. */
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
-import { timeText } from "../parts/time.tsx";
 import { Chosen } from "../pipeline/chosen.tsx";
 import { causeOf, columnsOf, firstChoice, type Cell, type Column } from "../pipeline/columns.ts";
 import { PipelineGrid } from "../pipeline/grid.tsx";
@@ -144,7 +144,7 @@ function Box({
         <a href={toJob(object.metadata, idOf(run))} title={run.message}>
           <Mark state={run.state} /> {labelOf(run)}
           {run.try && `, ${tryText(object, run.try)}`}
-          {run.tick !== time && `, ${timeText(run.tick)}`}
+          {run.tick !== time && `, ${shownJobTime(object, run.tick)}`}
         </a>
       )}
     </>

@@ -2,6 +2,7 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
+import { isResolution } from "../../domain/history/past-run.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
 import { tryText, type Folded } from "../../client/view/tries.ts";
@@ -65,7 +66,7 @@ function RunRow({ object, pods, run, tries, cancelled }: OfJob & Folded<Run>) {
     <tr>
       <th scope="row">
         <a href={toJob(object.metadata, idOf(run))}>
-          <Time at={tick} />
+          <Time at={tick} of={object} />
         </a>
       </th>
       <td class="short">
@@ -85,7 +86,9 @@ function RunRow({ object, pods, run, tries, cancelled }: OfJob & Folded<Run>) {
         {cancelled && (
           <div>The next try did not start: {causeOf({ object, run: cancelled, now })}</div>
         )}
-        {first.manual !== undefined && <div class="quiet">{requestText(first)}</div>}
+        {first.manual !== undefined && !isResolution(run) && (
+          <div class="quiet">{requestText(first)}</div>
+        )}
         <TryLinks object={object} runs={tries} run={run} />
       </td>
     </tr>
@@ -96,6 +99,6 @@ function RunRow({ object, pods, run, tries, cancelled }: OfJob & Folded<Run>) {
 function requestText({ manual, requested }: Run): string {
   const [who, changes] = [requesterText(requested), changesText(requested)];
   const what =
-    manual === "trigger" ? "Manual run" : manual === "retry" ? "Further try" : "Repeated run";
+    manual === "trigger" ? "Manual run" : manual === "retry" ? "Further try" : "Retry or backfill";
   return `${what}${who && `, requested by ${who}`}.${changes && ` Changed: ${changes}.`}`;
 }

@@ -1,5 +1,6 @@
 /** When a LockedCronJob runs, in words. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
 import { scheduleSpecOf } from "../../client/view/runs.ts";
 import { inWords } from "../../client/view/schedule.ts";
@@ -64,4 +65,18 @@ function offsetOf(schedule: Schedule | undefined, ms: number): number {
   const text = schedule?.timestamp(ms);
   if (text === undefined) return 0;
   return Date.parse(`${text.slice(0, "2026-12-24T02:00:00".length)}Z`) - Date.parse(text);
+}
+
+/** Such as `At 02:00 each day, Berlin`, or `After load`. */
+export function scheduleText(object: LockedCronJob): string {
+  const earlier = namesAfter(object.spec).join(", ");
+  if (timesFrom(object.spec) !== undefined) return `After ${earlier}`;
+  const parts = partsOf(object).map(({ words, expression, timeZone }) =>
+    /^(Only on request|Every [^,]*(second|minute)s?)$/.test(words)
+      ? words
+      : `${words || expression}, ${cityOf(timeZone)}`,
+  );
+  return [...parts, object.spec.businessDays && "on business days", earlier && `after ${earlier}`]
+    .filter(Boolean)
+    .join("; ");
 }

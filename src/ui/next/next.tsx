@@ -1,5 +1,5 @@
 /** When all LockedCronJobs run in the next 24 hours, and how many at once. */
-import { useMemo } from "preact/hooks";
+import { useMemo, useRef } from "preact/hooks";
 import { view } from "../address.ts";
 import { Filters } from "../grid/grid.tsx";
 import { filterOf, isShown } from "../grid/rows.ts";
@@ -43,20 +43,28 @@ function Overview({ found }: { found: Plans }) {
   }, [found, query]);
   const load = useMemo(() => loadOf(barsIn(shown), found), [shown]);
   const range = rangeOf(query.get("from") ?? "", query.get("to") ?? "", found);
+  // It stays open while a person clears it.
+  const hasWindow = useRef(false);
+  hasWindow.current ||= range !== undefined || clock === utc;
   const axis = { clock, period: found, range };
   const hit = range === undefined ? shown : plansIn(shown, range);
   return (
     <>
-      <p>{loadText(load, clock, found)}</p>
+      <p class="quiet">{loadText(load, clock, found)}</p>
       <div class="tools">
         <Filters rows={rows} filter={filterOf(query)} />
-        <Range clock={clock} period={found}>
-          {range && `${hit.length} of ${shown.length} jobs`}
-        </Range>
+        <details class="window" open={hasWindow.current}>
+          <summary>Time window</summary>
+          <Range clock={clock} period={found}>
+            {range && `${hit.length} of ${shown.length} jobs`}
+          </Range>
+        </details>
       </div>
-      <Top load={load} {...axis} />
-      {hit.length === 0 && <p>No LockedCronJob matches.</p>}
-      {hasChart && hit.length > 0 && <Table plans={hit} {...axis} />}
+      <div class="card plans">
+        <Top load={load} {...axis} />
+        {hit.length === 0 && <p>No LockedCronJob matches.</p>}
+        {hasChart && hit.length > 0 && <Table plans={hit} {...axis} />}
+      </div>
       <p class="quiet">
         A pale bar stands for many runs. A dashed one does not run, because it is excluded or
         suspended. Only the operator can read calendars.

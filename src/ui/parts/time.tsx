@@ -1,4 +1,7 @@
+import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { timeZoneOf } from "../../client/time/local.ts";
+import { loadZone } from "../../domain/schedule/zone.ts";
 import { cityOf } from "./clock.ts";
 
 const FORMAT = {
@@ -53,12 +56,18 @@ function formatFor(timeZone: string | undefined, options: Intl.DateTimeFormatOpt
   }
 }
 
-/** On the clock of the reader. UTC appears when the mouse is on it. */
-export function Time({ at }: { at: number }) {
+/** UTC for a job whose zone is not valid, or not known yet. */
+export function knownZone(object: LockedCronJob): string {
+  const zone = timeZoneOf(object);
+  return zone && loadZone(zone).ok ? zone : "UTC";
+}
+
+/** In the zone of the job, or else of the reader. UTC appears when the mouse is on it. */
+export function Time({ at, of }: { at: number; of?: LockedCronJob }) {
   const utc = rfc3339(at);
   return (
     <time dateTime={utc} title={utc}>
-      {timeText(at)}
+      {zonedTimeText(at, of && timeZoneOf(of))}
     </time>
   );
 }

@@ -37,7 +37,7 @@ export function Chosen({ cell, cause, choose }: Props) {
         )}
         {object && run && (
           <a href={toJob(object.metadata, idOf(run))}>
-            {jobWithLog(run) === undefined ? "Details" : "Log and details"}
+            {jobWithLog(run) === undefined ? "See the run" : "See the log"}
           </a>
         )}
       </div>

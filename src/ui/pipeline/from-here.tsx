@@ -1,12 +1,11 @@
-/** The dialog of "Run again from here". It shows the plan before anything is requested. */
+/** The dialog of "Retry from here" and "Backfill from here". It shows the plan before anything is requested. */
 import { useEffect, useState } from "preact/hooks";
-import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
-import { shownJobTime } from "../../client/time/local.ts";
 import { hasCalendar, openRuns } from "../../client/view/runs.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { objectKey } from "../../kube/resources.ts";
+import { batchText } from "../actions/batches.ts";
 import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -25,6 +24,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
   const [id] = useState(newId);
   const [plan, setPlan] = useState<Rerun>();
   const [refusal, setRefusal] = useState<string>();
+  const verb = wanted.isRetry ? "Retry" : "Backfill";
   useEffect(() => {
     planRerun(client, { ...wanted, id }, now.peek()).then(setPlan, (error: unknown) =>
       setRefusal(messageOf(error)),
@@ -32,8 +32,8 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
   }, []);
   return (
     <Question
-      title={`Run again from ${objectKey(wanted.object)}`}
-      verb="Run again"
+      title={`${verb} from ${objectKey(wanted.object)}`}
+      verb={verb}
       object={wanted.object}
       request={id}
       steps={plan === undefined ? [] : [() => requestRerun(client, plan, now.peek())]}
@@ -50,7 +50,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
           <ol class="stages">
             {plan.stages.map((stage) => (
               <li key={nameOf(stage)}>
-                <strong>{nameOf(stage)}</strong>: {timesText(stage.records.object, timesOf(stage))}
+                <strong>{nameOf(stage)}</strong>: {batchText(stage.records.object, timesOf(stage))}
                 {stage.upstream.length > 0 && (
                   <span class="quiet">
                     , after {stage.upstream.map(({ name }) => name).join(", ")}
@@ -74,14 +74,6 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
       )}
     </Question>
   );
-}
-
-function timesText(object: LockedCronJob, times: readonly number[]): string {
-  const [first, last] = [
-    shownJobTime(object, Math.min(...times)),
-    shownJobTime(object, Math.max(...times)),
-  ];
-  return times.length === 1 ? first : `${times.length} runs from ${first} to ${last}`;
 }
 
 function warningsOf(stage: Stage, now: number): string[] {

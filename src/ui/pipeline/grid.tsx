@@ -1,8 +1,10 @@
 /** A row for each job of a pipeline, and a column for each scheduled time, the newest at the right. */
+import { timeZoneOf } from "../../client/time/local.ts";
+import { localTime } from "../../domain/schedule/at-advice.ts";
 import { toJob } from "../address.ts";
 import { moveFocus } from "../grid/keys.ts";
-import { DATE, dateText, here } from "../parts/clock.ts";
-import { timeText } from "../parts/time.tsx";
+import { cityOf, DATE, dateText } from "../parts/clock.ts";
+import { knownZone, zonedTimeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";
 import type { Cell, Column } from "./columns.ts";
 
@@ -19,6 +21,8 @@ export function PipelineGrid({ columns, own, chosen, choose }: Props) {
     columns.flatMap(({ cells }) => cells),
     ({ node }) => node,
   );
+  const shown = [...rows.keys()].find(({ name }) => name === own)?.object;
+  const zone = shown ? knownZone(shown) : "UTC";
   const hasSeconds = columns.some(({ time }) => time % 60_000 >= 1_000);
   const classOf = (time: number): string => (time === chosen.time ? "chosen" : "");
   return (
@@ -30,12 +34,12 @@ export function PipelineGrid({ columns, own, chosen, choose }: Props) {
         onKeyDown={moveFocus}
       >
         <div role="row">
-          <span role="columnheader">Scheduled time</span>
+          <span role="columnheader">Time in {cityOf(zone)}</span>
           {columns.map(({ time }) => (
             <span key={time} role="columnheader" class={classOf(time)}>
-              {dateText(time + here(time), DATE)}
+              {dateText(Date.parse(localTime(time, zone).slice(0, 10)), DATE)}
               <br />
-              {new Date(time + here(time)).toISOString().slice(11, hasSeconds ? 19 : 16)}
+              {localTime(time, zone).slice(11, hasSeconds ? 19 : 16)}
             </span>
           ))}
         </div>
@@ -66,4 +70,4 @@ export function PipelineGrid({ columns, own, chosen, choose }: Props) {
 }
 
 export const cellText = ({ node, time, run, successes }: Cell): string =>
-  `${node.name}, ${timeText(run?.tick ?? time)}: ${run === undefined ? "No run" : labelOf(run)}${successes > 1 ? `, ${successes} successes` : ""}`;
+  `${node.name}, ${zonedTimeText(run?.tick ?? time, node.object && timeZoneOf(node.object))}: ${run === undefined ? "No run" : labelOf(run)}${successes > 1 ? `, ${successes} successes` : ""}`;

@@ -6,4 +6,4 @@ import { historyIn } from "../cluster/histories.ts";
 
 /** The ledger and the history of a job, from the API server and not from the page's watches. */
 export const readRecords = (client: KubeClient, object: LockedCronJob): Promise<Records> =>
-  requireRecords(readKept(client, object, historyIn), "The plan needs the history of each job");
+  requireRecords(readKept(client, object, historyIn), "This needs the history of the job");

@@ -1,10 +1,8 @@
-/** Repeats one scheduled time in a job and in all jobs after it, as `retry --downstream` and `backfill --downstream` do. */
+/** Repeats scheduled times in a job and in all jobs after it, as `retry --downstream` and `backfill --downstream` do. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { rfc3339 } from "../../base/text.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { fromFor } from "../../client/requests/manual-runs.ts";
 import { queueRequested, type RunsChange } from "../../client/requests/queue.ts";
-import { retryRequested } from "../../client/requests/retry.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { openRuns } from "../../client/view/runs.ts";
@@ -17,12 +15,14 @@ import { asManual } from "../../domain/requests/request.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
+import { retryOfBatch, type Batch } from "../actions/batches.ts";
 import { changing } from "../actions/steps.ts";
 import { readRecords } from "./records.ts";
 
 export interface Wanted {
   readonly object: LockedCronJob;
-  readonly tick: number;
+  /** A backfill has one. */
+  readonly ticks: Batch;
   /** The person has seen the run fail. It is then refused if it has succeeded since. */
   readonly isRetry: boolean;
   readonly id: string;
@@ -37,8 +37,9 @@ export interface Rerun extends Wanted {
   readonly obstacles: readonly string[];
 }
 
-function changeOf(records: Records, { id, tick, isRetry }: Wanted, now: number): RunsChange {
-  if (isRetry) return retryRequested(records, { id, run: rfc3339(tick), hasDownstream: true }, now);
+function changeOf(records: Records, { id, ticks, isRetry }: Wanted, now: number): RunsChange {
+  if (isRetry) return retryOfBatch(records, ticks, { id, hasDownstream: true }, now);
+  const [tick = 0] = ticks;
   // The plan checks the time. backfillRequested would refuse one that is inherited from a trigger.
   const range = { from: fromFor(records.object, tick), to: tick };
   const change = queueRequested(records, { id, ...range, policy: "Forbid", downstream: true }, now);
@@ -64,8 +65,9 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   const obstacles: string[] = [];
   for (const job of new Set(stages.flatMap(({ records }) => namesAfter(records.object.spec)))) {
     if (stages.some((stage) => nameOf(stage) === job)) continue;
-    const last = (await recordsOf(job)).past.findLast(({ tick }) => tick === wanted.tick);
-    if (last !== undefined && last.outcome !== "Succeeded") obstacles.push(job);
+    const newest = new Map((await recordsOf(job)).past.map(({ tick, outcome }) => [tick, outcome]));
+    if (wanted.ticks.some((tick) => (newest.get(tick) ?? "Succeeded") !== "Succeeded"))
+      obstacles.push(job);
   }
   return { ...wanted, change, stages, obstacles };
 }

@@ -3,37 +3,44 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
+import { shownJobTime } from "../../client/time/local.ts";
 import { lacksQueue, progressText } from "../../client/view/requests.ts";
 import { cancellationOf } from "../../domain/manual/queued-request.ts";
+import { isOpenRequest } from "../../domain/requests/request.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { askButton, Question } from "../actions/question.tsx";
 import { mayChange } from "../actions/rights.ts";
 import { changing } from "../actions/steps.ts";
 import { toJob } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
-import { Time, timeText } from "../parts/time.tsx";
+import { Time } from "../parts/time.tsx";
 import { goesOn, refusalsOf, type Listed } from "./listed.ts";
 import { useRequests } from "./use-requests.ts";
 
 /** A refusal stays in sight for so long, because its dialog may have been closed before it. */
 const REFUSAL_MS = 3_600_000;
 
-export function Requests({ object }: { object: LockedCronJob }) {
-  const [all, now] = [useRequests(object), useSlowNow()];
-  if (all.length === 0) return null;
+/** @param isEnded those that need no attention, which stand further down */
+export function Requests({ object, isEnded }: { object: LockedCronJob; isEnded: boolean }) {
+  const now = useSlowNow();
   const isInSight = (one: Listed): boolean =>
     goesOn(one) || (refusalsOf(one).length > 0 && now - parseTime(one.acceptedTime) < REFUSAL_MS);
-  const ended = all.filter((one) => !isInSight(one)).toReversed();
-  const item = (one: Listed) => <Item key={one.id} object={object} request={one} />;
+  const items = useRequests(object)
+    .filter((one) => isInSight(one) !== isEnded)
+    .map((one) => <Item key={one.id} object={object} request={one} />);
+  if (items.length === 0) return null;
   return (
     <section class="requests">
-      <h2>Requests</h2>
-      <ul>{all.filter(isInSight).map(item)}</ul>
-      {ended.length > 0 && (
+      {isEnded ? (
         <details>
-          <summary>Recently ended ({ended.length})</summary>
-          <ul>{ended.map(item)}</ul>
+          <summary>Ended requests ({items.length})</summary>
+          <ul>{items.toReversed()}</ul>
         </details>
+      ) : (
+        <>
+          <h2>Requests</h2>
+          <ul>{items}</ul>
+        </>
       )}
     </section>
   );
@@ -44,37 +51,53 @@ interface Props {
   request: Listed;
 }
 
-function titleOf({ kind, from, to }: Listed): string {
-  const times = [...new Set([from, to])].map((time) => timeText(parseTime(time)));
+function titleOf(object: LockedCronJob, { kind, from, to }: Listed): string {
+  const times = [...new Set([from, to])].map((time) => shownJobTime(object, parseTime(time)));
   return `${kind} of ${times.join(" to ")}`;
 }
 
 function Item({ object, request }: Props) {
   const { client } = useCluster();
   const { namespace } = object.metadata;
-  const { id, state, next, user, origin, reason, message = reason, openIn } = request;
+  const {
+    id,
+    state,
+    next,
+    user,
+    origin,
+    reason,
+    message = reason,
+    openIn,
+    total,
+    remaining,
+  } = request;
   return (
     <li>
       <div>
-        <strong>{titleOf(request)}</strong>
+        <strong>{titleOf(object, request)}</strong>
+        {isOpenRequest(request) && total > 0 && (
+          <progress max={total} value={total - remaining} aria-label="Runs started" />
+        )}
         <div>
           {state}
           {openIn.length > 0 && " here"}
           {!lacksQueue(object) && `: ${progressText(request)}`}.{" "}
           {next !== undefined && (
             <>
-              The next is the run of <Time at={parseTime(next)} />.{" "}
+              The next is the run of <Time at={parseTime(next)} of={object} />.{" "}
             </>
           )}
           {openIn.length > 0 && `It is open in ${openIn.join(", ")}.`}
         </div>
-        {state !== "Refused" && <div>{message}</div>}
+
         {refusalsOf(request).map((text) => (
           <div key={text} class="wrong">
             {text}
           </div>
         ))}
-        <div class="quiet">
+        <details class="quiet">
+          <summary>Details</summary>
+          {state !== "Refused" && <div>{message}</div>}
           Requested{user !== undefined && ` by ${user} (unverified)`}
           {origin !== undefined && (
             <>
@@ -83,7 +106,7 @@ function Item({ object, request }: Props) {
             </>
           )}{" "}
           with the id <code>{id}</code>
-        </div>
+        </details>
       </div>
       {goesOn(request) &&
         (cancellationOf(object, id) === undefined ? (
@@ -114,7 +137,7 @@ function Cancel({ object, request }: Props) {
       steps={[cancel]}
     >
       <p>
-        <strong>{titleOf(request)}</strong>
+        <strong>{titleOf(object, request)}</strong>
       </p>
       <p>
         It starts no further run{openIn.length > 0 && `, here or in ${openIn.join(", ")}`}. A run

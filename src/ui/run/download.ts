@@ -1,9 +1,7 @@
 /** Saves all that the node has of a container's log. The view has only its last lines. */
 import type { LogSource } from "../../domain/history/container-log.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-
-/** Safari reads the address only after the person has agreed to the download, ms. */
-const KEEP_ADDRESS_MS = 60_000;
+import { saveFile } from "../parts/save.ts";
 
 /** Rejects, and saves nothing, if the log breaks off. */
 export async function downloadLog(
@@ -16,9 +14,8 @@ export async function downloadLog(
   const onLines = (lines: readonly string[]): void =>
     void parts.push(new Blob([lines.join("\n"), "\n"]));
   await client.log({ namespace, name: pod }, { container, previous, follow: false, onLines });
-  const link = document.createElement("a");
-  link.href = URL.createObjectURL(new Blob(parts, { type: "text/plain;charset=utf-8" }));
-  link.download = `${pod}-${container}${restarts === 0 ? "" : `-restart-${restarts}`}.log`;
-  link.click();
-  setTimeout(() => URL.revokeObjectURL(link.href), KEEP_ADDRESS_MS);
+  saveFile(
+    `${pod}-${container}${restarts === 0 ? "" : `-restart-${restarts}`}.log`,
+    new Blob(parts, { type: "text/plain;charset=utf-8" }),
+  );
 }

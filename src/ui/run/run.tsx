@@ -17,7 +17,7 @@ import { TryLinks } from "./try-links.tsx";
 import { useWatchedJob } from "./watch-job.ts";
 import { toJob } from "../address.ts";
 import { repairOf } from "../job/failures.ts";
-import { labelOf } from "../runs/run.ts";
+import { isBroken, labelOf } from "../runs/run.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const { now } = useCluster();
@@ -32,23 +32,23 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
   const repair = repairOf(runs, run);
   const pod = found?.pods.find(({ metadata }) => metadata.name === shown?.pod);
   return (
-    <article class="run">
+    <article class="run card">
       <Neighbours object={object} runs={runs} id={idOf(run)} />
       <h1>
         <Mark state={run.state} /> <a href={toJob(object.metadata)}>{name}</a>,{" "}
-        <Time at={run.tick} />
+        <Time at={run.tick} of={object} />
       </h1>
       {repair !== undefined && (
         <p role="status">
           <Mark state={repair.state} />{" "}
           <a href={toJob(object.metadata, idOf(repair))}>
-            <strong>Repeated since: {labelOf(repair)}</strong>
+            <strong>Newer result: {labelOf(repair)}</strong>
           </a>
         </p>
       )}
       <Why object={object} run={run} found={found} pod={pod}>
         {took !== undefined && <p>{took}</p>}
-        <div class="offers">
+        <div class={isBroken(run) || run.state === "Running" ? "offers own" : "offers"}>
           {repair === undefined && <RunActions object={object} run={run} />}
           <LogSystemLink object={object} run={run} />
         </div>
@@ -80,7 +80,7 @@ function Neighbours({
   const link = (run: Run | undefined, text: string) =>
     run !== undefined && (
       <a href={toJob(object.metadata, idOf(run))}>
-        <Mark state={run.state} /> {text}: <Time at={run.tick} />
+        <Mark state={run.state} /> {text}: <Time at={run.tick} of={object} />
       </a>
     );
   return (

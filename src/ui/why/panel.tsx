@@ -63,7 +63,7 @@ function Panel({ object, id }: { object: LockedCronJob; id: string }) {
         {run !== undefined && (
           <>
             <a href={toJob(object.metadata, idOf(run))}>
-              {jobWithLog(run) === undefined ? "Details" : "Log and details"}
+              {jobWithLog(run) === undefined ? "See the run" : "See the log"}
             </a>
             <LogSystemLink object={object} run={run} />
             <RunActions object={object} run={run} />

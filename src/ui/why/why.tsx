@@ -10,7 +10,6 @@ import { sentenceOf } from "./explain.ts";
 import { FactList } from "./fact-list.tsx";
 import { factsOf } from "./facts.ts";
 import { Offers } from "../actions/offers.tsx";
-import { FlagsNote } from "../parts/flags-note.tsx";
 
 interface WhyProps {
   object: LockedCronJob;
@@ -40,8 +39,8 @@ export function Why({ object, run, found, pod = found?.pods.at(-1), children }: 
       <div>
         <p class="sentence">{sentenceOf(asked)}</p>
         {text !== undefined && <p>{text}</p>}
-        <Offers object={object} actions={actions} />
-        <FlagsNote texts={[run.message]} />
+        <Offers object={object} actions={actions} details={run.message} />
+
         {children}
       </div>
       <FactList facts={[...factsOf(asked), ...(pod === undefined ? [] : podFacts(pod))]} />

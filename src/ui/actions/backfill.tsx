@@ -34,7 +34,7 @@ const LABELS = { from: "First time", to: "Last time" };
 const WITHOUT_HISTORY =
   "You may not read the history, so the page cannot tell what has succeeded before.";
 
-export function RunAgain({ object, ...given }: Props) {
+export function Backfill({ object, ...given }: Props) {
   const { client, now } = useCluster();
   const [records, setRecords] = useState<Readable>();
   const [failure, setFailure] = useState<string>();
@@ -81,8 +81,8 @@ export function RunAgain({ object, ...given }: Props) {
   });
   return (
     <Question
-      title={`Run ${objectKey(object)} again`}
-      verb="Run again"
+      title={`Backfill ${objectKey(object)}`}
+      verb="Backfill"
       object={object}
       request={id}
       steps={records === undefined ? [] : [request]}

@@ -1,0 +1,124 @@
+/** The dialogs of `confirm` and `skip`: a person's word on scheduled times, without a run. */
+import type { VNode } from "preact";
+import { useState } from "preact/hooks";
+import type { LockedCronJob } from "../../api/types.ts";
+import { confirmRequested } from "../../client/requests/confirm.ts";
+import { skipRequested, unskipRequested } from "../../client/requests/skip.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { Refusal } from "../../domain/manual/change.ts";
+import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
+import { isUndecided } from "../../domain/open-times/resolve.ts";
+import { objectKey } from "../../kube/resources.ts";
+import { useCluster } from "../cluster/cluster.ts";
+import { useRecords } from "../runs/use-runs.ts";
+import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./batches.ts";
+import { TimeList } from "./fields.tsx";
+import { askButton, Question } from "./question.tsx";
+import { recording } from "./recording.ts";
+import { newId, type Step } from "./steps.ts";
+
+const KINDS = {
+  Confirm: {
+    verb: "Confirm as done",
+    done: "confirmed",
+    effect: "Nothing runs. The work counts as done, also for the jobs after this one.",
+    request: confirmRequested,
+  },
+  GiveUp: {
+    verb: "Give up",
+    done: "gave up",
+    effect:
+      "The work stays undone, and is no longer open. The jobs after this one treat it as skipped.",
+    request: skipRequested,
+  },
+  Skip: {
+    verb: "Skip",
+    done: "skipped",
+    effect:
+      "No Job starts, and the next run gets the period. Jobs that have their times from this one skip it too. You can undo this until that time.",
+    request: skipRequested,
+  },
+  Unskip: {
+    verb: "Undo skip",
+    done: "took back the skip of",
+    effect: "The run starts as scheduled.",
+    request: unskipRequested,
+  },
+} as const;
+type Kind = keyof typeof KINDS;
+
+interface Props {
+  object: LockedCronJob;
+  kind: Kind;
+  ticks: readonly number[];
+  /** In place of `ticks`: the Job of a run that may have finished. */
+  job?: string | undefined;
+}
+
+export const resolveButton = (
+  object: LockedCronJob,
+  kind: Kind,
+  ticks: readonly number[],
+): VNode | false =>
+  ticks.length > 0 && askButton(KINDS[kind].verb, <Resolve {...{ object, kind, ticks }} />);
+
+export function Resolve({ object, kind, ticks, job }: Props) {
+  const { client, now } = useCluster();
+  const { ledger } = useRecords(object);
+  const [note, setNote] = useState("");
+  const { verb, done, effect, request } = KINDS[kind];
+  const batches = job === undefined ? batchesOf(ledger, ticks) : [[]];
+  const stepOf = (batch: Batch): Step => {
+    const id = newId();
+    return recording(client, object, (records) => {
+      const times = job === undefined ? batchFlags(records.ledger, batch) : { run: job };
+      const { text, body } = request(
+        records,
+        { id, note: note.trim() || undefined, ...times },
+        now.peek(),
+      );
+      if (body === undefined) return { text };
+      // The same request gives up a time that has failed since the dialog was opened.
+      if (kind === "Skip" && !batch.every((tick) => isUndecided(records.ledger, tick)))
+        throw new Refusal(
+          `${batchText(object, batch)} has passed meanwhile, so nothing is skipped.`,
+        );
+      if (runsAtWork(records.ledger).some(({ tick }) => batch.includes(tick)))
+        throw new Refusal("A run of these times is active now. Wait for its result, or stop it.");
+      return { body, text: `${done} ${job ?? batchText(object, batch)}.` };
+    });
+  };
+  return (
+    <Question
+      title={`${verb}: ${objectKey(object)}`}
+      verb={verb}
+      object={object}
+      steps={batches.map(stepOf)}
+      refusal={tooManyText(batches)}
+    >
+      {job === undefined ? (
+        <TimeList object={object} ticks={ticks} />
+      ) : (
+        <p>
+          <strong>Job {job}</strong>
+        </p>
+      )}
+      <p>{effect}</p>
+      {kind === "Skip" && object.spec.cronJobRef?.fallback && (
+        <p>If the operator is down then, cronJobRef.fallback starts the run anyway.</p>
+      )}
+      {kind !== "Unskip" && (
+        <label>
+          Note, which the history keeps with your name
+          <input
+            maxLength={MAX_NOTE}
+            value={note}
+            onInput={({ currentTarget }) =>
+              setNote(currentTarget.value.replaceAll(/\p{Cc}/gu, " "))
+            }
+          />
+        </label>
+      )}
+    </Question>
+  );
+}

@@ -1,0 +1,63 @@
+/** The top of a job's page: its state, the causes, and what to do. The first button is the primary one. */
+import { keyOf } from "../../api/names.ts";
+import type { LockedCronJob, Pod } from "../../api/types.ts";
+import type { Action } from "../../client/view/actions.ts";
+import { Offers } from "../actions/offers.tsx";
+import { useCluster } from "../cluster/cluster.ts";
+import { Badge } from "../parts/badge.tsx";
+import { Time } from "../parts/time.tsx";
+import { runsIn, useRuns } from "../runs/use-runs.ts";
+import { FailedRuns } from "./failed-run.tsx";
+import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
+import { troublesOf } from "./troubles.ts";
+import { useHeadline } from "./use-headline.ts";
+
+export function StateCard({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
+  const cluster = useCluster();
+  const { tone, title, statements, state, next } = useHeadline(object, pods);
+  const runs = useRuns(object);
+  const jobNamed = (name: string): JobRuns | undefined => {
+    const other = cluster.jobs.found.value.objects.get(keyOf(object.metadata.namespace, name));
+    return other && { object: other, runs: runsIn(cluster, other) };
+  };
+  const failures = failuresOf({ object, runs }, state.problems, jobNamed);
+  // The calendar below has the periods, and JobActions has Resume.
+  const isElsewhere = (action: Action): boolean =>
+    action.verb === "history" ||
+    (action.verb === "resume" && action.name === undefined) ||
+    (failures !== undefined && isCovered(failures, action));
+  return (
+    <section class="state-card" data-tone={tone} aria-label="State">
+      <header>
+        <h2>
+          <Badge tone={tone} title={title} />
+        </h2>
+        <p class="quiet">Next run {next}</p>
+      </header>
+      {failures && <FailedRuns {...failures} />}
+      {statements
+        .filter(({ reason }) => reason !== failures?.own.run.state)
+        .map(({ reason, sentence, details, needsDetails, actions }, i) => (
+          <div key={reason + i} class="statement">
+            <p class="sentence">{sentence}</p>
+            <Offers
+              object={object}
+              details={details}
+              isOpen={needsDetails}
+              actions={actions.filter((one) => !isElsewhere(one))}
+            />
+          </div>
+        ))}
+      {troublesOf(object)
+        .filter(({ message }) => !state.clauses.includes(message))
+        .map((trouble) => (
+          <div key={trouble.title} class="statement trouble">
+            <p>
+              <strong>{trouble.title}</strong> since <Time at={trouble.since} of={object} />.
+            </p>
+            <Offers object={object} actions={[]} details={trouble.message} />
+          </div>
+        ))}
+    </section>
+  );
+}

@@ -1,0 +1,110 @@
+/** The centre of a job's page: its periods in its own time zone. The address has the sheet. */
+import { useMemo, useState } from "preact/hooks";
+import type { LockedCronJob } from "../../api/types.ts";
+import { lastOf } from "../../domain/open-times/list.ts";
+import { shownRanges } from "../../domain/open-times/status.ts";
+import { tryOut } from "../actions/steps.ts";
+import { setQuery, view } from "../address.ts";
+import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { isForbidden } from "../cluster/mirror.ts";
+import { knownZone } from "../parts/time.tsx";
+import { writtenSchedule } from "../runs/schedule.ts";
+import { SheetCells } from "./cells.tsx";
+import { Choice } from "./choice.tsx";
+import { periodsOfSheet } from "./periods.ts";
+import { isWithin, sheetAt, sheetNamed, unitFor, UNITS, type Slot, type Unit } from "./sheet.ts";
+import { useKept, type KeptRecords } from "./use-kept.ts";
+
+export function PeriodCalendar({ object }: { object: LockedCronJob }) {
+  const [cluster, kept] = [useCluster(), useKept(object)];
+  return (
+    <section class="card periods" aria-label="Periods">
+      {kept !== undefined ? (
+        <Sheets kept={kept} />
+      ) : (
+        <p class="quiet">
+          {isForbidden(cluster.ledgers)
+            ? "The calendar of its periods needs the right to read Ledgers and Histories."
+            : "No record of its periods yet."}
+        </p>
+      )}
+    </section>
+  );
+}
+
+function Sheets({ kept }: { kept: KeptRecords }) {
+  const { object, ledger } = kept;
+  const [now, zone] = [useSlowNow(), knownZone(object)];
+  // The sheet stays when its last open time is closed.
+  const [start] = useState(() => shownRanges(ledger).map(lastOf).at(-1) ?? now);
+  const [unit] = useState(() => unitFor(writtenSchedule(object), now));
+  const { query } = view.value;
+  const name = query.get("periods") ?? query.get("day")?.slice(0, "2026-12".length) ?? "";
+  const sheet = useMemo(() => sheetNamed(name, zone) ?? sheetAt(unit, start, zone), [name, zone]);
+  const [choice, choose] = useState<readonly Slot[]>(
+    sheet.slots.filter((slot) => slot.name === query.get("day")),
+  );
+  const chosen = choice.filter(({ from }) => isWithin(sheet, from));
+  const { periods = [], refusal } = useMemo(
+    () => tryOut(() => ({ periods: periodsOfSheet(kept, sheet, now) })),
+    [kept, sheet, Math.floor(now / 60_000)],
+  );
+  const show = (wanted: Unit, at: number): void => {
+    choose([]);
+    setQuery({ periods: sheetAt(wanted, at, zone).name, day: "" });
+  };
+  const focus = chosen[0]?.from ?? [start, now].find((at) => isWithin(sheet, at)) ?? sheet.from;
+  return (
+    <>
+      <header>
+        <div class="pager">
+          <button
+            type="button"
+            aria-label="Earlier"
+            onClick={() => show(sheet.unit, sheet.from - 1)}
+          >
+            ‹
+          </button>
+          <h2 aria-live="polite">{sheet.title}</h2>
+          <button type="button" aria-label="Later" onClick={() => show(sheet.unit, sheet.to + 1)}>
+            ›
+          </button>
+        </div>
+        <div class="switch" role="group" aria-label="Cells of the calendar">
+          {UNITS.map((one) => (
+            <button
+              key={one}
+              type="button"
+              aria-pressed={one === sheet.unit}
+              onClick={() => show(one, focus)}
+            >
+              {one}
+            </button>
+          ))}
+        </div>
+        {!isWithin(sheet, now) && (
+          <button type="button" class="plain" onClick={() => show(sheet.unit, now)}>
+            Today
+          </button>
+        )}
+      </header>
+      {refusal === undefined ? (
+        <>
+          <div>
+            <SheetCells key={sheet.name} {...{ sheet, periods, chosen, choose, now }} />
+            <p class="hint">
+              By scheduled time in {zone}. Choose {sheet.unit.toLowerCase()} for details and
+              actions.
+            </p>
+          </div>
+          <Choice {...{ kept, sheet, periods, chosen, choose }} />
+        </>
+      ) : (
+        <p>
+          {sheet.title} has too many scheduled times to show at once.
+          {sheet.unit !== "Hours" && " Choose a finer view."}
+        </p>
+      )}
+    </>
+  );
+}

@@ -1,0 +1,134 @@
+/** The past and coming periods of a sheet, and what a cell says of several. Pure. */
+import { duration } from "../../base/text.ts";
+import { comingTimes } from "../../client/view/coming-times.ts";
+import type { Records } from "../../client/view/may-have-run.ts";
+import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
+import { openBackfills } from "../../client/view/requests.ts";
+import { OUTCOMES } from "../../domain/history/past-run.ts";
+import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { stoppedUntil } from "../../domain/suspend/pause.ts";
+import type { Sheet, Slot } from "./sheet.ts";
+
+/** A cell shows the first of these that one of its periods has. */
+export const STANDINGS = {
+  open: { word: "open", mark: "Failed" },
+  doubt: { word: "in doubt", mark: "Missed" },
+  active: { word: "running", mark: "Running" },
+  waiting: { word: "waiting", mark: "Waiting" },
+  repeated: { word: "done more than once", mark: "Repeated" },
+  unknown: { word: "without a record", mark: "Unknown" },
+  done: { word: "done", mark: "Done" },
+  confirmed: { word: "confirmed", mark: "Confirmed" },
+  dropped: { word: "left out", mark: "Skipped" },
+  skipped: { word: "skipped", mark: "Skipped" },
+  suspended: { word: "in a suspension", mark: "Skipped" },
+  planned: { word: "planned", mark: "Planned" },
+} as const;
+export type Standing = keyof typeof STANDINGS;
+
+const OF_STATE: Readonly<Record<PeriodState, Standing>> = {
+  Failed: "open",
+  Stopped: "open",
+  Missed: "open",
+  Outdated: "open",
+  InDoubt: "doubt",
+  MayHaveRun: "doubt",
+  Active: "active",
+  Waiting: "waiting",
+  Repeated: "repeated",
+  Unknown: "unknown",
+  Done: "done",
+  Confirmed: "confirmed",
+  LeftOut: "dropped",
+  Skipped: "skipped",
+  PassedOn: "skipped",
+};
+
+export interface JobPeriod {
+  readonly tick: number;
+  readonly standing: Standing;
+  /** undefined until its time has come. */
+  readonly row?: PeriodRow;
+  /** false for a coming time that a calendar of the operator may exclude. */
+  readonly isSure?: boolean;
+  /** A retry or a backfill has still to start it. */
+  readonly isRequested?: boolean;
+}
+
+/** Of one cell. */
+export const MOST_COMING = 100;
+
+/** Before it, only the counts of each day are kept. */
+export const recordsBegin = ({ past, ledger }: Records): number =>
+  Math.min(
+    ...past.map(({ tick, count = 1 }) => (count > 1 ? Math.min(tick, ledger.anchor) : tick)),
+    ...ledger.runs.map(({ tick }) => tick),
+    ledger.openTimes?.ranges?.[0]?.first ?? Infinity,
+    ledger.openTimes?.unknown?.first ?? Infinity,
+    ticksFrom(ledger) + 1,
+  );
+
+/** Oldest first. @throws Refusal if the sheet has too many */
+export function periodsOfSheet(
+  records: Records,
+  { from, to, slots }: Sheet,
+  now: number,
+): JobPeriod[] {
+  const periods = new Map<number, JobPeriod>();
+  const resumed = stoppedUntil(records.object, records.ledger, now) ?? 0;
+  for (const slot of slots)
+    for (const { tick, isSkipped, isSure } of comingTimes(records, slot, now, MOST_COMING))
+      periods.set(tick, {
+        tick,
+        isSure,
+        standing: isSkipped ? "skipped" : tick < resumed ? "suspended" : "planned",
+      });
+  const requests = openBackfills(records, now);
+  const begin = Math.min(recordsBegin(records), ...requests.map(({ next }) => next));
+  for (const row of periodRows(records, { from: Math.max(from, begin), to }, now)) {
+    const { tick, state } = row;
+    const isRequested = state !== "Active" && requests.some(({ has }) => has(tick));
+    const isSkipped =
+      state === "Waiting" && records.ledger.openTimes?.skips?.some((one) => one.tick === tick);
+    // A state of a newer release counts as doubt.
+    const standing = isRequested ? "waiting" : isSkipped ? "skipped" : (OF_STATE[state] ?? "doubt");
+    periods.set(tick, { tick, row, isRequested, standing });
+  }
+  return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
+}
+
+/** In the order of STANDINGS. */
+export function countsOf(periods: readonly JobPeriod[]): [Standing, number][] {
+  const groups = Map.groupBy(periods, ({ standing }) => standing);
+  return (Object.keys(STANDINGS) as Standing[]).flatMap((standing) => {
+    const count = groups.get(standing)?.length;
+    return count === undefined ? [] : [[standing, count]];
+  });
+}
+
+export const isComing = (standing: Standing | undefined): boolean =>
+  standing === "planned" || standing === "suspended";
+
+/** Such as `3 open`. */
+export const standingText = ([standing, count]: [Standing, number]): string =>
+  `${isComing(standing) && count >= MOST_COMING ? `${MOST_COMING}+` : count} ${STANDINGS[standing].word}`;
+
+export const ticksWith = (periods: readonly JobPeriod[], ...standings: Standing[]): number[] =>
+  periods.filter(({ standing }) => standings.includes(standing)).map(({ tick }) => tick);
+
+/**
+ * Such as `58 succeeded, 2 failed, 3 h of work`; empty without a run.
+ * @param days of the history, which counts a run for the UTC day of its start
+ */
+export function dailyCountsText(days: readonly string[], slots: readonly Slot[]): string {
+  const lines = days.filter((line) => slots.some(({ name }) => line.startsWith(name)));
+  const sumOf = (column: number): number =>
+    lines.reduce((sum, line) => sum + Number(line.split(",")[column + 1] ?? 0), 0);
+  const seconds = sumOf(OUTCOMES.length);
+  return [
+    ...OUTCOMES.flatMap((outcome, i) =>
+      sumOf(i) > 0 ? `${sumOf(i)} ${outcome.toLowerCase()}` : [],
+    ),
+    ...(seconds > 0 ? [`${duration(1_000 * seconds)} of work`] : []),
+  ].join(", ");
+}

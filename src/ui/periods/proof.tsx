@@ -1,0 +1,52 @@
+/** Saves the file of `lockedcron history --periods -o csv`, from records that are read anew. */
+import { useState } from "preact/hooks";
+import type { LockedCronJob } from "../../api/types.ts";
+import { messageOf } from "../../base/text.ts";
+import { periodRows } from "../../client/view/periods.ts";
+import { periodEntry, periodsCsv, periodsSummary } from "../../client/view/proof.ts";
+import { useCluster } from "../cluster/cluster.ts";
+import { saveFile } from "../parts/save.ts";
+import { readRecords } from "../pipeline/records.ts";
+import type { Slot } from "./sheet.ts";
+
+export function ProofButton({
+  object,
+  first,
+  last,
+}: {
+  object: LockedCronJob;
+  first: Slot;
+  last: Slot;
+}) {
+  const { client, now } = useCluster();
+  const [said, setSaid] = useState<string>();
+  async function save(): Promise<string> {
+    const records = await readRecords(client, object);
+    const entries = periodRows(records, { from: first.from, to: last.to }, now.peek()).map(
+      periodEntry,
+    );
+    const { namespace, name } = object.metadata;
+    const span = [...new Set([first.name, last.name])].join("-to-").replaceAll(":", "");
+    saveFile(
+      `${namespace}-${name}-${span}.csv`,
+      new Blob([periodsCsv(entries)], { type: "text/csv;charset=utf-8" }),
+    );
+    return periodsSummary(entries) + (last.to > now.peek() ? "The span is not over yet." : "");
+  }
+  const start = (): void =>
+    void save().then(setSaid, (error: unknown) =>
+      setSaid(`Nothing was saved: ${messageOf(error)}`),
+    );
+  return (
+    <>
+      <button type="button" onClick={start}>
+        Download proof
+      </button>
+      {said !== undefined && (
+        <p class="hint" role="status">
+          {said}
+        </p>
+      )}
+    </>
+  );
+}
