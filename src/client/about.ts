@@ -4,7 +4,10 @@ import type { Reader } from "./reader.ts";
 /** Of `lockedcron ui`. */
 export interface AboutLocal {
   where: string;
+  /** The first of `namespaces`. */
   namespace?: string | undefined;
+  /** undefined: all. */
+  namespaces?: readonly string[] | undefined;
   skewMs: number;
   cluster: Reader;
 }

@@ -13,12 +13,12 @@ import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
 import { NextHours } from "./next/next.tsx";
 import { Boundary } from "./parts/boundary.tsx";
+import { Namespaces } from "./parts/namespace.tsx";
 import { useScrollMemory } from "./parts/scroll.ts";
 import { OneRun } from "./run/run.tsx";
 import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
 import { unknownText } from "./why/explain.ts";
-import { command } from "../client/reader.ts";
 
 const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
 
@@ -31,13 +31,11 @@ const VIEWS = [
 interface Props {
   cluster: Cluster;
   context: string;
-  /** Lets the person choose another namespace. Without it, the command line does that. */
-  chooser?: ComponentChildren;
   /** Who is signed in, and the way to sign out. */
   account?: ComponentChildren;
 }
 
-export function App({ cluster, context, chooser, account }: Props) {
+export function App({ cluster, context, account }: Props) {
   const [first] = view.value.path;
   const main = useRef<HTMLElement>(null);
   useScrollMemory(main);
@@ -61,18 +59,16 @@ export function App({ cluster, context, chooser, account }: Props) {
             <dt>Your time zone</dt>
             <dd>{timeZone}</dd>
             <dt>Namespaces</dt>
-            <dd>{chooser || (cluster.namespace ?? "All")}</dd>
+            <dd>{cluster.scope ? <Namespaces scope={cluster.scope} /> : "All"}</dd>
           </dl>
           {account && <div class="account">{account}</div>}
         </Menu>
       </header>
       <main ref={main}>
-        <Connection
-          otherNamespace={chooser ? "Or choose another namespace in the menu." : <ByCommand />}
-        />
+        <Connection />
         <Absence />
         <Boundary>
-          <Current otherNamespace={chooser ? "Choose its namespace in the menu." : <ByCommand />} />
+          <Current />
         </Boundary>
       </main>
       <OpenQuestion />
@@ -131,15 +127,8 @@ function closeOnLeave(menu: HTMLDetailsElement): () => void {
   return () => ended.abort();
 }
 
-const ByCommand = () => (
-  <>
-    For another namespace, run{" "}
-    <code>{command("lockedcron", "ui", "--namespace", "NAMESPACE")}</code>.
-  </>
-);
-
-function Current({ otherNamespace }: { otherNamespace: ComponentChildren }) {
-  const { jobs, namespace: shown } = useCluster();
+function Current() {
+  const { jobs } = useCluster();
   // Connection says why.
   if (!jobs.found.value.isComplete && jobs.health.value?.lastError !== undefined) return null;
   const [first, namespace = "", name = "", , id] = view.value.path;
@@ -150,18 +139,10 @@ function Current({ otherNamespace }: { otherNamespace: ComponentChildren }) {
   const object = first === "jobs" ? objects.get(keyOf(namespace, name)) : undefined;
   if (object !== undefined)
     return id === undefined ? <Job object={object} /> : <RunOf object={object} id={id} />;
-  if (!isComplete) return <p>Reading the LockedCronJobs…</p>;
+  const unread = jobs.gaps.value.find((gap) => gap.namespace === namespace && !gap.wasRead);
+  if (unread?.error !== undefined) return null;
+  if (!isComplete || unread !== undefined) return <p>Reading the LockedCronJobs…</p>;
   if (first !== "jobs") return <h1>There is nothing at this address</h1>;
-  if (shown !== undefined && shown !== namespace) {
-    return (
-      <div role="status">
-        <h1>This page shows only namespace {shown}</h1>
-        <p>
-          It has not looked for {namespace}/{name}. {otherNamespace}
-        </p>
-      </div>
-    );
-  }
   return (
     <div role="status">
       <h1>This LockedCronJob does not exist</h1>

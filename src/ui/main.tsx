@@ -3,6 +3,7 @@ import { render } from "preact";
 import { App, Failure } from "./app.tsx";
 import { followAddress } from "./address.ts";
 import { openCluster } from "./cluster/cluster.ts";
+import { openScope } from "./cluster/scope.ts";
 import { createPageTransport, linkByToken } from "./cluster/transport.ts";
 import { askAbout } from "./login/about.ts";
 import { showSignedIn } from "./login/signed-in.tsx";
@@ -21,12 +22,10 @@ async function start(root: Element): Promise<void> {
   setReader(() => ({ ...("cluster" in about && about.cluster), timeText: zonedTimeText }));
   followAddress();
   if ("user" in about) return showSignedIn(root, about);
-  const cluster = openCluster(
-    createPageTransport(linkByToken(token)),
-    about.namespace,
-    about.skewMs,
-  );
-  render(<App cluster={cluster} context={about.where} />, root);
+  const { where, namespace, namespaces, skewMs } = about;
+  const scope = namespaces && openScope(`${where} ${namespace}`, namespaces);
+  const cluster = openCluster(createPageTransport(linkByToken(token)), scope, { skewMs });
+  render(<App cluster={cluster} context={where} />, root);
 }
 
 const root = document.getElementById("page");

@@ -152,38 +152,39 @@ it.each([
   expect(await other.getByRole("searchbox").inputValue()).toBe("first");
 });
 
-/** The grid has a filter with the same label. */
-const chooserOf = (page: Page) => page.locator("form").getByLabel("Namespace");
+async function add(page: Page, namespace: string): Promise<void> {
+  await page.getByLabel("Menu: main").click();
+  await page.getByLabel("Add a namespace").fill(namespace);
+  await page.getByRole("button", { name: "Add", exact: true }).click();
+}
 
-it("lets a person with a role in one namespace choose it, and remembers that", async () => {
-  const page = await open("#/", addressOfViewer);
+it("lets a person with a role in one namespace add it, and remembers that", async () => {
+  await using page = await open("#/", addressOfViewer);
   await page.getByText("cannot read the LockedCronJobs in namespace default").waitFor();
-  await chooserOf(page).fill(TEAM);
-  await page.getByRole("button", { name: "Show" }).click();
+  await add(page, TEAM);
   await page.getByRole("link", { name: "first" }).first().waitFor();
   await page.reload();
   await page.getByRole("link", { name: "first" }).first().waitFor();
-  expect(await chooserOf(page).inputValue()).toBe(TEAM);
+  expect(await page.locator(".namespaces li").count()).toBe(1);
 });
 
-it("takes that namespace from the settings of Headlamp, or from a shared address", async () => {
-  const shared = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
-  await shared.getByRole("heading", { name: "first" }).waitFor();
-  const page = await open("#/", addressOfViewer);
-  const settings = JSON.stringify({ allowedNamespaces: [TEAM] });
+it("shows all namespaces of Headlamp's settings, and names a forbidden one", async () => {
+  await using page = await open("#/", addressOfViewer);
+  const settings = JSON.stringify({ allowedNamespaces: [EMPTY, "other"], defaultNamespace: TEAM });
   await page.evaluate((text) => localStorage.setItem("cluster_settings.main", text), settings);
   await page.reload();
   await page.getByRole("link", { name: "first" }).first().waitFor();
-  expect(await chooserOf(page).inputValue()).toBe(TEAM);
+  await page.getByText("the jobs in namespace other. You may not read them").waitFor();
+  expect(await page.locator(".namespaces li").count()).toBe(3);
 });
 
 it("follows a link into another namespace, and says that it is forbidden", async () => {
-  const page = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
+  await using page = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
   await page.getByRole("heading", { name: "first" }).waitFor();
   await page.goto(`${addressOfViewer}#/jobs/other/first`);
   await page.getByText("cannot read the LockedCronJobs in namespace other").waitFor();
-  await chooserOf(page).fill(TEAM);
-  await page.getByRole("button", { name: "Show" }).click();
+  await page.getByLabel("Menu: main").click();
+  await page.getByRole("button", { name: "Hide other" }).click();
   await page.getByRole("link", { name: "first" }).first().waitFor();
   expect(await hashOf(page)).toBe("#/");
 });
@@ -207,8 +208,7 @@ it.each([
   ["#/c/main/lockedcronjobs", " --context main"],
 ])("names a context only where it is from the person's kubeconfig: %s", async (hash, flag) => {
   await using page = await open(hash, addressOfViewer);
-  await chooserOf(page).fill(EMPTY);
-  await page.getByRole("button", { name: "Show" }).click();
+  await add(page, EMPTY);
   expect(await page.getByText("kubectl apply").innerText()).toBe(
     `kubectl apply -f examples/every-minute.yaml${flag}`,
   );

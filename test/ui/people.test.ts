@@ -155,10 +155,41 @@ it("shows the namespace of the context to a person who may only view that, and o
   });
   await page.getByRole("row", { name: "report" }).waitFor();
   expect(await page.getByRole("button", { name: /Suspend|Resume/ }).count()).toBe(0);
-  await page.getByText(`namespace ${SPACE}, you may not see the others`).waitFor();
+  expect(await page.locator(".namespaces li").allTextContents()).toEqual([`${SPACE} `]);
   await page.getByRole("link", { name: `${SPACE}/report` }).click();
   await page.getByText("Open: 1 of 3 runs started").waitFor();
   expect(await page.getByRole("button", { name: "Cancel" }).count()).toBe(0);
+});
+
+it("shows the namespaces of all contexts with the same cluster and user", async () => {
+  const { text } = await cluster.userKubeconfig({ user: "ui-two" });
+  const file = await copyOf(
+    cluster,
+    "ui-two",
+    ({ contexts }) => {
+      const [own] = contexts;
+      if (own === undefined) return;
+      own.context.namespace = "one";
+      const others = [
+        { namespace: "two" },
+        { namespace: "a", user: "b" },
+        { namespace: "c", cluster: "d" },
+      ];
+      contexts.push(
+        ...others.map((other) => ({
+          name: other.namespace,
+          context: { ...own.context, ...other },
+        })),
+      );
+    },
+    text,
+  );
+  pages.allow(/status of 403/);
+  await using ui = await startUi([`--kubeconfig=${file}`]);
+  await using page = await pages.open("/", {}, ui);
+  expect(await page.getByRole("heading", { level: 1 }).innerText()).toMatch(
+    /in namespaces one, two$/,
+  );
 });
 
 itInAll("shows what the status tells to a person who may read nothing else", async () => {

@@ -29,6 +29,7 @@ export const ACCOUNTS: Record<string, Account> = {
   many: person("jürgen", [...MANY, "Büro billing"]),
   viewer: { ...person("viewer", "audit"), isThin: true },
   other: person("other", ["search"]),
+  both: person("both", ["Büro billing", "search"]),
   nameless: { claims: { groups: ["audit"] } },
   unconfirmed: person("new", ["audit"], { email_verified: false }),
   groupless: person("none", undefined),

@@ -2,6 +2,10 @@
 import { readFile, writeFile } from "node:fs/promises";
 import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from "vitest";
+import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../src/api/names.ts";
+import { requestAnnotation } from "../../src/client/requests/queue.ts";
+import { userAnnotations } from "../../src/domain/manual/requested.ts";
+import { resources } from "../../src/kube/kinds.ts";
 import { MAX_OF_PERSON } from "../../src/web/team/impersonate.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { startBrowser } from "../../tools/lab/browser.ts";
@@ -40,13 +44,13 @@ let browser: Browser;
 let replicas: [UiReplica, UiReplica];
 const cookies: Record<string, string> = {};
 
-async function create(name: string): Promise<void> {
+async function create(name: string, namespace = SPACE): Promise<void> {
   const object = manifest(({ metadata, spec }) => {
     metadata.name = name;
     spec.schedule = "@manual";
     Object.assign(spec.jobTemplate.spec, { completions: 0, parallelism: 0 });
   });
-  await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
+  await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, namespace));
 }
 
 const ask = (method: string, path: string, headers: Headers, body?: object) =>
@@ -314,6 +318,39 @@ describe("each route", () => {
   });
 });
 
+it("the role operate may send the annotations that confirm, skip and retry open times", async () => {
+  const { metadata } = await site.admin.get(resources.lockedCronJobs, {
+    namespace: SPACE,
+    name: "report",
+  });
+  const { uid } = metadata;
+  const times = { uid, token: 0, from: HOUR, to: HOUR };
+  const requests = [
+    ...["Confirm", "GiveUp", "Skip", "Unskip"].map((action) => ({ action, note: "by hand" })),
+    { policy: "Forbid", onlyOpen: true },
+  ];
+  for (const request of requests) {
+    const asked = {
+      [requestAnnotation("a", HOUR)]: JSON.stringify({ ...times, id: "a", ...request }),
+    };
+    const signed = userAnnotations(
+      { metadata: { annotations: asked } },
+      "on-call@example.com",
+      uid,
+    );
+    expect(JSON.stringify(signed)).toContain("on-call@example.com");
+    const annotations = {
+      ...signed,
+      [CONFIRMED_ANNOTATION]: "report-1",
+      [RESUME_ANNOTATION]: "report-1",
+    };
+    const sendAs = async (cookie?: string) =>
+      (await ask("PATCH", `${REPORT}?dryRun=All`, { cookie }, { metadata: { uid, annotations } }))
+        .status;
+    expect([await sendAs(cookies.onCall), await sendAs(cookies.viewer)]).toEqual([200, 403]);
+  }
+});
+
 it("one person's sockets are limited, do not hinder another person, and end with the login", async () => {
   await using replica = await replicaHere(team);
   const { open, ask: askHere } = askerOf(team, replica);
@@ -352,6 +389,7 @@ describe("on a phone", () => {
     return page;
   }
   const button = (page: Page, name: string) => page.getByRole("button", { name, exact: true });
+  const menuOf = (page: Page) => page.getByLabel(/^Menu: /);
 
   it("a link leads through the login to the job, and the history names who has started its run", async () => {
     const page = await open("many", `/#/jobs/${SPACE}/report`);
@@ -372,15 +410,40 @@ describe("on a phone", () => {
 
     const second = await page.context().newPage();
     await second.goto(team.url);
+    await menuOf(second).click();
     await button(second, "Sign out").click();
     await page.getByRole("heading", { name: "You have signed out" }).waitFor();
     expect(await page.context().cookies(`${team.url}/`)).toEqual([]);
     await button(page, "Sign in").click();
     await logIn(page, "other");
     await page.getByText(`may not see the LockedCronJobs in namespace ${SPACE}`).waitFor();
-    await button(page, OTHER).click();
-    await page.getByText(`no LockedCronJob yet in namespace ${OTHER}`).waitFor();
-    expect(await page.getByText("All namespaces").count()).toBe(0);
+  });
+
+  it("one view has both namespaces of a person, and names a third that is forbidden", async () => {
+    await create("reindex", OTHER);
+    const page = await open("both", "");
+    const field = page.getByLabel("Add a namespace");
+    await menuOf(page).click();
+    await field.fill("Team X");
+    await button(page, "Add").click();
+    await page.getByText('"Team X" is not the name of a namespace').waitFor();
+    await field.fill("team-x ");
+    await button(page, "Add").click();
+    await page.keyboard.press("Escape");
+    expect(await field.isVisible()).toBe(false);
+    const notice = page.getByText("Not included: the jobs in namespace team-x. You may not read");
+    await page.reload();
+    await notice.waitFor();
+    for (const name of ["report", "reindex"])
+      await page.getByRole("link", { name }).first().waitFor();
+    await page.getByRole("link", { name: "Locks", exact: true }).click();
+    await page.getByRole("heading", { name: "No run waits" }).waitFor();
+    expect(await notice.isVisible()).toBe(true);
+    await menuOf(page).click();
+    await button(page, "Hide team-x").click();
+    await notice.waitFor({ state: "detached" });
+    await page.mouse.click(1, 1);
+    expect(await field.isVisible()).toBe(false);
   });
 
   itInAll(

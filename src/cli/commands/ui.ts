@@ -6,7 +6,7 @@ export const ui: CommandSpec = {
   example: "lockedcron ui",
   details: `Serves the web UI to the browsers of this machine, and prints its address. The UI has the rights of your kubeconfig. Nothing is installed in the cluster.
 
-Without --namespace, it shows all namespaces, or that of the context if you may not see the others.`,
+Without --namespace, it shows all namespaces. If you may not read all, it shows those of your contexts with the same cluster and user. The page's menu adds others.`,
   flags: [
     {
       name: "port",
@@ -19,7 +19,7 @@ Without --namespace, it shows all namespaces, or that of the context if you may 
   ],
   async run({ values }, io) {
     const { serve } = await import("../../web/local/serve.ts");
-    await serve(values, async (text) => io.out(text));
+    await serve(values, (text) => io.out(text));
     return 0;
   },
 };

@@ -16,17 +16,20 @@ import { resources } from "../../kube/kinds.ts";
 import type { Transport } from "../../kube/transport/transport.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { createHistories, type HistoryOf } from "./histories.ts";
-import { mirror, type Mirror } from "./mirror.ts";
+import { merged, type Merged } from "./merged.ts";
+import { POLL_MS } from "./poll.ts";
 import { createPresence } from "./presence.ts";
+import type { Scope } from "./scope.ts";
 
 export interface Cluster {
   readonly client: KubeClient;
-  /** undefined: all namespaces. */
-  readonly namespace: string | undefined;
-  readonly jobs: Mirror<LockedCronJob>;
-  readonly ledgers: Mirror<StoredRecord>;
+  /** undefined: all namespaces. A component that reads it is drawn again when it changes. */
+  readonly namespaces: readonly string[] | undefined;
+  readonly scope: Scope | undefined;
+  readonly jobs: Merged<LockedCronJob>;
+  readonly ledgers: Merged<StoredRecord>;
   /** Pods of runs that have not started. */
-  readonly pending: Mirror<Pod>;
+  readonly pending: Merged<Pod>;
   readonly historyOf: HistoryOf;
   /** Whether an operator works for it. @param now see useSlowNow */
   readonly presenceOf: (object: LockedCronJob, now: number) => Presence;
@@ -35,15 +38,20 @@ export interface Cluster {
   /** The template of links to the company's log system: see client/view/log-link.ts. */
   readonly logsUrl?: string | undefined;
   /** Who has signed in to the page in the cluster. */
-  readonly user?: string;
+  readonly user?: string | undefined;
   close(): void;
 }
 
-/** @param skewMs how far the clock of this machine is ahead of the API server's; undefined: not known */
+interface Options extends Pick<Cluster, "logsUrl" | "user"> {
+  /** How far the clock of this machine is ahead of the API server's; undefined: not known. */
+  readonly skewMs?: number;
+}
+
+/** @param scope closed with the cluster; undefined: all namespaces */
 export function openCluster(
   transport: Transport,
-  namespace: string | undefined,
-  skewMs?: number,
+  scope: Scope | undefined,
+  { skewMs, logsUrl, user }: Options = {},
 ): Cluster {
   const client = createClient(transport, {
     clock: systemClock,
@@ -56,28 +64,41 @@ export function openCluster(
   const ended = new AbortController();
   const now = signal(Date.now() - (skewMs ?? 0));
   const clock = setInterval(() => void (now.value = Date.now() - (skewMs ?? 0)), 1_000);
-  const jobs = mirror(client, resources.lockedCronJobs, { namespace, transform: withReference });
-  const ledgers = mirror(client, resources.ledgers, { namespace });
-  const pending = mirror(client, resources.pods, {
-    namespace,
+  const jobs = merged(client, resources.lockedCronJobs, scope, { transform: withReference });
+  const ledgers = merged(client, resources.ledgers, scope);
+  const pending = merged(client, resources.pods, scope, {
     labelSelector: NAME_LABEL,
     fieldSelector: "status.phase=Pending",
   });
   const presence = createPresence(client, now, skewMs, ended.signal);
   return {
-    client,
-    namespace,
+    client: {
+      ...client,
+      // A person sees their own change at once, also in a polled namespace.
+      patch: (type, key, ...rest) =>
+        client.patch(type, key, ...rest).finally(() => jobs.refresh(key.namespace ?? "")),
+    },
+    get namespaces() {
+      return scope?.namespaces.value;
+    },
+    scope,
+    logsUrl,
+    user,
     jobs,
     ledgers,
     pending,
     historyOf: createHistories(client, ended.signal),
     presenceOf(object, at) {
+      const { namespace } = object.metadata;
       // Old data proves nothing.
+      if (jobs.gaps.peek().some((gap) => gap.namespace === namespace)) return "unknown";
       if (jobs.health.peek()?.lastError !== undefined) return "unknown";
       // Only a stop needs the ledger. Parsing all of them would take long.
       const records = ledgers.found.peek().objects;
       const ledger = jobsToStop(object).length === 0 ? undefined : ledgerOf(object, records);
-      return presence({ object, ledger }, at);
+      // In a polled namespace, the page learns of the operator's answer that much later.
+      const lagMs = scope?.watched.peek().includes(namespace) === false ? POLL_MS : 0;
+      return presence({ object, ledger }, at - lagMs);
     },
     now,
     close() {
@@ -86,6 +107,7 @@ export function openCluster(
       jobs.close();
       ledgers.close();
       pending.close();
+      scope?.close();
     },
   };
 }

@@ -1,33 +1,50 @@
 /** What the page cannot read, and why. Old data must not look like news. */
-import type { ComponentChildren } from "preact";
 import type { LockedCronJob } from "../../api/types.ts";
 import { NO_ANSWER } from "../../client/view/presence.ts";
+import { view } from "../address.ts";
 import { useCluster, useSlowNow } from "./cluster.ts";
-import { isForbidden } from "./mirror.ts";
+import { Gaps, namespacesText } from "./gaps.tsx";
+import type { Gap } from "./merged.ts";
+import { isForbidden, type ReadError } from "./mirror.ts";
+import { namespaceOfPage } from "./scope.ts";
 import { ENDED } from "./transport.ts";
 
-/** Says how to look at another namespace. */
-interface Way {
-  otherNamespace: ComponentChildren;
-}
-
-export function Connection({ otherNamespace }: Way) {
-  const { jobs, ledgers } = useCluster();
+export function Connection() {
+  const { jobs, ledgers, namespaces } = useCluster();
+  const own = namespaceOfPage(view.value);
+  const matters = ({ namespace }: Gap): boolean => own === undefined || namespace === own;
+  const gaps = jobs.gaps.value.filter(matters);
+  const unread = gaps.filter(({ wasRead }) => !wasRead);
   const error = jobs.health.value?.lastError;
-  if (error !== undefined && !jobs.found.value.isComplete)
-    return <Unread error={error} otherNamespace={otherNamespace} />;
+  if (own !== undefined && unread[0] !== undefined)
+    return unread[0].error && <Unread error={unread[0].error} namespaces={[own]} />;
+  if (!jobs.found.value.isComplete)
+    return error && <Unread error={error} namespaces={namespaces} />;
   if (error !== undefined) {
     return (
-      <p class="broken" role="status">
-        Not up to date: {error.message}. {error.reason !== ENDED && "Trying again."}
-      </p>
+      <>
+        <p class="broken" role="status">
+          Not up to date: {error.message}. {error.reason !== ENDED && "Trying again."}
+        </p>
+        <Gaps gaps={unread} kinds="jobs" />
+      </>
     );
   }
-  if (!isForbidden(ledgers)) return null;
+  const named = new Set(gaps.map(({ namespace }) => namespace));
+  const ofLedgers = ledgers.gaps.value.filter(
+    (gap) => gap.error !== undefined && matters(gap) && !named.has(gap.namespace),
+  );
   return (
-    <p class="quiet">
-      You may not read the Ledgers. So the page knows only the newest runs of each job.
-    </p>
+    <>
+      <Gaps gaps={gaps} kinds="jobs" />
+      {isForbidden(ledgers) ? (
+        <p class="quiet">
+          You may not read the Ledgers. So the page knows only the newest runs of each job.
+        </p>
+      ) : (
+        <Gaps gaps={ofLedgers} kinds="Ledgers" />
+      )}
+    </>
   );
 }
 
@@ -52,9 +69,16 @@ export function Absence({ objects }: { objects?: readonly LockedCronJob[] | unde
   );
 }
 
-function Unread({ error, otherNamespace }: Way & { error: { reason: string; message: string } }) {
-  const { namespace, user } = useCluster();
-  const where = namespace === undefined ? "" : ` in namespace ${namespace}`;
+function Unread({
+  error,
+  namespaces,
+}: {
+  error: ReadError;
+  namespaces: readonly string[] | undefined;
+}) {
+  const { user } = useCluster();
+  const where = namespaces === undefined ? "" : ` in ${namespacesText(namespaces)}`;
+  const otherNamespace = namespaces && "Or add another namespace in the menu above.";
   // The API server's message names the user that all logins share.
   if (user !== undefined && error.reason === "Forbidden") {
     return (

@@ -1,13 +1,25 @@
 /** The objects of the cluster, kept up to date by watches. The page is drawn again when they change. */
 import { signal, type ReadonlySignal } from "@preact/signals";
-import { createReflector, type ReflectorHealth } from "../../kube/watch/reflector.ts";
+import { createReflector } from "../../kube/watch/reflector.ts";
 import type { KubeObject, ResourceType } from "../../kube/resources.ts";
 import type { KubeClient, Selection } from "../../kube/verbs.ts";
 
+export interface ReadError {
+  readonly reason: string;
+  readonly message: string;
+}
+
+export interface Health {
+  /** Removed by the next success. */
+  readonly lastError?: ReadError;
+}
+
+export type Wanted<T> = Selection & { transform?: (object: T) => T };
+
 export interface Mirror<T extends KubeObject> {
-  /** By `namespace/name`. The same map, in a new wrapper after each change. */
+  /** By `namespace/name`. The wrapper is new after each change, and the map may be the same. */
   readonly found: ReadonlySignal<{ readonly objects: ReadonlyMap<string, T>; isComplete: boolean }>;
-  readonly health: ReadonlySignal<ReflectorHealth | undefined>;
+  readonly health: ReadonlySignal<Health | undefined>;
   close(): void;
 }
 
@@ -18,9 +30,9 @@ export const isForbidden = ({ health }: Pick<Mirror<KubeObject>, "health">): boo
 export function mirror<T extends KubeObject>(
   client: KubeClient,
   type: ResourceType<T>,
-  selection: Selection & { transform?: (object: T) => T },
+  selection: Wanted<T>,
 ): Mirror<T> {
-  const health = signal<ReflectorHealth>();
+  const health = signal<Health>();
   let isComplete = false;
   let isPlanned = false;
   /** Once for all changes that arrive together. */

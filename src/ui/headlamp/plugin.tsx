@@ -4,8 +4,8 @@ import { seesAll } from "../../client/cluster.ts";
 import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
+import { openScope } from "../cluster/scope.ts";
 import { standIn } from "../tree.ts";
-import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
 import { Expired, OtherClusters } from "./notices.tsx";
 import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
@@ -52,7 +52,6 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
   // Only the desktop app has its names from the person's kubeconfig. A Headlamp in a cluster calls that one "main".
   setReader(() => ({ context: inDesktopApp && cluster, timeText: zonedTimeText }));
   const transport = createHeadlampTransport(ApiProxy, cluster, expire);
-  const choices = { cluster, suggested: namespacesInSettings(cluster) };
   let [opened, isOver] = [undefined as Cluster | undefined, false];
 
   function close(): void {
@@ -67,18 +66,14 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
     render(<Expired cluster={cluster} />, root);
   }
 
-  /** @param namespace undefined: all */
-  function open(namespace: string | undefined): void {
+  function open(isAll: boolean): void {
     if (isOver) return;
-    close();
-    opened = openCluster(transport, namespace);
-    const chooser = namespace !== undefined && (
-      <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
-    );
+    const scope = isAll ? undefined : openScope(cluster, namespacesInSettings(cluster));
+    opened = openCluster(transport, scope);
     render(
       <>
         <OtherClusters cluster={cluster} selected={selected} />
-        <App cluster={opened} context={cluster} chooser={chooser} />
+        <App cluster={opened} context={cluster} />
       </>,
       root,
     );
@@ -87,7 +82,7 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
   // Without an answer, the views say what is wrong with the connection.
   void seesAll(transport)
     .catch(() => true)
-    .then((isAll) => open(isAll ? undefined : firstNamespace(choices)));
+    .then(open);
   return () => {
     isOver = true;
     close();

@@ -2,8 +2,9 @@
 import { REPLICAS } from "../../domain/replicas/replica.ts";
 import { resources } from "../../kube/kinds.ts";
 import { currentOf, ledgerOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { Gaps } from "../cluster/gaps.tsx";
 import { isForbidden } from "../cluster/mirror.ts";
-import { useMirror } from "../cluster/use-mirror.ts";
+import { useMerged, useMirror } from "../cluster/use-mirror.ts";
 import { stuckText } from "./answer.ts";
 import { installationsIn, lockBackendText, verdictOf } from "./operator.ts";
 import { partiesOf } from "./parties.ts";
@@ -13,8 +14,8 @@ import { Queues } from "./queues.tsx";
 
 export function Locks() {
   const cluster = useCluster();
-  const { jobs, ledgers, namespace } = cluster;
-  const mutexes = useMirror(resources.mutexes, { namespace });
+  const { jobs, ledgers } = cluster;
+  const mutexes = useMerged(resources.mutexes);
   const leases = useMirror(resources.leases, REPLICAS);
   const time = useSlowNow();
   const { objects, isComplete } = jobs.found.value;
@@ -24,6 +25,9 @@ export function Locks() {
   const isRead =
     (members.isComplete || isHidden) && (mutexes.found.value.isComplete || hasNoMutexes);
   if (!isComplete || !isRead) return <p class="quiet">Reading the locks…</p>;
+  // Connection names the namespaces whose jobs are missing too.
+  const named = new Set(jobs.gaps.value.map(({ namespace }) => namespace));
+  const gaps = mutexes.gaps.value.filter(({ namespace }) => !named.has(namespace));
   const records = ledgers.found.value.objects;
   const all = Array.from(objects.values(), (object) => currentOf(cluster, object));
   const active = all
@@ -36,8 +40,10 @@ export function Locks() {
     <div class="locks">
       <h1>{stuckText(parties.first, time)}</h1>
       <p class={`verdict ${verdict.tone}`}>{verdict.text}</p>
-      {hasNoMutexes && (
+      {hasNoMutexes ? (
         <p class="quiet">You may not read the Mutexes. So the page does not know who holds them.</p>
+      ) : (
+        <Gaps gaps={gaps} kinds="Mutexes" />
       )}
       <Slots />
       <Queues first={parties.first} now={time} />

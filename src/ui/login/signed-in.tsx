@@ -4,9 +4,9 @@ import { useState } from "preact/hooks";
 import { LOGIN_REQUIRED, type AboutLogin } from "../../client/about.ts";
 import { hasReason, noAnswer } from "../../kube/errors.ts";
 import { App } from "../app.tsx";
-import { openCluster, type Cluster } from "../cluster/cluster.ts";
+import { openCluster } from "../cluster/cluster.ts";
+import { openScope } from "../cluster/scope.ts";
 import { createPageTransport, type Link } from "../cluster/transport.ts";
-import { firstNamespace, NamespaceChooser } from "../parts/namespace.tsx";
 import { askAbout } from "./about.ts";
 import { noteSignedIn, SIGNED_OUT, SignIn } from "./sign-in.tsx";
 
@@ -37,34 +37,23 @@ export function showSignedIn(
   noteSignedIn();
   const skewMs = Date.now() - now;
   const transport = createPageTransport(linkByLogin(() => end("Your login has expired")));
-  const choices = { cluster: `${location.pathname} ${user}`, suggested: namespaces ?? [] };
-  let opened: Cluster | undefined;
+  const scope = namespaces && openScope(`${location.pathname} ${user}`, namespaces);
+  const cluster = openCluster(transport, scope, { skewMs, logsUrl, user });
   let isOver = false;
 
   function end(why: string): void {
     if (isOver) return;
     isOver = true;
     render(<SignIn why={why} />, root);
-    opened?.close();
+    cluster.close();
   }
   const onSignedOut = (): void => end("You have signed out");
   addEventListener("storage", ({ key, newValue }) => {
     if (key === SIGNED_OUT && newValue !== null) onSignedOut();
   });
 
-  /** @param namespace undefined: all */
-  function open(namespace: string | undefined): void {
-    if (isOver) return;
-    render(null, root);
-    opened?.close();
-    opened = { ...openCluster(transport, namespace, skewMs), logsUrl, user };
-    const chooser = namespace !== undefined && (
-      <NamespaceChooser {...choices} namespace={namespace} onChoose={open} />
-    );
-    const account = <Account user={user} onSignedOut={onSignedOut} />;
-    render(<App cluster={opened} context={where} chooser={chooser} account={account} />, root);
-  }
-  open(namespaces && firstNamespace(choices));
+  const account = <Account user={user} onSignedOut={onSignedOut} />;
+  render(<App cluster={cluster} context={where} account={account} />, root);
 }
 
 function Account({ user, onSignedOut }: { user: string; onSignedOut: () => void }): JSX.Element {

@@ -1,5 +1,6 @@
 /** Connects to the cluster, starts the server, and prints its address. */
 import { resolve as resolvePath } from "node:path";
+import type { KubeConfig } from "@kubernetes/client-node";
 import { API_VERSION } from "../../api/names.ts";
 import { systemClock } from "../../base/clock.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
@@ -18,7 +19,7 @@ type Options = Partial<Record<"kubeconfig" | "context" | "namespace" | "port", s
 
 export async function serve(
   options: Options,
-  print: (text: string) => Promise<void>,
+  print: (text: string) => Promise<unknown>,
 ): Promise<void> {
   const load = () =>
     withProxies(loadKubeConfig({ file: options.kubeconfig, context: options.context }));
@@ -37,18 +38,14 @@ export async function serve(
   await undefinedIfForbidden(transport.call({ method: "GET", path: `/apis/${API_VERSION}` }));
   const token = newToken();
   const isLimited = options.namespace === undefined && !(await seesAll(transport));
-  const own = config.getContextObject(context)?.namespace ?? "default";
-  const namespace = isLimited ? own : options.namespace;
-  const where = [
-    context,
-    ...(namespace === undefined ? [] : [`namespace ${namespace}`]),
-    ...(isLimited ? ["you may not see the others"] : []),
-  ];
+  const asked = options.namespace === undefined ? undefined : [options.namespace];
+  const namespaces = isLimited ? namespacesIn(config) : asked;
   // The page stays open for long, and the current context may change meanwhile.
   const file = options.kubeconfig === undefined ? undefined : resolvePath(options.kubeconfig);
   const cluster = { context, kubeconfig: file };
   // Only now: while a laptop sleeps, its monotonic clock stands still.
-  const about = { where: where.join(", "), namespace, cluster, skewMs: Math.round(skew.skewMs()) };
+  const skewMs = Math.round(skew.skewMs());
+  const about = { where: context, namespace: namespaces?.[0], namespaces, cluster, skewMs };
   const visitor = { transport, about: () => Promise.resolve(about) };
   const server = startServer(files, accessByToken(token, visitor));
   const port = await listen(server, options.port === undefined ? PORT : Number(options.port), {
@@ -64,4 +61,14 @@ Keep the address secret. With it, other users of this machine can read logs, and
   const { promise: ended, resolve } = Promise.withResolvers<void>();
   server.on("close", resolve);
   await ended;
+}
+
+/** Kubernetes does not tell where a user has roles, but people keep a context for each of their namespaces. */
+function namespacesIn(config: KubeConfig): string[] {
+  const current = config.getContextObject(config.getCurrentContext());
+  const others = config
+    .getContexts()
+    .filter(({ cluster, user }) => cluster === current?.cluster && user === current.user)
+    .flatMap(({ namespace }) => namespace ?? []);
+  return [...new Set([current?.namespace ?? "default", ...others])];
 }

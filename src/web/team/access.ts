@@ -32,7 +32,7 @@ export function accessByLogin(parts: Parts): Access & { close(): void } {
   const people = createImpersonation({ transport, clock, timers, log });
 
   async function aboutOf(session: Session): Promise<AboutLogin> {
-    // Nobody here may list namespaces. These are only offered, and the API server decides.
+    // Nobody here may list namespaces. The page tries these, and the API server decides.
     const named = config.groups
       .filter(({ name }) => session.groups.includes(name))
       .flatMap(({ namespaces }) => namespaces.filter((one) => one !== "*"));

@@ -9,7 +9,7 @@ import { refusal } from "../answers.ts";
 import type { Session } from "./session.ts";
 import { valueAt } from "../../base/is-record.ts";
 
-/** Sockets and requests that are open at once. A tab has three sockets, and about ten with a failed job. */
+/** Sockets and requests that are open at once. A tab has three sockets for each watched namespace (ui/cluster/scope.ts), and about seven more with a failed job. */
 export const MAX_OF_PERSON = 200;
 export const MAX_OF_REPLICA = 1_000;
 
