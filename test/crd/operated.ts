@@ -19,15 +19,16 @@ export interface Operated {
  * are there when the first test begins.
  *
  * @param system the namespace of the operator
+ * @param others further namespaces that it works in
  */
-export function operatorIn(team: string, system = team): Operated {
+export function operatorIn(team: string, system = team, others: readonly string[] = []): Operated {
   const site = {} as Operated;
   beforeAll(async () => {
     const cluster = await openCluster(inject("cluster").name);
     const { kubeconfigPath: kubeconfig } = cluster;
     site.admin = clientOf(cluster.adminKubeconfig);
     site.command = (...argv) => call([...argv, "--kubeconfig", kubeconfig], "", Date.now);
-    for (const name of new Set([system, team])) {
+    for (const name of new Set([system, team, ...others])) {
       await cluster.kubectl(["create", "namespace", name]);
     }
     site.restart = async (meanwhile) => {
@@ -45,7 +46,7 @@ export function operatorIn(team: string, system = team): Operated {
       redis: [],
       namespace: system,
       // The commands would warn of a Lease that is renewed late.
-      flags: [`--watch-namespaces=${team}`, "--membership-lease-seconds=300"],
+      flags: [`--watch-namespaces=${[team, ...others].join()}`, "--membership-lease-seconds=300"],
     });
     await site.replica.ready();
   }

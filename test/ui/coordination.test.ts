@@ -163,9 +163,9 @@ const cellOf = (page: Page, job: string, state: string): Locator =>
   page.getByRole("gridcell", { name: new RegExp(`-${job}, .*: ${state}`) });
 
 async function askFromHere(page: Page): Promise<Locator> {
-  await page.locator(".pipeline-run").getByRole("button", { name: "Run again from here" }).click();
+  await page.locator(".pipeline-run").getByRole("button", { name: "from here" }).click();
   expect(await page.locator(".stages, dialog [role=alert]").innerText()).toContain("-sum: ");
-  return page.getByRole("dialog").getByRole("button", { name: "Run again" });
+  return page.getByRole("dialog").getByRole("button", { name: /Retry|Backfill/ });
 }
 
 /** When nothing waits any more: how many Jobs the steps start, load, sum and wait have. */
@@ -207,7 +207,7 @@ it("repairs a pipeline from the page of its last job, and runs each step once", 
     (await site.command("history", "a-load", "-n", SPACE, "-o", "json")).out,
   );
   await using old = await pages.open(`/jobs/${SPACE}/a-load/runs/${failed.job}`);
-  await old.getByText("Repeated since: Succeeded").waitFor();
+  await old.getByText("Newer result: Succeeded").waitFor();
   expect(await old.getByRole("button", { name: /^Retry/ }).count()).toBe(0);
   await old.getByRole("link", { name: "a-load", exact: true }).click();
   await old.getByRole("button", { name: "Suspend" }).click();

@@ -76,7 +76,7 @@ it("shows a change of the cluster without being loaded again", async () => {
 });
 
 it("finds jobs by name, label and namespace, and its address finds them again", async () => {
-  await using page = await pages.open();
+  await using page = await pages.open("/?namespace=other");
   await page.getByLabel("Namespace").selectOption(SPACE);
   const search = page.getByLabel("Search");
   await search.fill("night");
@@ -184,10 +184,10 @@ it("runs the past times again that are chosen in a row", async () => {
   const cell = (name: string) => rowOf(page, "nightly").getByRole("gridcell", { name });
   await cell("Failed").click();
   await cell("Missed").click({ modifiers: ["Shift"] });
-  await page.getByRole("button", { name: "Run these 3 scheduled times again" }).click();
+  await page.getByRole("button", { name: "Backfill these 3 times" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByText("The history has no success of these periods.").waitFor();
-  await dialog.getByRole("button", { name: "Run again" }).click();
+  await dialog.getByRole("button", { name: "Backfill" }).click();
   await dialog.getByRole("button", { name: "Close" }).waitFor();
   const key = { namespace: SPACE, name: "nightly" };
   const { metadata } = await site.admin.get(resources.lockedCronJobs, key);
@@ -209,8 +209,8 @@ it("shows that the operator has refused a request, in its dialog and on the page
       postData: route.request().postData()?.replaceAll(`\\"${metadata.uid}`, '\\"another'),
     }),
   );
-  await page.getByRole("button", { name: "Run past times again" }).click();
-  await page.getByRole("dialog").getByRole("button", { name: "Run again" }).click();
+  await page.getByRole("button", { name: "Backfill" }).click();
+  await page.getByRole("dialog").getByRole("button", { name: "Backfill" }).click();
   await page.getByRole("dialog").getByText("is refused, because it was copied").waitFor();
   expect(await page.locator(".requests").innerText()).toContain(
     "is refused, because it was copied",

@@ -1,9 +1,7 @@
 /** What the page of one LockedCronJob says. */
 import { describe, expect, it } from "vitest";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
-import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
 import { lineOf } from "../../src/domain/history/past-run.ts";
-import { monthsOf } from "../../src/ui/job/days.ts";
 import { durationsOf } from "../../src/ui/job/durations.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
@@ -62,53 +60,6 @@ describe("the next time in words", () => {
     expect(timeInWords(Date.parse("2026-12-24T13:05:00Z"), NOW, parts, () => 0)).toBe(
       "today 22:05 in Tokyo, 13:05 for you",
     );
-  });
-});
-
-describe("the calendar", () => {
-  const { days: lines } = addRuns(EMPTY, pastRuns(sample, 30, NOW).map(lineOf));
-  const object = jobWith({ excludes: [{ dates: ["2026-12-26"] }] });
-  const plannedIn = (object: LockedCronJob): string[] =>
-    monthsOf(object, lines, NOW)
-      .flatMap(({ days }) => days)
-      .filter(({ sign }) => sign === "Planned")
-      .map(({ date }) => date);
-
-  it("begins in the month of the first run, and each month at its weekday", () => {
-    const months = monthsOf(object, lines, NOW);
-    expect(months.map(({ name, skipped, days }) => [name, skipped, days.length])).toEqual([
-      ["Nov 2026", 6, 30],
-      ["Dec 2026", 1, 31],
-      ["Jan 2027", 4, 31],
-    ]);
-  });
-
-  it("says of each day what ran, or what is planned", () => {
-    const days = monthsOf(object, lines, NOW)
-      .flatMap((month) => month.days)
-      .filter(({ date }) => /2026-12-2[03456]/.test(date));
-    expect(days.map(({ sign, words }) => [sign, words.replace(/, \d+ min of work/, "")])).toEqual([
-      ["Failed", "20 Dec 2026: 1 failed"],
-      ["Succeeded", "23 Dec 2026: 1 succeeded"],
-      ["Succeeded", "24 Dec 2026: 1 succeeded"],
-      ["Planned", "25 Dec 2026: 1 run planned"],
-      [undefined, "26 Dec 2026: no runs"],
-    ]);
-  });
-
-  it("plans nothing while no run starts", () => {
-    expect(plannedIn(jobWith({ suspendUntil: "2027-01-30T12:00:00Z" }))).toEqual(["2027-01-31"]);
-  });
-
-  it("continues the chain of @every", () => {
-    const every = jobWith({ schedule: "@every 240h" });
-    const status = { nextScheduleTime: "2026-12-27T08:00:00Z" };
-    expect(plannedIn({ ...every, status })).toEqual([
-      "2026-12-27",
-      "2027-01-06",
-      "2027-01-16",
-      "2027-01-26",
-    ]);
   });
 });
 

@@ -78,18 +78,21 @@ const AXE = createRequire(import.meta.url).resolve("axe-core/axe.min.js");
 /** These depend on the colours and on the width. */
 const LOOKS = ["color-contrast", "scrollable-region-focusable"];
 
-/** What keeps people with a screen reader, weak eyes or no mouse from using the page, at any width, in light and dark. */
+/** What keeps people with a screen reader, weak eyes or no mouse from using the page, at its width and on a phone, in light and dark. */
 export async function barriersOf(page: Page): Promise<string[]> {
   // Not by a <script>, which the content security policy forbids.
   await page.evaluate(await readFile(AXE, "utf8"));
   const found = [await violationsIn(page)];
   await page.emulateMedia({ colorScheme: "dark" });
   found.push(await violationsIn(page, LOOKS));
-  await page.setViewportSize(PHONE);
-  found.push(await violationsIn(page, LOOKS));
-  await page.emulateMedia({ colorScheme: "light" });
-  found.push(await violationsIn(page, LOOKS));
-  await page.setViewportSize(DESKTOP);
+  const size = page.viewportSize() ?? DESKTOP;
+  if (size.width > PHONE.width) {
+    await page.setViewportSize(PHONE);
+    found.push(await violationsIn(page, LOOKS));
+    await page.emulateMedia({ colorScheme: "light" });
+    found.push(await violationsIn(page, LOOKS));
+    await page.setViewportSize(size);
+  } else await page.emulateMedia({ colorScheme: "light" });
   return found.flat();
 }
 

@@ -120,7 +120,7 @@ it("shows the progress of each request on a phone, and cancels one without a mis
   const request = phone.locator(".requests li").filter({ hasText: id });
   await request.getByText("1 of 3 runs started. The next is the run of Fri 2 Jan").waitFor();
 
-  await click("Run past times again");
+  await click("Backfill");
   await phone.getByLabel("First time").fill("03/01/2026");
   await phone.getByText("Write 2026-01-03 for 3 Jan, or 2026-03-01 for 1 Mar").waitFor();
   // In the zone of the browser, this time would be before the run of the 2nd.
@@ -129,7 +129,7 @@ it("shows the progress of each request on a phone, and cancels one without a mis
   await phone.getByText("from Sat 3 Jan 2026, 00:00 (UTC)").waitFor();
   await phone.getByText("1 of these 2 periods has succeeded before").waitFor();
   await phone.getByText("An open backfill or retry goes on.").waitFor();
-  await click("Run again");
+  await phone.getByRole("dialog").getByRole("button", { name: "Backfill" }).click();
   await click("Close");
   await phone.getByText("Open: 0 of 2 runs started").waitFor();
   const runs = (state: RegExp) => phone.locator(".run-table tr").filter({ hasText: state }).count();
@@ -140,7 +140,7 @@ it("shows the progress of each request on a phone, and cancels one without a mis
   await click("Cancel the backfill");
   expect(await phone.locator(".said li").innerText()).toContain("cancellation requested");
   await click("Close");
-  await phone.getByText("Recently ended (1)").click();
-  expect(await request.innerText()).toMatch(/Cancelled: 1 of 3.*asked for that/s);
+  await phone.getByText("Ended requests (1)").click();
+  expect(await request.textContent()).toMatch(/Cancelled: 1 of 3.*asked for that/s);
   expect([await runs(/Waiting/), await runs(/Missed/)]).toEqual([1, 0]);
 });

@@ -37,14 +37,15 @@ const pages = pagesWith(() => [
 /** The texts that reach beyond a box around them, or beyond the screen. So they are cut, or cover others. */
 const cutIn = (page: Page): Promise<string[]> =>
   page.evaluate(() => {
-    const places = ":is(.row:not(.headings, .top-of-plans), .job header, .run-table, .why-panel)";
+    const places =
+      ":is(.row:not(.headings, .top-of-plans), .job header, .state-card, .periods, .run-table, .why-panel)";
     const elements = document.querySelectorAll(`${places} :not(.unseen, svg *)`);
     const texts = [...elements].flatMap(({ childNodes }) => [...childNodes]);
     const isCut = (text: Node): boolean => {
       const range = new Range();
       range.selectNode(text);
       const { left, right, bottom, width } = range.getBoundingClientRect();
-      if (width === 0) return false;
+      if (width === 0 || !text.parentElement?.checkVisibility()) return false;
       for (let box = text.parentElement; box !== null; box = box.parentElement) {
         const { display, overflowY } = getComputedStyle(box);
         if (display === "inline" || display === "contents") continue;
@@ -65,7 +66,7 @@ async function readAll(page: Page): Promise<string[]> {
   for (let isEnd = false; !isEnd;) {
     expect(await cutIn(page)).toEqual([]);
     const found = await page.evaluate(async () => {
-      const names = [...document.querySelectorAll("[role=rowheader]")].filter((name) => {
+      const names = [...document.querySelectorAll("[role=rowheader] a")].filter((name) => {
         const { top, bottom } = name.getBoundingClientRect();
         return top >= 0 && bottom <= innerHeight;
       });
@@ -88,6 +89,9 @@ describe.each([{ width: 1920, height: 1080 }, DESKTOP, { width: 940, height: 800
     it("no name and no error is cut", async () => {
       await using page = await pages.open("/", { viewport });
       const go = (address: string) => page.evaluate((hash) => (location.hash = hash), address);
+      await page.getByText("Pod cannot start").waitFor();
+      for (const name of ["settlement", "sepa"])
+        await page.getByRole("row", { name }).getByText("Details").click();
       await page.getByText(PULL_ERROR).waitFor();
       await page.getByText("OOMKilled: It needed more memory than its limit.").waitFor();
       await page.getByText("there is no calendar bank-holidays").waitFor();
@@ -114,7 +118,7 @@ describe.each([{ width: 1920, height: 1080 }, DESKTOP, { width: 940, height: 800
 
 it("one jump leads to the last row, although rows are higher than expected", async () => {
   await using page = await pages.open("/", { viewport: { ...PHONE, height: 400 } });
-  await page.getByText(PULL_ERROR).waitFor();
+  await page.getByText("Pod cannot start").waitFor();
   await page.evaluate(() => scrollTo(0, document.body.scrollHeight));
   const last = page.locator(`[aria-rowindex="${KEYS.length + 1}"]`);
   await last.getByRole("gridcell").first().waitFor();
@@ -127,7 +131,7 @@ it("a row has the schedule and the last run, and the job has a table of its runs
   await using page = await pages.open("/?search=embeddings");
   const row = page.getByRole("row", { name: "embeddings" });
   await row.getByRole("cell", { name: /^Failed \d+[smh] ago$/ }).waitFor();
-  await row.getByRole("cell", { name: `${LATER} UTC` }).waitFor();
+  await row.getByText(/^At \d\d:00 each day, UTC$/).waitFor();
   await row.getByRole("rowheader").getByRole("link").click();
   const runs = page.getByRole("table", { name: "Runs" }).locator("tbody tr");
   await page.getByRole("button", { name: "Show 2 older runs" }).click();

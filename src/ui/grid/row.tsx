@@ -97,8 +97,8 @@ export function JobHeader({
       <a href={toJob(object.metadata)} aria-label={keyOf(namespace, name)}>
         <span class="quiet">{namespace}/</span>
         <span class="own">{name}</span>
-        {children}
       </a>
+      {children}
     </span>
   );
 }

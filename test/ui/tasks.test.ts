@@ -1,0 +1,245 @@
+/** The daily tasks on a phone, for a person with a login and the role operate in two namespaces. The phone is far from the jobs' zone. */
+import { text } from "node:stream/consumers";
+import type { Browser, Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, beforeEach, expect, inject, it } from "vitest";
+import { resources } from "../../src/kube/kinds.ts";
+import { openCluster } from "../../tools/cluster/cluster.ts";
+import { startBrowser } from "../../tools/lab/browser.ts";
+import { logIn } from "../../tools/lab/oidc.ts";
+import { openTeam, type Team } from "../../tools/lab/team.ts";
+import { booksSample, lastMonth } from "../../tools/samples/books.ts";
+import { createSamples, type Sample } from "../../tools/samples/jobs.ts";
+import { PATIENCE_MS, until } from "../../tools/until.ts";
+import { operatorIn } from "../crd/operated.ts";
+import { itInAll } from "../harness/long.ts";
+import { barriersOf, excessOf, PHONE } from "./pages.ts";
+import { ACCOUNTS } from "./team-site.ts";
+
+const [SPACE, OTHER] = ["tasks-billing", "tasks-shop"];
+const NOW = Date.now();
+const MONTH = lastMonth(NOW);
+/** It does not come during the test, and no clock change touches it. */
+const HOUR = new Date(NOW).getUTCHours() < 12 ? 18 : 6;
+const site = operatorIn(SPACE, SPACE, [OTHER]);
+const books = (name: string, more: Partial<Sample> = {}) => ({
+  ...booksSample(`${SPACE}/${name}`, HOUR),
+  ...more,
+});
+
+let [team, browser, page] = [] as unknown as [Team, Browser, Page];
+let taps = 0;
+const errors: Error[] = [];
+
+/** A Job without pods succeeds at once. Any other never ends, because the cluster has no nodes. */
+const letSucceed = (name: string) =>
+  site.admin.patch(
+    resources.lockedCronJobs,
+    { namespace: SPACE, name },
+    {
+      type: "merge",
+      body: { spec: { jobTemplate: { spec: { completions: 0, parallelism: 0 } } } },
+    },
+  );
+
+beforeAll(async () => {
+  const groups = [{ name: "Büro billing", role: "operate", namespaces: [SPACE, OTHER] }];
+  const samples = [
+    books("retried"),
+    books("books"),
+    books("filled"),
+    booksSample(`${OTHER}/stock`, HOUR),
+  ];
+  [team, browser] = await Promise.all([
+    openTeam(await openCluster(inject("cluster").name), SPACE, { groups }, ACCOUNTS),
+    startBrowser(),
+    createSamples(site.admin, samples, { now: NOW }),
+  ]);
+  team.balancer.backends = [await team.startReplica()];
+  page = await browser.newPage({
+    ignoreHTTPSErrors: true,
+    viewport: PHONE,
+    hasTouch: true,
+    timezoneId: HOUR === 6 ? "Pacific/Honolulu" : "Asia/Tokyo",
+  });
+  page.setDefaultTimeout(PATIENCE_MS);
+  page.on("pageerror", (error) => errors.push(error));
+  await page.goto(`${team.url}/`);
+  await logIn(page, "onCall");
+  await page.getByRole("heading", { name: "4 of 4 jobs need attention" }).waitFor();
+});
+beforeEach(async () => {
+  await page.goto(`${team.url}/#/`);
+  taps = 0;
+});
+afterEach(() => void expect(errors.splice(0)).toEqual([]));
+afterAll(async () => {
+  await browser?.close();
+  await team?.[Symbol.asyncDispose]();
+});
+
+async function tap(...targets: Locator[]) {
+  for (const target of targets) await target.tap();
+  taps += targets.length;
+}
+const job = (name: string) => page.getByRole("link", { name: `${SPACE}/${name}`, exact: true });
+const button = (name: string | RegExp, within: Page | Locator = page) =>
+  within.getByRole("button", { name, exact: true });
+const dialog = () => page.getByRole("dialog");
+const day = (number: number, words = "") => button(new RegExp(`^${number} \\w+ \\d{4}: ${words}`));
+const daysThatAre = (standing: string) =>
+  page.locator(`.sheet [data-standing=${standing}] b`).allInnerTexts();
+
+async function expectUsable() {
+  expect([await barriersOf(page), await excessOf(page)]).toEqual([[], 0]);
+}
+
+const proofOf = async (name: string, form: string) =>
+  (
+    await site.command(
+      "history",
+      name,
+      "-n",
+      SPACE,
+      "--periods",
+      "--from",
+      MONTH,
+      "--to",
+      MONTH,
+      "-o",
+      form,
+    )
+  ).out;
+const periodOf = async (name: string, number: number) =>
+  JSON.parse(await proofOf(name, "json"))[number - 1];
+const statusOf = async (name: string) =>
+  (await site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name })).status!;
+
+it("shows tonight's runs of both namespaces in 1 tap, below a header of one row", async () => {
+  await tap(page.getByRole("link", { name: "Upcoming" }));
+  await page.locator(".plan .bars").nth(3).waitFor({ state: "attached" });
+  expect(await page.getByRole("rowheader").allInnerTexts()).toEqual(
+    expect.arrayContaining([`${SPACE}/books`, `${OTHER}/stock`]),
+  );
+  const tops = await page
+    .locator(".top > *")
+    .evaluateAll((all) => all.map((one) => one.getBoundingClientRect().top));
+  expect([taps, new Set(tops).size]).toEqual([1, 1]);
+  await expectUsable();
+});
+
+async function expectRetried(name: string) {
+  for (const number of [9, 10, 22]) {
+    await until(
+      `${name} has done day ${number}`,
+      () => periodOf(name, number),
+      ({ state }) => state === "Done",
+    );
+  }
+  const { items } = await site.admin.list(resources.jobs, { namespace: SPACE });
+  expect(items.filter(({ metadata }) => metadata.name.startsWith(name))).toHaveLength(3);
+}
+
+it("shows the open days of last month and retries them all in 3 taps", async () => {
+  await letSucceed("retried");
+  await tap(job("retried"));
+  await day(4, "1 done$").waitFor();
+  expect(await daysThatAre("open")).toEqual(["9", "10", "22"]);
+  expect(await day(16).innerText()).toContain("2×");
+  expect(await page.getByRole("main").innerText()).not.toMatch(/\d-\d\dT\d|lockedcron \w/);
+  await tap(button("Retry 3 open"));
+  await expectUsable();
+  await tap(button("Retry", dialog()));
+  await button("Close").tap();
+  await expectRetried("retried");
+  await day(22, "1 done$").waitFor();
+  expect([taps, await daysThatAre("open")]).toEqual([3, []]);
+});
+
+it("confirms a day with a note in 4 taps", async () => {
+  const note = '=1+1, "by hand" <b>';
+  await tap(job("books"), day(10), button("Confirm as done"));
+  await page.keyboard.insertText(note);
+  await expectUsable();
+  await tap(button("Confirm as done", dialog()));
+  await button("Close").tap();
+  await page.locator(".period-list").getByText(`on-call@example.com: ${note}`).waitFor();
+  expect(await periodOf("books", 10)).toMatchObject({ state: "Confirmed", note });
+  expect([taps, await daysThatAre("open")]).toEqual([4, ["9", "22"]]);
+});
+
+it("skips tonight's run in 3 taps, and takes that back", async () => {
+  const { nextScheduleTime } = await statusOf("books");
+  await tap(job("books"), button("Skip next"));
+  await expectUsable();
+  await tap(button("Skip", dialog()));
+  await button("Close").tap();
+  const skips = await until("the skip", async () => (await statusOf("books")).skips);
+  expect([taps, skips]).toMatchObject([3, [{ scheduledTime: nextScheduleTime }]]);
+  await tap(button("Undo skip"), button("Undo skip", dialog()), button("Close"));
+  await button("Skip next").waitFor();
+});
+
+it("follows a backfill and cancels it in 3 taps", async () => {
+  await site.command("backfill", "filled", "-n", SPACE, `--from=${MONTH}-01`, `--to=${MONTH}-03`);
+  await page.getByText("Backfill: 1 of 3 runs started").waitFor();
+  await tap(job("filled"));
+  await day(1, "1 running").waitFor();
+  expect(await daysThatAre("waiting")).toEqual(["2", "3"]);
+  await button(/^Stop/, page.getByRole("region", { name: "State" })).waitFor();
+  await expectUsable();
+  await tap(button("Cancel"), button("Cancel the backfill"));
+  await button("Close").tap();
+  await page.getByText("Ended requests (1)").waitFor();
+  expect([taps, await daysThatAre("waiting"), await daysThatAre("open")]).toEqual([
+    3,
+    [],
+    ["9", "10", "22"],
+  ]);
+});
+
+it("downloads the proof of last month in 2 taps, as the command prints it", async () => {
+  const [file] = await Promise.all([
+    page.waitForEvent("download"),
+    tap(job("books"), button("Download proof")),
+  ]);
+  expect([taps, file.suggestedFilename()]).toEqual([2, `${SPACE}-books-${MONTH}.csv`]);
+  const csv = await text(await file.createReadStream());
+  expect(csv).toBe(await proofOf("books", "csv"));
+  expect(csv).toContain("Repeated,2");
+  await page.getByText("neither done once nor closed").waitFor();
+  await expectUsable();
+});
+
+itInAll("retries the failed days of a job without a list of open times in 4 taps", async () => {
+  await createSamples(site.admin, [books("plain", { spec: {} })], { now: NOW });
+  await letSucceed("plain");
+  // The past was written after the page had read it.
+  await page.reload();
+  await tap(job("plain"), button("Earlier"), button("Retry 3 open"), button("Retry", dialog()));
+  await expectRetried("plain");
+});
+
+itInAll("retries the open days in a whole pipeline", async () => {
+  const spec = { concurrencyPolicy: "Queue" as const, after: [{ name: "first" }] };
+  await createSamples(site.admin, [books("first"), books("second", { spec })], { now: NOW });
+  await Promise.all(["first", "second"].map(letSucceed));
+  await page.reload();
+  await tap(job("first"), button("Retry all 3 from here"));
+  await dialog().getByText("second: 3 times from").waitFor();
+  await tap(button("Retry", dialog()));
+  await expectRetried("first");
+  await expectRetried("second");
+});
+
+itInAll("gives up the chosen days, and not an open one between them", async () => {
+  await tap(
+    job("filled"),
+    day(9),
+    day(22),
+    button("Give up"),
+    button("Give up", dialog()),
+    button("Close"),
+  );
+  await day(22, "1 skipped").waitFor();
+  expect(await daysThatAre("open")).toEqual(["10"]);
+});
