@@ -144,7 +144,7 @@ it("shows the open days of last month and retries them all in 3 taps", async () 
   await tap(job("retried"));
   await day(4, "1 done$").waitFor();
   expect(await daysThatAre("open")).toEqual(["9", "10", "22"]);
-  expect(await day(16).innerText()).toContain("2×");
+  expect(await day(16).locator("small").getAttribute("data-figure")).toBe("2×");
   expect(await page.getByRole("main").innerText()).not.toMatch(/\d-\d\dT\d|lockedcron \w/);
   await tap(button("Retry 3 open"));
   await expectUsable();

@@ -81,9 +81,8 @@ export function SheetCells({ sheet, periods, chosen, choose, now }: SheetProps &
             onClick={(event) => toggle(slot, event)}
           >
             <b>{slot.label}</b>
-            <small>
+            <small data-figure={figureOf(own, counts[0]) || undefined}>
               {standing && <Mark state={STANDINGS[standing].mark} />}
-              {figureOf(own, counts[0])}
             </small>
           </button>
         );

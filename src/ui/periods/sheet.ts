@@ -58,7 +58,7 @@ export function sheetAt(unit: Unit, at: number, timeZone: string): Sheet {
     const slot = slotAt(unit === "Days" ? "Hours" : "Days", from, timeZone);
     return {
       ...slot,
-      label: unit === "Days" ? String(Number(slot.name.slice(8))) : slot.title.slice(0, 3),
+      label: slot.title.replace(/ .*/, ""),
     };
   }
   const slots = [];
