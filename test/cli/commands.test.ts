@@ -36,9 +36,16 @@ describe.each(COMMANDS.map(({ name, load }) => [name, load] as const))(
   },
 );
 
-test("--help lists all commands, and --version shows the version", async () => {
+test("--help lists all commands but the chart's, the daily ones first, and --version shows the version", async () => {
   const text = (await call(["--help"])).out.replaceAll(/\s+/g, " ");
-  for (const { name, summary } of COMMANDS) expect(text).toContain(` ${name} ${summary} `);
+  const hidden = COMMANDS.filter(({ name, summary }) => !text.includes(` ${name} ${summary} `));
+  expect(hidden.map(({ name }) => name)).toEqual([
+    "ui-server",
+    "redis-password",
+    "redis-certificate",
+    "release-finalizers",
+  ]);
+  expect(text).toMatch(/Kubernetes cron jobs .*: list .*: retry .*: next /);
   expect((await call(["--version"])).out).toMatch(/^\d+\.\d+\.\d+\n$/);
 });
 

@@ -1,6 +1,6 @@
 /** The texts of --help. */
 import { helpPage, VERSION_FLAG } from "../../config/command-line.ts";
-import { GROUPS } from "../commands/index.ts";
+import { commandIn, GROUPS } from "../commands/index.ts";
 import type { CommandSpec, Flag } from "./command.ts";
 
 /** The flags of a command. Those of the operator are read from its own table, which takes a moment to load. */
@@ -22,13 +22,32 @@ export async function helpOf(name: string, spec: CommandSpec): Promise<string> {
   return `Example: ${spec.example}\n\n${page.helpInformation()}\nExit codes: 0 done, 1 failed, 2 wrong call.\n`;
 }
 
+const ABOUT = `lockedcron shows and operates LockedCronJobs: Kubernetes cron jobs whose operator starts each scheduled time at most once. It uses your kubeconfig.
+
+lockedcron COMMAND --help shows an example and all flags.`;
+
+/** These come first. Each other command stays in its group of the reference. */
+const DAILY: Readonly<Record<string, readonly string[]>> = {
+  "See whether the work is done": ["list", "status", "logs", "history", "ui"],
+  "Run and pause": ["trigger", "stop", "suspend", "resume"],
+  "Act on scheduled times": ["retry", "backfill", "cancel", "confirm", "skip"],
+  "Migrate and restore": ["migrate", "restored"],
+};
+
+/** Only the pods of the chart call these. */
+const OF_CHART = ["ui-server", "redis-password", "redis-certificate", "release-finalizers"];
+
 export function overview(): string {
-  const about = "lockedcron COMMAND --help shows an example and all flags.";
-  const page = helpPage("lockedcron", "COMMAND [flags]", about, [VERSION_FLAG]).helpCommand(false);
-  for (const [title, entries] of Object.entries(GROUPS)) {
-    for (const { name, summary } of entries) {
+  const page = helpPage("lockedcron", "COMMAND [flags]", ABOUT, [VERSION_FLAG]).helpCommand(false);
+  const daily = Object.entries(DAILY).map(
+    ([title, names]) => [title, names.flatMap((name) => commandIn([name])?.entry ?? [])] as const,
+  );
+  const placed = new Set(OF_CHART);
+  for (const [title, entries] of [...daily, ...Object.entries(GROUPS)]) {
+    for (const { name, summary } of entries.filter((entry) => !placed.has(entry.name))) {
       page.addCommand(page.createCommand(name).summary(summary).helpGroup(`${title}:`));
+      placed.add(name);
     }
   }
-  return `Example: lockedcron next --schedule '0 9 * * 1-5'\n\n${page.helpInformation()}`;
+  return `Example: lockedcron status report --namespace team\n\n${page.helpInformation()}`;
 }
