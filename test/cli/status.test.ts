@@ -296,7 +296,7 @@ describe("with a pod that cannot start", () => {
   it("offers no log, and the stop comes last", () => {
     expect(shown(status, found).match(/^ {2}To [^:]+(?=:  )/gm)).toEqual([
       "  To see why",
-      "  To end the run",
+      "  To stop the run",
     ]);
   });
 

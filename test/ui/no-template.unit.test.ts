@@ -30,7 +30,7 @@ it("the view of the job has no schedule, and the defaults of the other fields", 
 it("its next run comes from the status", () => {
   const runs = runsOf({ object, ledger: undefined, history: EMPTY }, NOON);
   const asked = runs.map((run) => ({ object, run, now: NOON, timeZone: "UTC" }));
-  expect(asked.map(sentenceOf)).toEqual([expect.stringMatching(/^The next run starts .* 13:00/)]);
+  expect(asked.map(sentenceOf)).toEqual([expect.stringMatching(/^The next run starts .*13:00/)]);
   expect(asked.flatMap(factsOf).map(({ name }) => name)).toEqual(["Scheduled", "Starts in"]);
 });
 

@@ -10,6 +10,8 @@ import { setReader } from "../../src/client/reader.ts";
 import { commandOf } from "../../src/client/view/actions.ts";
 import type { Presence } from "../../src/client/view/presence.ts";
 import { stateOf } from "../../src/client/view/state.ts";
+import { waitCause } from "../../src/client/view/wait-text.ts";
+import { headlineOf } from "../../src/client/view/headline.ts";
 import { markOf } from "../../src/domain/takeover/move.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { STATES } from "../../src/ui/runs/run.ts";
@@ -42,7 +44,14 @@ const decided = (decision: "Missed" | "Finished", reason: string) => ({
   ...(decision === "Finished" && { job: JOB, outcome: "Failed" as const }),
 });
 const waiting = (reason: string, on: WaitingStatus["on"]): WaitingStatus[] => [
-  { source: "Schedule", scheduledTime: at(NOON), reason, message: "", on, endsWhen: "UserActs" },
+  {
+    source: "Schedule",
+    scheduledTime: at(NOON),
+    reason,
+    message: told(reason),
+    on,
+    endsWhen: "UserActs",
+  },
 ];
 
 /** Its clusters disagree as well, which is the least of all problems. */
@@ -146,12 +155,28 @@ it.each(CASES)(
   },
 );
 
+it("the headline has each problem in words of its own, and keeps the operator's messages apart", () => {
+  for (const [reason, , object, presence] of CASES) {
+    const state = stateOf(object, NOTHING, NOW, presence);
+    const { tone, title, statements } = headlineOf({ object }, state, NOW);
+    expect([tone, statements[0]?.reason]).toEqual(["Problem", reason]);
+    expect(title).toMatch(/^.{3,21}$/);
+    const sentences = statements.map(({ sentence }) => sentence).join(" ");
+    expect(sentences).not.toMatch(/operator says|lockedcron |undefined|NaN|`|\.\./);
+    expect(statements.map(({ details }) => details)).toEqual(
+      expect.arrayContaining(state.problems.flatMap(({ message }) => message ?? [])),
+    );
+  }
+});
+
 it("the next run names the problem that holds it back, and no other", () => {
-  for (const [, text, object, presence] of CASES) {
+  for (const [reason, text, object, presence] of CASES) {
     const run = { tick: NOON + HOUR, state: "Planned", reason: "", replica: "" } as const;
     const [first] = stateOf(object, NOTHING, NOW, presence).problems;
     const sentence = sentenceOf({ object, run, now: NOW, presence });
-    expect(sentence).toContain(first?.effect ? `, but ${text}` : "The next run starts on");
+    const wait = object.status?.waiting?.[0] ?? { reason };
+    const cause = first?.summary ?? (text === told(reason) ? waitCause(object, wait) : text);
+    expect(sentence).toContain(first?.effect ? `, but ${cause}` : "The next run starts on");
   }
 });
 

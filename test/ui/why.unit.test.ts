@@ -3,11 +3,15 @@ import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
 import { STATES, type Run } from "../../src/ui/runs/run.ts";
 import { commandOf } from "../../src/client/view/actions.ts";
+import { setReader } from "../../src/client/reader.ts";
+import { timeText } from "../../src/ui/parts/time.tsx";
 import { adviceFor } from "../../src/ui/why/advice.ts";
 import { causeOf, sentenceOf, type Asked } from "../../src/ui/why/explain.ts";
 import { factsOf } from "../../src/ui/why/facts.ts";
 import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 
+beforeAll(() => setReader(() => ({ timeText })));
+afterAll(() => setReader(() => ({})));
 // Times in another year have the year.
 beforeAll(() => void vi.useFakeTimers({ toFake: ["Date"], now: NOON }));
 afterAll(() => void vi.useRealTimers());
@@ -56,30 +60,37 @@ describe("a run is explained in one sentence", () => {
       ),
     ],
     [
-      "The backfill of Thu 1 Jan, 12:00 was stopped after 5 s: a newer run replaced it, because concurrencyPolicy is Replace.",
+      "The run of Thu 1 Jan, 12:00 was stopped after 5 s: a newer run replaced it, because concurrencyPolicy is Replace.",
       asked({ state: "Stopped", reason: Reason.Replaced, seconds: 5, manual: "backfill" }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 did not start. The operator says: mutex team/db is held by Job load-1 of team/load; gave up after 3600 s, as lock.waitSeconds says",
+      "The run of Fri 2 Jan, 01:00 failed. Exit code 3.",
+      asked(
+        { state: "Failed", reason: "BackoffLimitExceeded", exitCode: 3 },
+        { timeZone: "Pacific/Auckland" },
+      ),
+    ],
+    [
+      'The run of Thu 1 Jan, 12:00 was given up by alice (unverified), with the note "shop was closed".',
       asked({
-        reason: Reason.MutexBusy,
-        message:
-          "mutex team/db is held by Job load-1 of team/load; gave up after 3600 s, as lock.waitSeconds says",
+        state: "Skipped",
+        reason: Reason.GivenUp,
+        requested: { unverifiedUser: "alice", note: "shop was closed" },
       }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 did not start: another run held the mutex, or others held all slots of the semaphore. A run waits for lock.waitSeconds (1 h), then it is missed.",
+      "The run of Thu 1 Jan, 12:00 did not start: another run held the mutex, or others held all slots of the semaphore.",
       asked({ reason: Reason.MutexBusy }, { lock: { mutexes: ["db"], waitSeconds: 3_600 } }),
     ],
     [
-      "3 runs up to Thu 1 Jan, 12:00 did not start: several runs were late, and only the latest starts. Or another request replaced it in the annotation.",
+      "3 runs up to Thu 1 Jan, 12:00 did not start: several runs were late, and only the latest starts, or another request replaced it in the annotation.",
       asked({
         reason: Reason.Superseded,
         count: 3,
       }),
     ],
     [
-      `The run of Thu 1 Jan, 12:00 was skipped. The operator says: run ${at(NOON)} was missed: Job report-1 is still active`,
+      "The run of Thu 1 Jan, 12:00 was skipped: the run before it was still active.",
       asked({
         state: "Skipped",
         reason: Reason.JobAlreadyActive,
@@ -91,6 +102,7 @@ describe("a run is explained in one sentence", () => {
       asked({
         state: "Skipped",
         reason: Reason.OtherCluster,
+        replica: "",
         message: "it started in cluster eu-1",
       }),
     ],
@@ -107,7 +119,7 @@ describe("a run is explained in one sentence", () => {
       { ...asked({ state: "Running" }), trouble: "pod report-1-x is terminating", isEnding: true },
     ],
     [
-      `The run of Thu 1 Jan, 12:00 is being stopped: Job report-1 is replaced by run ${at(NOON + HOUR)}.`,
+      "The run of Thu 1 Jan, 12:00 is being stopped: a newer run replaced it, because concurrencyPolicy is Replace.",
       asked({
         state: "Running",
         reason: Reason.Replaced,
@@ -115,16 +127,17 @@ describe("a run is explained in one sentence", () => {
       }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 waits: mutex team/db is held by Job load-1 of team/load. It gives up on Thu 1 Jan, 13:00.",
+      "The run of Thu 1 Jan, 12:00 waits: mutex team/db is busy. It gives up on Thu 1 Jan, 13:00.",
       asked({
         state: "Waiting",
         reason: Reason.MutexBusy,
         message: "mutex team/db is held by Job load-1 of team/load",
+        on: { kind: "Mutex", name: "team/db" },
         waitsUntil: NOON + HOUR,
       }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 waits: Job report-1 is still active. The run before it will not start: only the newest one waits.",
+      "The run of Thu 1 Jan, 12:00 waits: another run of this job is still active. The run before it will not start: only the newest one waits.",
       asked({
         state: "Waiting",
         reason: Reason.JobAlreadyActive,
@@ -133,12 +146,12 @@ describe("a run is explained in one sentence", () => {
       }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 waits: the operator begins with it in a moment",
+      "The run of Thu 1 Jan, 12:00 waits: the operator begins with it in a moment.",
       asked({ state: "Waiting", reason: Reason.Due }),
     ],
     ["The next run starts on Thu 1 Jan, 13:00.", asked({ state: "Planned", tick: NOON + HOUR })],
     [
-      `The next run is due on Thu 1 Jan, 12:00, but no run of the cluster starts until ${at(NOON + 2 * HOUR)}: an administrator has paused all of them`,
+      "The next run is due on Thu 1 Jan, 12:00, but an administrator has paused everything.",
       asked(
         { state: "Planned" },
         {},
@@ -153,7 +166,7 @@ describe("a run is explained in one sentence", () => {
       asked({ state: "Planned", reason: Reason.Suspended }, { suspend: true }),
     ],
     [
-      "No run starts since Thu 1 Jan, 12:00: as many runs in a row have failed as pauseAfterFailures (2) says. No scheduled run starts.",
+      "No run starts since Thu 1 Jan, 12:00: as many runs in a row have failed as pauseAfterFailures (2) says.",
       asked({ state: "Planned", reason: Reason.PausedAfterFailures }, { pauseAfterFailures: 2 }),
     ],
   ])("%s", (sentence, run) => {
@@ -165,18 +178,18 @@ it("a run waits because no replica of the operator works", () => {
   const object = { ...aLockedCronJob(), status: { nextScheduleTime: at(NOON - HOUR) } };
   const run = asked({ state: "Waiting", tick: NOON - HOUR }, {}, object);
   expect(sentenceOf(run)).toBe(
-    `The run of Thu 1 Jan, 11:00 waits: overdue since ${at(NOON - HOUR)} (60m): no replica of the operator is active for this namespace`,
+    "The run of Thu 1 Jan, 11:00 waits: the job is overdue since Thu 1 Jan, 11:00, because no replica of the operator is active for this namespace.",
   );
   expect(commandsOf(run).join()).toContain("kubectl get pods");
 });
 
-it("every reason makes a sentence in every state, and names no unknown value", () => {
+it("every reason makes a sentence in every state, and has no unknown value, command or message", () => {
   for (const state of STATES) {
     for (const reason of Object.values(Reason)) {
-      const run = asked({ state, reason });
+      const run = asked({ state, reason, message: `run ${at(NOON)}: lockedcron retry load` });
       const text = [sentenceOf(run), adviceFor(run).text ?? ""].join(" ");
       expect(text).toMatch(/^(?:The|No) .*[.:] ?/);
-      expect(text).not.toMatch(/undefined|NaN|\]\(|`|\.\.|: :/);
+      expect(text).not.toMatch(/undefined|NaN|\]\(|`|\.\.|: :|lockedcron |\dT\d/);
     }
   }
 });
@@ -192,8 +205,9 @@ it("the facts have the time zone of the job, and how late the run was beside its
   const facts = (spec: Partial<LockedCronJobSpec>) =>
     Object.fromEntries(factsOf(asked(run, spec)).map(({ name, value }) => [name, value]));
   expect(facts({ timeZone: "Asia/Tokyo" })).toMatchObject({
-    Scheduled: "Thu 1 Jan, 12:00 (21:00 in Asia/Tokyo)",
-    Started: "Thu 1 Jan, 12:05, 5 min late",
+    Scheduled: "Thu 1 Jan, 21:00",
+    "Your time": "Thu 1 Jan, 12:00",
+    Started: "Thu 1 Jan, 21:05, 5 min late",
     Token: "7",
     Attempt: "2",
   });
@@ -203,32 +217,17 @@ it("the facts have the time zone of the job, and how late the run was beside its
   ];
   const { schedule: _, ...spec } = aLockedCronJob().spec;
   const object = { ...aLockedCronJob(), spec: { ...spec, schedules } };
-  expect(factsOf(asked({}, {}, object))[0]?.value).toBe("Thu 1 Jan, 12:00 (21:00 +09:00)");
+  expect(factsOf(asked({}, {}, object))[0]?.value).toBe("Thu 1 Jan, 13:00 (21:00 +09:00)");
   const { Due, Started } = facts({ jitterSeconds: 600 });
   expect(Due).toContain("moved by jitterSeconds");
   expect(Started).not.toContain("5 min late");
-});
-
-it("a run that never started has the cause of its pod", () => {
-  const message =
-    "Job report-1 did not start within pendingTimeoutSeconds (5): ErrImagePull: no such image";
-  const run = {
-    tick: NOON,
-    state: "Failed",
-    reason: "NeverStarted",
-    replica: "",
-    message,
-  } as const;
-  expect(sentenceOf({ object: aLockedCronJob(), run, now: NOON })).toMatch(
-    `failed. The operator says: ${message}`,
-  );
 });
 
 it.each<[Partial<Run>, string | RegExp]>([
   [{ state: "Failed", reason: "DeadlineExceeded" }, "it ran longer than activeDeadlineSeconds"],
   [{ state: "Failed", reason: "BackoffLimitExceeded", exitCode: 127 }, /^Exit code 127: /],
   [{ state: "Failed", reason: "BackoffLimitExceeded" }, "BackoffLimitExceeded"],
-  [{ state: "Missed", message: "mutex a/b is held by Job c-1" }, "mutex a/b is held by Job c-1"],
+  [{ state: "Missed", reason: "OfAnotherRelease" }, "OfAnotherRelease"],
 ])("the table of runs has the cause of %o", (run, cause) => {
   expect(causeOf(asked(run))).toMatch(cause);
 });

@@ -3,12 +3,14 @@ import { Reason } from "../../api/reasons.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/history/past-run.ts";
 import { isDone, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { openCount } from "../../domain/open-times/status.ts";
+import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { shownJobTime } from "../time/local.ts";
-import { actionsFor, type Action } from "./actions.ts";
+import { actionsFor, TRIGGER, type Action } from "./actions.ts";
 import { activeIn, goesOnElsewhere, here, lastIn, standsBack } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
 import { toldBy } from "./problem.ts";
@@ -40,20 +42,14 @@ export function headlineOf(seen: Seen, state: State, now: number, named?: SeenNa
   const problem = problems(facts);
   // The rest of the status is old.
   if (state.problems[0]?.effect === "Unattended") return problem;
-  const parts = [
-    problem,
-    running(facts),
-    suspended(facts),
-    waiting(facts),
-    readiness(facts),
-  ].filter(({ statements }) => statements.length > 0);
-  const result = lastResult(facts, parts[0] === undefined);
-  const { tone, title } = parts[0] ?? result;
-  const statements = [
-    ...parts.flatMap((part) => part.statements),
-    ...(tone === "Problem" ? [] : result.statements),
-    ...inFleet(facts),
-  ];
+  const current = [problem, running(facts), suspended(facts), waiting(facts)].filter(
+    ({ statements }) => statements.length > 0,
+  );
+  const isQuiet = current.length === 0;
+  const [result, ready] = [lastResult(facts, isQuiet), readiness(facts, isQuiet)];
+  const { tone, title } = current[0] ?? (ready.statements.length > 0 ? ready : result);
+  const parts = [...current, ...(tone === "Problem" ? [] : [result]), ready];
+  const statements = [...parts.flatMap((part) => part.statements), ...inFleet(facts)];
   return {
     tone,
     title,
@@ -175,7 +171,7 @@ function waiting(facts: JobFacts): Headline {
 const TOLD: readonly string[] = [Reason.Scheduled, Reason.Suspended, Reason.PodsPending];
 
 /** What only the condition Ready says, such as that the job runs on request, or a wait under an older operator. */
-function readiness(facts: JobFacts): Headline {
+function readiness(facts: JobFacts, isQuiet: boolean): Headline {
   const { object } = facts;
   const { reason = Reason.Scheduled, message = "" } = conditionOf(object, "Ready") ?? {};
   const isWait =
@@ -185,7 +181,9 @@ function readiness(facts: JobFacts): Headline {
         wait.reason === reason || (reason === Reason.JobAlreadyActive && wait.on.kind === "Job"),
     );
   const isTold = TOLD.includes(reason) || isProblem(facts, reason) || isWait;
-  const statements = isTold ? [] : [problemStatement(facts, toldBy(object, { reason, message }))];
+  const told = toldBy(object, { reason, message });
+  const actions = told.actions.filter((action) => isQuiet || action !== TRIGGER);
+  const statements = isTold ? [] : [problemStatement(facts, { ...told, actions })];
   return { tone: "Idle", title: titleOf(reason), statements };
 }
 
@@ -195,7 +193,7 @@ function readiness(facts: JobFacts): Headline {
  */
 function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   const { object, ledger } = facts;
-  const { lastScheduleTime, lastSuccessfulTime, lastResult: told, openTimes } = object.status ?? {};
+  const { lastScheduleTime, lastSuccessfulTime, lastResult: told } = object.status ?? {};
   const past = lastIn(object) === undefined ? recentRuns(facts) : [];
   const times = outcomesOf({ owner: object, ledger, past }, { most: 1 });
   const tick = Math.max(...times.keys());
@@ -208,7 +206,15 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   const runs = [isNews && last, newest?.line]
     .flatMap((run) => run || [])
     .toSorted((a, b) => b.tick - a.tick);
-  const statements = runs.map((run) => endStatement(object, run));
+  const statements = runs.map((run): Statement => {
+    const mayRetry =
+      isQuiet &&
+      run === newest?.line &&
+      !isManual(object.spec) &&
+      ["Failed", "Stopped"].includes(newest.state);
+    const retry = { purpose: "retry it", verb: "retry", job: run.job, tick: run.tick };
+    return { ...endStatement(object, run), actions: mayRetry ? [retry] : [] };
+  });
   if (lastSuccessfulTime !== undefined && runs.every(({ outcome }) => outcome !== "Succeeded"))
     statements.push(
       plain(
@@ -216,13 +222,7 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
         `The last success was on ${shownJobTime(object, parseTime(lastSuccessfulTime))}.`,
       ),
     );
-  if (isQuiet && statements.length > 0 && openTimes?.since !== undefined)
-    statements.push(
-      plain(
-        "NoOpenTimes",
-        `No time since ${shownJobTime(object, parseTime(openTimes.since))} is open.`,
-      ),
-    );
+  if (isQuiet && statements.length > 0) statements.push(...noneOpen(facts));
   const headline = (tone: Headline["tone"], title: string, fallback: string): Headline => ({
     tone,
     title,
@@ -247,6 +247,18 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   return hasRun
     ? headline("Idle", "Idle", unknown)
     : headline("Idle", "No run yet", "No run has started yet.");
+}
+
+/** A list that has begun so soon after the creation of its job is the job's first, ms. */
+const FIRST_LIST_MS = 10_000;
+
+function noneOpen({ object, ledger }: JobFacts): Statement[] {
+  const since = parseTime(object.status?.openTimes?.since);
+  // The ledger is seconds ahead of the status.
+  if (since === 0 || (ledger !== undefined && openCount(ledger) > 0)) return [];
+  const isWhole = since <= parseTime(object.metadata.creationTimestamp) + FIRST_LIST_MS;
+  const span = isWhole ? "" : ` since ${shownJobTime(object, since)}`;
+  return [plain("NoOpenTimes", `No scheduled time${span} is open.`)];
 }
 
 function inFleet({ object }: JobFacts): Statement[] {

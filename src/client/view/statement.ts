@@ -49,7 +49,8 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
   const { object, state } = facts;
   const { reason, job, text, summary, message, actions } = problem;
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
-  if (wait && blockerText(object, wait)) return waitStatement(facts, wait);
+  if (wait && reason !== Reason.OtherCluster && blockerText(object, wait))
+    return waitStatement(facts, wait);
   const told = { reason, actions, details: message };
   if (reason === state.block?.reason) {
     const run = runName(object, startedRuns(facts).find((one) => one.job === job) ?? { job });
@@ -156,12 +157,32 @@ function openTimesText(object: LockedCronJob): string {
 export function waitStatement({ object, now, named }: JobFacts, wait: WaitingStatus): Statement {
   const { reason, job, on, message } = wait;
   const cause = causeOfWait(wait);
+  const root = failedBefore(wait, named);
+  const behind = root === undefined ? "" : ` Before it, ${root.name} has not succeeded.`;
   const upstream = reason === Reason.UpstreamFailed ? named?.(on.name)?.object : undefined;
   return {
     reason,
-    sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${waitEnd(object, wait)}`,
+    sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${waitEnd(object, wait)}`,
     details: message,
     needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
-    actions: upstreamChoices(upstream, now) ?? actionsFor(object, cause),
+    actions: upstreamChoices(upstream, now) ?? actionsFor(object, { ...cause, on: root ?? on }),
   };
+}
+
+/** The job further up a pipeline whose failure holds up the one that this run waits for. */
+function failedBefore(
+  first: WaitingStatus,
+  named: SeenNamed | undefined,
+): WaitingStatus["on"] | undefined {
+  // A Set visits what is added, and ends in a cycle.
+  const waits = new Set([first]);
+  for (const { reason, on } of waits) {
+    if (reason !== Reason.UpstreamPending) break;
+    const next = named?.(on.name)?.object.status?.waiting?.find(
+      ({ source }) => source === "Schedule",
+    );
+    if (next?.reason === Reason.UpstreamFailed) return next.on;
+    if (next !== undefined) waits.add(next);
+  }
+  return undefined;
 }

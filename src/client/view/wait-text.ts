@@ -4,6 +4,7 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { shownJobTime } from "../time/local.ts";
+import { activeIn, isDrained } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
 import { clauseOf } from "./meaning.ts";
 
@@ -23,6 +24,11 @@ export function blockerText(
   if (reason === Reason.JobAlreadyActive) return "another run of this job is still active";
   if (reason === Reason.Replaced) return "the run that it replaces is being stopped";
   if (reason === Reason.NotDue) return "its time is still to come";
+  if (reason === Reason.OtherCluster) {
+    const other = activeIn(object);
+    if (isDrained(object)) return "this cluster is drained";
+    return other && `cluster ${other} has an active run`;
+  }
   if (reason === Reason.MutexBusy) {
     const lock = on === undefined ? "a mutex" : `${on.kind.toLowerCase()} ${on.name}`;
     const names = [...new Set(holders.map(({ lockedCronJob }) => lockedCronJob))].join(" and ");

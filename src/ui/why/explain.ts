@@ -48,7 +48,7 @@ export function sentenceOf(asked: Asked): string {
     const which = runName(object, { ...run, count });
     return `${which} ${count > 1 ? "wait" : "waits"}: ${causeOf(asked)}.${waitEnd(object, waitIn(asked))}${others}`;
   }
-  return run.reason === Reason.OtherCluster
+  return state === "Skipped" && run.reason === Reason.OtherCluster
     ? `${subjectOf(asked)} did not start here: ${causeOf(asked)}.`
     : endSentence(object, { ...run, outcome: state });
 }
