@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
 import { jobTime } from "../../client/time/local.ts";
+import { commandOf, type Action } from "../../client/view/actions.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
@@ -15,6 +16,28 @@ export function section(
 ): string {
   const body = rows.length === 0 ? "none\n" : table(head === undefined ? rows : [head, ...rows]);
   return `\n${title}:\n${body.replaceAll(/^/gm, "  ").trimEnd()}\n`;
+}
+
+export const behindNote = ({ metadata, status }: LockedCronJob): string =>
+  (status?.observedGeneration ?? 0) < (metadata.generation ?? 0)
+    ? "The operator has not seen your last change yet. This status is older.\n\n"
+    : "";
+
+/** By the command that would be refused. */
+export type Refusals = ReadonlyMap<string, string | undefined>;
+
+export function actionRows(
+  object: LockedCronJob,
+  actions: readonly Action[],
+  refusals?: Refusals,
+): string[][] {
+  return actions.flatMap((action) => {
+    const line = commandOf(object, action);
+    const refusal = refusals?.get(line)?.replaceAll("\n", " ");
+    if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
+    // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
+    return action.name === undefined ? [["No retry of it:", refusal]] : [];
+  });
 }
 
 export function openTimesSection(object: LockedCronJob): string {

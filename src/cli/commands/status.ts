@@ -1,11 +1,11 @@
-/** `lockedcron status`: one LockedCronJob in full: next times, lock, conditions, runs, decisions. */
+/** `lockedcron status`, and its wide form: next times, lock, conditions, runs, decisions. */
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
@@ -13,7 +13,7 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, parseWritten, waitingTries } from "../../client/view/runs.ts";
+import { isRun, parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/view/schedule.ts";
@@ -44,15 +44,26 @@ import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
-import { commandOf, actionsFor, type Action } from "../../client/view/actions.ts";
+import { commandOf, upstreamChoices, type Action } from "../../client/view/actions.ts";
 import { toldBy } from "../../client/view/problem.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
-import { runInDoubt } from "../../domain/status/last-runs.ts";
+import { readLedger } from "../../client/cluster.ts";
+import { headlineOf } from "../../client/view/headline.ts";
+import type { JobFacts } from "../../client/view/statement.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
 import { refusalOfRetry } from "./retry-advice.ts";
-import { openTimesSection, requestsSection, section, skipsSection } from "./status-sections.ts";
+import { describeShort } from "./status-short.ts";
+import {
+  actionRows,
+  behindNote,
+  openTimesSection,
+  requestsSection,
+  section,
+  skipsSection,
+  type Refusals,
+} from "./status-sections.ts";
 
 const LAST_RUNS = 10;
 
@@ -66,15 +77,16 @@ const OPERATOR: Readonly<Record<Presence, string>> = {
 export const status: CommandSpec = {
   example: "lockedcron status report --namespace team",
   details:
-    "Shows the next five scheduled times, the lock, the conditions, the last runs, and who holds the slots of its semaphores. The decisions say why the operator started a run or did not.",
+    "On a terminal, it shows the state of the job, the causes and the commands for them, the next run, open requests and the last runs. Times are in the job's zone.\n\nWith -o wide, and in a pipe, it shows the next five scheduled times, the lock, the conditions, the last runs, and who holds the slots of its semaphores. The decisions say why the operator started a run or did not.",
   operand: NAME,
   flags: [
     {
       name: "output",
       short: "o",
-      value: "json",
-      help: "Print the status as JSON.",
-      oneOf: ["json"],
+      value: "short|wide|json",
+      help: "The summary, all facts as text, or the status as JSON.",
+      fallback: "short on a terminal, otherwise wide",
+      oneOf: ["short", "wide", "json"],
     },
     ...CLUSTER,
   ],
@@ -86,7 +98,8 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   const [name = ""] = call.operands;
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
   const presence = presenceFor(object, await workingReplicas(cluster), io.now());
-  if (call.values.output === "json") {
+  const { output = io.isTerminal ? "short" : "wide" } = call.values;
+  if (output === "json") {
     if (isMissing(presence)) io.error(absenceText(presence, "This status may be old."));
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
@@ -102,15 +115,46 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings, upstream };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
   const current = withStarts(object, starts);
-  const refusals = new Map<string, string | undefined>();
   const state = stateOf(current, found, io.now(), presence);
-  for (const action of actionsOf(current, state, doubtOf(upstream, io.now())))
-    refusals.set(
-      commandOf(current, action),
-      await refusalOfRetry({ ...cluster, name }, action, io.now()),
+  const refusalsOf = async (actions: readonly Action[]): Promise<Refusals> => {
+    const refusals = new Map<string, string | undefined>();
+    for (const action of actions)
+      refusals.set(
+        commandOf(current, action),
+        await refusalOfRetry({ ...cluster, name }, action, io.now()),
+      );
+    return refusals;
+  };
+  if (output === "short") {
+    const { named, ledger } = await readPipeline(cluster, current);
+    const facts = { object: current, ledger, state, now: io.now(), named };
+    const { statements } = headlineOf(facts, state, facts.now, named);
+    await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
+  } else {
+    const refusals = await refusalsOf(
+      actionsOf(current, state, upstreamChoices(upstream, io.now())),
     );
-  await io.out(describe(current, { ...found, refusals }, io.now(), presence, slots));
+    await io.out(describe(current, { ...found, refusals }, io.now(), presence, slots));
+  }
   return 0;
+}
+
+/** Its ledger, and the jobs before it through all steps, as far as the person may read them. */
+async function readPipeline(
+  cluster: Cluster,
+  object: LockedCronJob,
+): Promise<Pick<JobFacts, "ledger" | "named">> {
+  const [names, seen] = [new Set(namesAfter(object.spec)), new Map<string, Seen>()];
+  for (const name of names) {
+    const earlier = await undefinedIfForbidden(find({ ...cluster, name }, lockedCronJobs));
+    if (earlier === undefined) continue;
+    seen.set(name, {
+      object: withReference(earlier),
+      ledger: await readLedger(cluster.client, earlier),
+    });
+    for (const next of namesAfter(earlier.spec)) names.add(next);
+  }
+  return { ledger: await readLedger(cluster.client, object), named: (name) => seen.get(name) };
 }
 
 export function describe(
@@ -120,18 +164,19 @@ export function describe(
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
 ): string {
-  const { metadata, status: told = {} } = object;
-  const behind = (told.observedGeneration ?? 0) < (metadata.generation ?? 0);
+  const { status: told = {} } = object;
   const [others, back] = [otherRuns(object), standsBack(object)];
   const state = stateOf(object, found, now, presence);
   const facts = table(factRows(object, state.clauses.join("; "), presence, now));
-  const note = behind
-    ? "The operator has not seen your last change yet. This status is older.\n\n"
-    : "";
+  const actions = actionRows(
+    object,
+    actionsOf(object, state, upstreamChoices(found.upstream, now)),
+    found.refusals,
+  );
   const flags = flagsNote([JSON.stringify(told)]);
   return [
-    note + facts,
-    actionsSection(object, actionsOf(object, state, doubtOf(found.upstream, now)), found.refusals),
+    behindNote(object) + facts,
+    actions.length === 0 ? "" : section("Actions", actions),
     openTimesSection(object),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
@@ -158,43 +203,17 @@ export function describe(
   ].join("");
 }
 
-/** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
-function doubtOf(upstream: LockedCronJob | undefined, now: number): Action[] {
-  const doubt = upstream && runInDoubt(upstream, now);
-  if (upstream === undefined || doubt === undefined) return [];
-  const actions = actionsFor(upstream, { reason: doubt.reason, job: doubt.job });
-  return actions.map((one) => ({ ...one, name: upstream.metadata.name }));
-}
-
 /** For the problems, and for what the operator says of the job and of the runs that wait. */
-function actionsOf(object: LockedCronJob, state: State, doubt: Action[]): Action[] {
+function actionsOf(object: LockedCronJob, state: State, doubt?: Action[]): Action[] {
   const { problems } = state;
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
   const all = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))].flatMap(
-    ({ reason, actions }) => (reason === Reason.UpstreamFailed && doubt[0] ? doubt : actions),
+    ({ reason, actions }) => (reason === Reason.UpstreamFailed && doubt ? doubt : actions),
   );
   return offered(all, state).filter(
     ({ purpose }, i, actions) => actions.findIndex((one) => one.purpose === purpose) === i,
   );
-}
-
-/** By the command that would be refused. */
-type Refusals = ReadonlyMap<string, string | undefined>;
-
-function actionsSection(
-  object: LockedCronJob,
-  actions: readonly Action[],
-  refusals?: Refusals,
-): string {
-  const rows = actions.flatMap((action) => {
-    const line = commandOf(object, action);
-    const refusal = refusals?.get(line)?.replaceAll("\n", " ");
-    if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
-    // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
-    return action.name === undefined ? [["No retry of it:", refusal]] : [];
-  });
-  return rows.length === 0 ? "" : section("Actions", rows);
 }
 
 /** From the spec, so they are right also before the operator has seen an edit. */

@@ -4,8 +4,8 @@ import { setReader, type Reader } from "../../client/reader.ts";
 /** Tests make several calls at once in one process. */
 const calls = new AsyncLocalStorage<Reader>();
 
-/** Each command that `work` suggests gets the flags of this reader. */
+/** Each command that `work` suggests gets the flags of this reader, and of an enclosing one. */
 export function withReader<T>(reader: Reader, work: () => T): T {
   setReader(() => calls.getStore() ?? {});
-  return calls.run(reader, work);
+  return calls.run({ ...calls.getStore(), ...reader }, work);
 }

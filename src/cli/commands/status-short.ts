@@ -1,0 +1,171 @@
+/** `lockedcron status` for a person: the state, its causes and the commands, then the schedule and the last runs. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { duration } from "../../base/text.ts";
+import { commandFor, flagsNote } from "../../client/reader.ts";
+import { cancelCommand } from "../../client/requests/queue.ts";
+import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
+import { commandOf } from "../../client/view/actions.ts";
+import { membersText } from "../../client/view/fleet.ts";
+import { forecastOf, forecastText } from "../../client/view/forecast.ts";
+import { headlineOf } from "../../client/view/headline.ts";
+import { recentRuns } from "../../client/view/recent.ts";
+import { progressText, shownRequests } from "../../client/view/requests.ts";
+import { endCause } from "../../client/view/run-text.ts";
+import { parseWritten } from "../../client/view/runs.ts";
+import { inWords, movesInWords } from "../../client/view/schedule.ts";
+import type { JobFacts, Statement } from "../../client/view/statement.ts";
+import { troublesOf } from "../../client/view/troubles.ts";
+import { spansText } from "../../client/view/wait-text.ts";
+import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { manualKindOf } from "../../domain/manual/manual.ts";
+import { isOpenRequest } from "../../domain/requests/request.ts";
+import { isLostInRestore } from "../../domain/restore/review.ts";
+import { localTime } from "../../domain/schedule/at-advice.ts";
+import { doubtsIn } from "../../domain/schedule/index.ts";
+import { scheduleText, table } from "../cluster/cluster.ts";
+import { withReader } from "../framework/reader.ts";
+import { actionRows, behindNote, type Refusals } from "./status-sections.ts";
+
+const WIDTH = 80;
+/** Of runs, requests and skips. */
+const MOST_ROWS = 3;
+
+export function describeShort(facts: JobFacts, refusals?: Refusals): string {
+  const { object, state, now, named } = facts;
+  const { namespace, name } = object.metadata;
+  const timeText = (ms: number, zone?: string): string =>
+    readableTime(ms, now, zone) + (zone === timeZoneOf(object) ? "" : ` (${zone ?? "UTC"})`);
+  return withReader({ timeText }, () => {
+    const { title, statements } = headlineOf(facts, state, now, named);
+    const warnings = warningsOf(object, statements);
+    const causes = statements.map(({ needsDetails, details }) =>
+      needsDetails ? details : undefined,
+    );
+    const parts = [
+      `${namespace}/${name}: ${title}\n${statementsText(object, statements, refusals)}`,
+      warnings.map((text) => wrapped("Warning: ", text)).join(""),
+      planRows(facts)
+        .map(([label, text]) => wrapped(label.padEnd(11), text))
+        .join(""),
+      requestsText(facts),
+      runsText(facts),
+      `${flagsNote([...causes, ...warnings])}More: ${commandFor(object.metadata, "status", "-o", "wide")}\n`,
+    ];
+    return behindNote(object) + parts.filter(Boolean).join("\n");
+  });
+}
+
+/** As the page writes it: `Thu 24 Dec, 02:00`, with the year if that is another one. Intl may have other zone rules than the operator. */
+function readableTime(ms: number, now: number, zone = "UTC"): string {
+  const wall = new Date(`${localTime(ms, zone).slice(0, 19)}Z`);
+  const [weekday, day, month, year = "", clock = ""] = wall.toUTCString().split(/,? /);
+  const otherYear = localTime(now, zone).startsWith(year) ? "" : ` ${year}`;
+  return `${weekday} ${Number(day)} ${month}${otherYear}, ${clock.replace(/:00$/, "")}`;
+}
+
+/** A command with the rest of its text, a time, or a word. */
+const UNBROKEN = /(?:lockedcron|kubectl) .*|\w{3} \d+ \w{3}(?: \d+)?, \S+|\S+/g;
+
+/** Lines of others' text stay indented, so that none passes for one of ours. */
+function wrapped(lead: string, text: string): string {
+  const words = text.replaceAll(/\s+/g, " ").match(UNBROKEN) ?? [];
+  const lines: string[] = [];
+  for (const word of words) {
+    const fits = lines.length > 0 && `${lead}${lines.at(-1)} ${word}`.length <= WIDTH;
+    lines.push(fits ? `${lines.pop()} ${word}` : word);
+  }
+  return `${(lead + lines.join(`\n${" ".repeat(lead.length)}`)).trimEnd()}\n`;
+}
+
+function statementsText(
+  object: LockedCronJob,
+  statements: readonly Statement[],
+  refusals?: Refusals,
+): string {
+  const given = new Set<string>();
+  return statements
+    .flatMap(({ sentence, details, needsDetails, actions }) => {
+      const fresh = actions.filter((action) => !given.has(commandOf(object, action)));
+      for (const action of fresh) given.add(commandOf(object, action));
+      return [
+        wrapped("  ", sentence),
+        needsDetails && details ? wrapped("    Details: ", details) : "",
+        ...actionRows(object, fresh, refusals).map((row) => wrapped("    ", row.join(" "))),
+      ];
+    })
+    .join("");
+}
+
+/** What is wrong, and is no problem of a run yet. */
+function warningsOf(object: LockedCronJob, statements: readonly Statement[]): string[] {
+  return [...troublesOf(object), ...doubtsIn(object.spec)]
+    .map(({ message }) => message)
+    .filter((message) => !statements.some(({ details }) => details === message));
+}
+
+function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
+  const { object, now, named } = facts;
+  const forecast = forecastOf(facts, now, named);
+  const which = forecast ? ` (the run of ${shownJobTime(object, forecast.tick)})` : "";
+  const skips = object.status?.skips?.map(({ scheduledTime: time }) => ({
+    first: time,
+    last: time,
+  }));
+  const rows = [
+    ["Next run:", forecastText(forecast, now) + which],
+    ["Skips:", skips && spansText(object, skips)],
+    ["Schedule:", scheduleWords(object)],
+    ["Fleet:", membersText(object)],
+  ] as const;
+  return rows.flatMap(([label, text]) => (text ? [[label, text] as const] : []));
+}
+
+function scheduleWords(object: LockedCronJob): string {
+  const { spec, status } = object;
+  const parsed = parseWritten(object);
+  if (!parsed.ok || (timesFrom(spec) && !status?.resolvedSchedules?.length))
+    return scheduleText(object);
+  const times = parsed.schedule.resolved.map(
+    ({ schedule, timeZone }) => `${inWords(schedule, timeZone)} (${timeZone})`,
+  );
+  const after = spec.after?.length ? `, after ${namesAfter(spec).join(" and ")}` : "";
+  const except = spec.excludes?.length ? ", except on excluded days" : "";
+  return (
+    times.join("; ") + after + (spec.businessDays ? `. ${movesInWords(spec.businessDays)}` : except)
+  );
+}
+
+function requestsText(facts: JobFacts): string {
+  const { object } = facts;
+  const open = shownRequests(facts).filter(isOpenRequest);
+  const lines = open
+    .slice(0, MOST_ROWS)
+    .map(
+      (one) =>
+        wrapped(
+          "  ",
+          `${one.kind} of ${spansText(object, [{ first: one.from, last: one.to }])}: ${progressText(one)}`,
+        ) + wrapped("    ", `To cancel it: ${cancelCommand(object, one.id)}`),
+    );
+  const more = open.length > MOST_ROWS ? `  and ${open.length - MOST_ROWS} more\n` : "";
+  return open.length === 0 ? "" : `Open requests:\n${lines.join("")}${more}`;
+}
+
+function runsText(facts: JobFacts): string {
+  const { object } = facts;
+  const runs = recentRuns(facts).slice(-MOST_ROWS).toReversed();
+  if (runs.length === 0) return "";
+  const rows = runs.map(({ tick, outcome, reason, seconds, count, job = "" }) => [
+    (count === undefined ? "" : `${count} up to `) +
+      shownJobTime(object, tick) +
+      (manualKindOf(object.metadata.name, job) === "trigger" ? " (trigger)" : ""),
+    isLostInRestore(reason) ? "Result unknown" : outcome,
+    seconds === undefined ? "-" : duration(seconds * 1000),
+  ]);
+  const leads = table(rows).split("\n");
+  const width = Math.max(...leads.map(({ length }) => length));
+  const lines = runs.map((run, i) =>
+    wrapped(`  ${leads[i]?.padEnd(width)}   `, endCause(object, run) ?? ""),
+  );
+  return `Last runs:\n${lines.join("")}`;
+}
