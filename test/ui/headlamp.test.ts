@@ -170,8 +170,17 @@ it("lets a person with a role in one namespace add it, and remembers that", asyn
 
 it("shows all namespaces of Headlamp's settings, and names a forbidden one", async () => {
   await using page = await open("#/", addressOfViewer);
-  const settings = JSON.stringify({ allowedNamespaces: [EMPTY, "other"], defaultNamespace: TEAM });
-  await page.evaluate((text) => localStorage.setItem("cluster_settings.main", text), settings);
+  const stored = {
+    cluster_settings: {
+      allowedNamespaces: ["other"],
+      allowedNamespacesSelector: "a=b",
+      defaultNamespace: TEAM,
+    },
+    cluster_allowed_namespaces_selector_cache: { selector: "a=b", namespaces: [EMPTY] },
+  };
+  await page.evaluate((all) => {
+    for (const [key, value] of all) localStorage.setItem(`${key}.main`, JSON.stringify(value));
+  }, Object.entries(stored));
   await page.reload();
   await page.getByRole("link", { name: "first" }).first().waitFor();
   await page.getByText("the jobs in namespace other. You may not read them").waitFor();
