@@ -2,12 +2,14 @@
 import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { EMPTY } from "../../src/domain/history/history.ts";
+import { newLedger } from "../../src/domain/ledger/ledger.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
-import { monthsOf } from "../../src/ui/job/days.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";
 import { planOf } from "../../src/ui/next/plan.ts";
 import { utc } from "../../src/ui/parts/clock.ts";
+import { periodsOfSheet } from "../../src/ui/periods/periods.ts";
+import { sheetAt } from "../../src/ui/periods/sheet.ts";
 import { mainOf } from "../../src/ui/run/sources.ts";
 import { runsOf } from "../../src/ui/runs/runs.ts";
 import { sentenceOf } from "../../src/ui/why/explain.ts";
@@ -21,8 +23,14 @@ const object = { ...aLockedCronJob(), spec: {}, status } as LockedCronJob;
 it("the view of the job has no schedule, and the defaults of the other fields", () => {
   expect(partsOf(object)).toEqual([]);
   expect(timeInWords(NOON + HOUR, NOON, [], utc)).toBe("today 13:00");
-  const days = monthsOf(object, [], NOON).flatMap((month) => month.days);
-  expect(days.filter(({ sign }) => sign !== undefined)).toEqual([]);
+  const records = {
+    object,
+    ledger: newLedger({ owner: "", schedule: "", anchor: NOON }),
+    past: [],
+  };
+  expect(
+    periodsOfSheet(records, sheetAt("Days", NOON, "UTC"), NOON).filter(({ row }) => row),
+  ).toEqual([]);
   const paths = fieldsOf(object.spec).flatMap(({ fields }) => fields.map(({ path }) => path));
   expect(paths).toContain("concurrencyPolicy");
 });

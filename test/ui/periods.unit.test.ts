@@ -5,12 +5,8 @@ import { lineOf } from "../../src/domain/history/past-run.ts";
 import { newLedger } from "../../src/domain/ledger/ledger.ts";
 import { localTime } from "../../src/domain/schedule/at-advice.ts";
 import { batchesOf, batchFlags, retryBatches } from "../../src/ui/actions/batches.ts";
-import {
-  dailyCountsText,
-  periodsOfSheet,
-  ticksWith,
-  type Standing,
-} from "../../src/ui/periods/periods.ts";
+import { dailyCounts } from "../../src/ui/periods/daily-counts.ts";
+import { periodsOfSheet, ticksWith, type Standing } from "../../src/ui/periods/periods.ts";
 import { sheetNamed, unitFor } from "../../src/ui/periods/sheet.ts";
 import { writtenSchedule } from "../../src/ui/runs/schedule.ts";
 import { booksSample } from "../../tools/samples/books.ts";
@@ -89,11 +85,11 @@ describe("the days of a month", () => {
   });
 
   it("keep their counts when their runs have left the history", () => {
-    const { days } = addRuns(
+    const history = addRuns(
       EMPTY,
       pastRuns({ ...SAMPLE, schedule: "@hourly", failsEach: 12 }, 600, NOW).map(lineOf),
     );
-    expect(dailyCountsText(days, [sheetNamed("2027-01-01", BERLIN)!])).toMatch(
+    expect(dailyCounts(history, [sheetNamed("2027-01-01", BERLIN)!])?.text).toMatch(
       /^22 succeeded, 2 failed, .* of work$/,
     );
   });

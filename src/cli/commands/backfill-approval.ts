@@ -63,7 +63,7 @@ function factsToApprove(
         `Then ${nameOf(stage)} runs ${stage.periods.length} of its times, of which ${successesOf(stage)} succeeded before.`,
     ),
     ...(object.status?.openTimes?.count
-      ? [`To repeat only what is not done: ${commandFor(object.metadata, "retry", "--all")}`]
+      ? [`To retry only what is not done: ${commandFor(object.metadata, "retry", "--all")}`]
       : []),
   ].join("\n");
 }

@@ -25,9 +25,9 @@ export const retry: CommandSpec = {
   example: "lockedcron retry report --namespace team --wait",
   details: `Runs its scheduled time again, with the present Job template. It also works if the LockedCronJob is suspended. If another run is active, the new run waits for it, unless concurrencyPolicy is Allow.
 
-It refuses a time that has succeeded, or whose run is still active. To repeat a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.
+It refuses a time that has succeeded, or whose run is still active. For a time that has succeeded, use backfill; with --downstream, it is enough that a later run of that time has failed or was missed, and with --unfinished that the newest one is in doubt. It also refuses a triggered run, a time from before a restore, and without --unfinished a run that may have finished.
 
-With --all, --from, --to or several --run, it repeats the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command.
+With --all, --from, --to or several --run, it retries the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command.
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -38,7 +38,7 @@ ${TIME_DETAILS}`,
       many: true,
       fallback: "the newest run that failed, was stopped or was missed",
     },
-    { name: "all", help: "Repeat all open times." },
+    { name: "all", help: "Retry all open times." },
     ...SPAN_FLAGS,
     {
       name: "unfinished",

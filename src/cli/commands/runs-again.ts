@@ -27,7 +27,7 @@ import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/
 export const PLAN_FLAGS: readonly Flag[] = [
   {
     name: "downstream",
-    help: "Also repeat the times of all jobs after it that depend on these, even if they have succeeded. Each waits for the new result.",
+    help: "Also run the times of all jobs after it that depend on these, even if they have succeeded. Each waits for the new result.",
   },
   { name: "dry-run", help: "Show what would run, and change nothing." },
 ];

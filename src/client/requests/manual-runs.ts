@@ -91,7 +91,7 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
-  const repair = `${openText(count)}, and a trigger repairs none. For that: ${commandFor(object.metadata, "retry", "--all")}`;
+  const repair = `${openText(count)}, and a trigger closes none. For that: ${commandFor(object.metadata, "retry", "--all")}`;
   return [
     ...(isAlone ? [] : [first]),
     ...passes,

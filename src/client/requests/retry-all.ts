@@ -74,7 +74,7 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
       selection,
       span,
       text: [
-        `nothing to repeat${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
+        `nothing to retry${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
         ...notes,
       ].join("\n"),
     };
@@ -108,7 +108,7 @@ function notOpenText(records: Records, tick: number, now: number): string {
   if (!isOpenState(row.state))
     return `${jobTime(object, tick)} is not open. Its state is ${row.state}.`;
   throw new Refusal(
-    `--run: ${jobTime(object, tick)} is older than the list of open times. Repeat it alone: ${commandFor(object.metadata, "retry", "--run", jobTime(object, tick))}`,
+    `--run: ${jobTime(object, tick)} is older than the list of open times. Retry it alone: ${commandFor(object.metadata, "retry", "--run", jobTime(object, tick))}`,
   );
 }
 

@@ -61,13 +61,15 @@ export function Grid() {
 /** Whether everything is well, before all else. */
 function Summary({ rows }: { rows: readonly Row[] }) {
   const wrong = rows.filter(({ problem }) => problem !== undefined).length;
+  const isPartial = useCluster().jobs.gaps.value.length > 0;
   if (rows.length === 0) return <h1>No jobs</h1>;
   const what = rows.length === 1 ? "1 job" : `${rows.length} jobs`;
   return (
-    <h1 class="summary">
+    <h1>
       {wrong === 0
-        ? `All is well: ${what}`
+        ? `${isPartial ? "No problem in" : "All is well:"} ${what}`
         : `${wrong} of ${what} ${wrong === 1 ? "needs" : "need"} attention`}
+      {isPartial && ", and some are not read"}
     </h1>
   );
 }

@@ -3,7 +3,7 @@ import { duration } from "../../base/text.ts";
 import { Chart, type Line } from "../parts/chart.tsx";
 import { durationsOf } from "./durations.ts";
 
-export function DurationChart({ lines }: { lines: readonly string[] }) {
+export function DurationChart({ lines, timeZone }: { lines: readonly string[]; timeZone: string }) {
   const found = useMemo(() => durationsOf(lines), [lines]);
   const chart = useMemo(() => linesIn(found?.unit ?? ""), [found?.unit]);
   if (found === undefined) return null;
@@ -17,7 +17,12 @@ export function DurationChart({ lines }: { lines: readonly string[] }) {
       <h2>How long runs take</h2>
       <p>{words}.</p>
       {data[0].length > 1 && (
-        <Chart label={`How long each run took. ${words}.`} data={data} lines={chart} />
+        <Chart
+          label={`How long each run took. ${words}.`}
+          data={data}
+          lines={chart}
+          timeZone={timeZone}
+        />
       )}
     </section>
   );

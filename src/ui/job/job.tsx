@@ -9,6 +9,7 @@ import { JobActions } from "../actions/actions.tsx";
 import { currentOf, useCluster } from "../cluster/cluster.ts";
 import { Slots } from "../locks/slots.tsx";
 import { Boundary } from "../parts/boundary.tsx";
+import { knownZone } from "../parts/time.tsx";
 import { PeriodCalendar } from "../periods/calendar.tsx";
 import { Requests } from "../requests/requests.tsx";
 import { useRecords, useRuns } from "../runs/use-runs.ts";
@@ -57,7 +58,7 @@ export function Job({ object }: { object: LockedCronJob }) {
       {object.spec.lock?.semaphores && (
         <Slots only={semaphoresOf(object).map(({ name }) => name)} />
       )}
-      <DurationChart lines={runs} />
+      <DurationChart lines={runs} timeZone={knownZone(object)} />
       <Spec object={object} />
     </div>
   );

@@ -1,8 +1,9 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import Plot from "uplot";
+import { loadZone } from "../../domain/schedule/zone.ts";
 import { STEPS, timeLabels } from "./axis.ts";
-import { here } from "./clock.ts";
-import { timeText } from "./time.tsx";
+import type { OffsetAt } from "./clock.ts";
+import { zonedTimeText } from "./time.tsx";
 
 export interface Line {
   readonly name: string;
@@ -20,12 +21,13 @@ interface ChartProps {
   /** Seconds since the epoch, then the values of each line. */
   readonly data: Plot.AlignedData;
   readonly lines: readonly Line[];
+  readonly timeZone: string;
 }
 
 const HEIGHT = 200;
 
 /** Values over time. */
-export function Chart({ label, data, lines }: ChartProps) {
+export function Chart({ label, data, lines, timeZone }: ChartProps) {
   const place = useRef<HTMLDivElement>(null);
   useLayoutEffect(() => {
     const element = place.current;
@@ -34,7 +36,7 @@ export function Chart({ label, data, lines }: ChartProps) {
     let plot: Plot | undefined;
     const draw = (): void => {
       plot?.destroy();
-      plot = new Plot(optionsOf(element, lines), data, element);
+      plot = new Plot(optionsOf(element, lines, timeZone), data, element);
     };
     const observer = new ResizeObserver(() =>
       plot?.setSize({ width: element.clientWidth, height: HEIGHT }),
@@ -47,11 +49,13 @@ export function Chart({ label, data, lines }: ChartProps) {
       observer.disconnect();
       plot?.destroy();
     };
-  }, [data, lines]);
+  }, [data, lines, timeZone]);
   return <div ref={place} role="img" aria-label={label} />;
 }
 
-function optionsOf(element: HTMLElement, lines: readonly Line[]): Plot.Options {
+function optionsOf(element: HTMLElement, lines: readonly Line[], timeZone: string): Plot.Options {
+  const loaded = loadZone(timeZone);
+  const clock: OffsetAt = (ms) => (loaded.ok ? 1_000 * loaded.zone.spanAt(ms / 1_000).offset : 0);
   /** A canvas does not know the variables of the page, nor light-dark(). */
   const probe = element.appendChild(document.createElement("i"));
   const colourOf = (name: string): string => {
@@ -70,7 +74,7 @@ function optionsOf(element: HTMLElement, lines: readonly Line[]): Plot.Options {
         ...axis,
         incrs: STEPS,
         space: 70,
-        values: (_, marks, _axis, _space, step) => timeLabels(marks, step, here),
+        values: (_, marks, _axis, _space, step) => timeLabels(marks, step, clock),
       },
       {
         ...axis,
@@ -82,7 +86,10 @@ function optionsOf(element: HTMLElement, lines: readonly Line[]): Plot.Options {
       },
     ],
     series: [
-      { label: "Time", value: (_, at) => (at === null ? "–" : timeText(1_000 * at)) },
+      {
+        label: "Time",
+        value: (_, at) => (at === null ? "–" : zonedTimeText(1_000 * at, timeZone)),
+      },
       ...lines.map(({ name, colour, isPoints, text }): Plot.Series => ({
         label: name,
         stroke: colourOf(colour),

@@ -35,9 +35,14 @@ export function PeriodCalendar({ object }: { object: LockedCronJob }) {
 function Sheets({ kept }: { kept: KeptRecords }) {
   const { object, ledger } = kept;
   const [now, zone] = [useSlowNow(), knownZone(object)];
-  // The sheet stays when its last open time is closed.
-  const [start] = useState(() => shownRanges(ledger).map(lastOf).at(-1) ?? now);
   const [unit] = useState(() => unitFor(writtenSchedule(object), now));
+  // The sheet stays when its last open time is closed.
+  const [start] = useState(
+    () =>
+      shownRanges(ledger).map(lastOf).at(-1) ??
+      (unit === "Months" ? kept.past.at(-1)?.tick : undefined) ??
+      now,
+  );
   const { query } = view.value;
   const name = query.get("periods") ?? query.get("day")?.slice(0, "2026-12".length) ?? "";
   const sheet = useMemo(() => sheetNamed(name, zone) ?? sheetAt(unit, start, zone), [name, zone]);
@@ -91,7 +96,7 @@ function Sheets({ kept }: { kept: KeptRecords }) {
       {refusal === undefined ? (
         <>
           <div>
-            <SheetCells key={sheet.name} {...{ sheet, periods, chosen, choose, now }} />
+            <SheetCells key={sheet.name} {...{ kept, sheet, periods, chosen, choose, now }} />
             <p class="hint">
               By scheduled time in {zone}. Choose {sheet.unit.toLowerCase()} for details and
               actions.

@@ -1,17 +1,21 @@
 /** The cells of a sheet. A tap chooses one or takes it back, and the shift key chooses all up to it. */
 import { useState } from "preact/hooks";
 import { Mark } from "../parts/mark.tsx";
+import { dailyCounts } from "./daily-counts.ts";
 import {
   countsOf,
   isComing,
+  recordsBegin,
   STANDINGS,
   standingText,
   type JobPeriod,
   type Standing,
 } from "./periods.ts";
 import { isWithin, type Sheet, type Slot, type Unit } from "./sheet.ts";
+import type { KeptRecords } from "./use-kept.ts";
 
 export interface SheetProps {
+  readonly kept: KeptRecords;
   readonly sheet: Sheet;
   readonly periods: readonly JobPeriod[];
   /** In the order of the taps. */
@@ -22,8 +26,16 @@ export interface SheetProps {
 const COLUMNS: Readonly<Record<Unit, number>> = { Hours: 6, Days: 7, Months: 4 };
 const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-export function SheetCells({ sheet, periods, chosen, choose, now }: SheetProps & { now: number }) {
+export function SheetCells({
+  kept,
+  sheet,
+  periods,
+  chosen,
+  choose,
+  now,
+}: SheetProps & { now: number }) {
   const { slots, unit, blanks } = sheet;
+  const begin = recordsBegin(kept);
   // The Tab key reaches one cell, and the arrow keys the others.
   const [focused, setFocused] = useState(0);
   const isChosen = (slot: Slot): boolean => chosen.some(({ from }) => isWithin(slot, from));
@@ -65,7 +77,11 @@ export function SheetCells({ sheet, periods, chosen, choose, now }: SheetProps &
         const own = periods.filter(({ tick }) => isWithin(slot, tick));
         const counts = countsOf(own);
         const [standing] = counts[0] ?? [];
-        const words = [slot.title, counts.map(standingText).join(", ")].filter(Boolean).join(": ");
+        const older =
+          standing === undefined && slot.to < begin ? dailyCounts(kept, [slot]) : undefined;
+        const words = [slot.title, older?.text, counts.map(standingText).join(", ")]
+          .filter(Boolean)
+          .join(": ");
         return (
           <button
             key={slot.name}
@@ -83,6 +99,7 @@ export function SheetCells({ sheet, periods, chosen, choose, now }: SheetProps &
             <b>{slot.label}</b>
             <small data-figure={figureOf(own, counts[0]) || undefined}>
               {standing && <Mark state={STANDINGS[standing].mark} />}
+              {older && <Mark state={older.sign} />}
             </small>
           </button>
         );

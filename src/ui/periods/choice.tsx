@@ -4,7 +4,7 @@ import { shownJobTime } from "../../client/time/local.ts";
 import { isInFleet } from "../../client/view/fleet.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { isAccountedFor } from "../../client/view/periods.ts";
-import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { needsEachTime } from "../../domain/open-times/list.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
@@ -17,10 +17,10 @@ import { Cells } from "../job/cells.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { useRuns } from "../runs/use-runs.ts";
 import type { SheetProps } from "./cells.tsx";
+import { dailyCounts } from "./daily-counts.ts";
 import { PeriodList } from "./list.tsx";
 import {
   countsOf,
-  dailyCountsText,
   recordsBegin,
   STANDINGS,
   standingText,
@@ -31,13 +31,7 @@ import { ProofButton } from "./proof.tsx";
 import { isWithin, type Slot } from "./sheet.ts";
 import type { KeptRecords } from "./use-kept.ts";
 
-export function Choice({
-  kept,
-  sheet,
-  periods: all,
-  chosen,
-  choose,
-}: SheetProps & { kept: KeptRecords }) {
+export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps) {
   const { object } = kept;
   const { client } = useCluster();
   const hasChoice = chosen.length > 0;
@@ -55,7 +49,7 @@ export function Choice({
       <div class="title">
         <h3>
           {!hasChoice
-            ? verdictOf(periods)
+            ? verdictOf(periods, sheet.from < recordsBegin(kept))
             : first === last
               ? first.title
               : `${slots.length} chosen`}
@@ -75,6 +69,12 @@ export function Choice({
         {hasChoice && periods.length === 0 && "No period is recorded or planned."}
       </p>
       <Gaps kept={kept} slots={slots} />
+      {hasTimes && !needsEachTime(object.spec) && ticksWith(periods, "open").length > 0 && (
+        <p class="hint">
+          Without Queue or catchUp.policy All, these are no longer reported as a problem after a
+          later success.
+        </p>
+      )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>
         {hasTimes && mayChange(client, object.metadata.namespace) && (
           <Buttons {...{ kept, periods, hasChoice }} />
@@ -101,26 +101,25 @@ export function Choice({
   );
 }
 
-function verdictOf(periods: readonly JobPeriod[]): string {
+function verdictOf(periods: readonly JobPeriod[], isPart: boolean): string {
   const rows = periods.flatMap(({ row }) => row ?? []);
   if (rows.length === 0) return "No period is recorded";
-  return `${rows.filter(isAccountedFor).length} of ${rows.length} done once or closed`;
+  return `${rows.filter(isAccountedFor).length} of ${rows.length}${isPart ? " recorded" : ""} done once or closed`;
 }
 
 /** What the counts above it leave out. */
 function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
-  const { object, ledger, days } = kept;
+  const { object, ledger } = kept;
   const begin = recordsBegin(kept);
   const older = slots.filter(({ from }) => from < begin);
-  const counts = dailyCountsText(days, older);
-  const isCut = older.length > 0 && kept.past.length >= MAX_PAST_RUNS;
+  const counts = dailyCounts(kept, older);
   const unknown = slots.map((slot) => unknownIn(ledger, slot)).find(Boolean);
   return (
     <>
       {older.length > 0 && (
         <p class="hint">
           The records of single periods begin on {shownJobTime(object, begin)}.
-          {isCut && counts !== "" && ` Runs by the UTC day of their start: ${counts}.`}
+          {counts && ` Runs by the UTC day of their start: ${counts.text}.`}
         </p>
       )}
       {unknown && <p class="broken">{unknownTimesText(object, unknown)}</p>}
@@ -154,6 +153,7 @@ function Buttons({
     />
   );
   if (!hasChoice) return retry;
+  const undone = ticksWith(periods, "open", "doubt");
   const coming = periods.filter(({ tick }) => isUndecided(ledger, tick));
   const past = periods.filter(({ row }) => row);
   const [from, to] = [past[0]?.tick, past.at(-1)?.tick];
@@ -163,14 +163,17 @@ function Buttons({
       {resolveButton(
         object,
         "Confirm",
-        ticksWith(periods, "open", "doubt", "repeated", "dropped", "unknown"),
+        undone.length > 0 ? undone : ticksWith(periods, "repeated", "dropped", "unknown"),
       )}
-      {resolveButton(object, "GiveUp", ticksWith(periods, "open", "doubt"))}
+      {resolveButton(object, "GiveUp", undone)}
       {resolveButton(object, "Skip", ticksWith(coming, "planned", "suspended", "waiting"))}
       {resolveButton(object, "Unskip", ticksWith(coming, "skipped"))}
       {from !== undefined &&
         to !== undefined &&
-        askButton("Backfill", <Backfill {...{ object, from, to }} />)}
+        askButton(
+          from === to ? "Backfill" : "Backfill the range",
+          <Backfill {...{ object, from, to }} />,
+        )}
     </>
   );
 }

@@ -1,13 +1,11 @@
 /** The past and coming periods of a sheet, and what a cell says of several. Pure. */
-import { duration } from "../../base/text.ts";
 import { comingTimes } from "../../client/view/coming-times.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
 import { openBackfills } from "../../client/view/requests.ts";
-import { OUTCOMES } from "../../domain/history/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
-import type { Sheet, Slot } from "./sheet.ts";
+import type { Sheet } from "./sheet.ts";
 
 /** A cell shows the first of these that one of its periods has. */
 export const STANDINGS = {
@@ -115,20 +113,3 @@ export const standingText = ([standing, count]: [Standing, number]): string =>
 
 export const ticksWith = (periods: readonly JobPeriod[], ...standings: Standing[]): number[] =>
   periods.filter(({ standing }) => standings.includes(standing)).map(({ tick }) => tick);
-
-/**
- * Such as `58 succeeded, 2 failed, 3 h of work`; empty without a run.
- * @param days of the history, which counts a run for the UTC day of its start
- */
-export function dailyCountsText(days: readonly string[], slots: readonly Slot[]): string {
-  const lines = days.filter((line) => slots.some(({ name }) => line.startsWith(name)));
-  const sumOf = (column: number): number =>
-    lines.reduce((sum, line) => sum + Number(line.split(",")[column + 1] ?? 0), 0);
-  const seconds = sumOf(OUTCOMES.length);
-  return [
-    ...OUTCOMES.flatMap((outcome, i) =>
-      sumOf(i) > 0 ? `${sumOf(i)} ${outcome.toLowerCase()}` : [],
-    ),
-    ...(seconds > 0 ? [`${duration(1_000 * seconds)} of work`] : []),
-  ].join(", ");
-}
