@@ -94,8 +94,8 @@ function problems(facts: JobFacts): Headline {
     state.problems.map((problem) => problemStatement(facts, problem)),
     ({ sentence }) => sentence,
   );
-  const statements = [...same.values()].map((group) =>
-    group.reduce((first, next) => ({ ...first, actions: [...first.actions, ...next.actions] })),
+  const statements = [...same.values()].flatMap((group) =>
+    group[0] ? { ...group[0], actions: group.flatMap(({ actions }) => actions) } : [],
   );
   return { tone: "Problem", title, statements };
 }
