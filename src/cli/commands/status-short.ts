@@ -64,7 +64,7 @@ function readableTime(ms: number, now: number, zone = "UTC"): string {
 }
 
 /** A command with the rest of its text, a time, or a word. */
-const UNBROKEN = /(?:lockedcron|kubectl) .*|\w{3} \d+ \w{3}(?: \d+)?, \S+|\S+/g;
+const UNBROKEN = /(?:lockedcron|kubectl) .*|\(?\w{3} \d+ \w{3}(?: \d+)?, \S+|\S+/g;
 
 /** Lines of others' text stay indented, so that none passes for one of ours. */
 function wrapped(lead: string, text: string): string {
@@ -105,6 +105,7 @@ function warningsOf(object: LockedCronJob, statements: readonly Statement[]): st
 
 function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
   const { object, now, named } = facts;
+  const isOld = facts.state.problems[0]?.effect === "Unattended";
   const forecast = forecastOf(facts, now, named);
   const which = forecast ? ` (the run of ${shownJobTime(object, forecast.tick)})` : "";
   const skips = object.status?.skips?.map(({ scheduledTime: time }) => ({
@@ -112,7 +113,7 @@ function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
     last: time,
   }));
   const rows = [
-    ["Next run:", forecastText(forecast, now) + which],
+    ["Next run:", !isOld && forecastText(forecast, now) + which],
     ["Skips:", skips && spansText(object, skips)],
     ["Schedule:", scheduleWords(object)],
     ["Fleet:", membersText(object)],
@@ -151,6 +152,8 @@ function requestsText(facts: JobFacts): string {
   return open.length === 0 ? "" : `Open requests:\n${lines.join("")}${more}`;
 }
 
+const KINDS: Readonly<Record<string, string>> = { trigger: " (trigger)", retry: " (further try)" };
+
 function runsText(facts: JobFacts): string {
   const { object } = facts;
   const runs = recentRuns(facts).slice(-MOST_ROWS).toReversed();
@@ -158,7 +161,7 @@ function runsText(facts: JobFacts): string {
   const rows = runs.map(({ tick, outcome, reason, seconds, count, job = "" }) => [
     (count === undefined ? "" : `${count} up to `) +
       shownJobTime(object, tick) +
-      (manualKindOf(object.metadata.name, job) === "trigger" ? " (trigger)" : ""),
+      (KINDS[manualKindOf(object.metadata.name, job) ?? ""] ?? ""),
     isLostInRestore(reason) ? "Result unknown" : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);

@@ -95,7 +95,8 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
       return [retry, ...toSee(on)];
     }
   }
-  return [...inFleet(object, reason), ...toSee(on)];
+  const isItself = on?.kind === KIND && on.name === metadata.name;
+  return [...inFleet(object, reason), ...(isItself ? [] : toSee(on))];
 }
 
 /** What has to be mended before a missed run can be repeated. Its record has the reason, but not what it waited on. */

@@ -159,13 +159,15 @@ export function waitStatement({ object, now, named }: JobFacts, wait: WaitingSta
   const cause = causeOfWait(wait);
   const root = failedBefore(wait, named);
   const behind = root === undefined ? "" : ` Before it, ${root.name} has not succeeded.`;
+  // An active run has a statement of its own, with its log.
+  const target = object.status?.active?.some(({ name }) => name === on.name) ? undefined : on;
   const upstream = reason === Reason.UpstreamFailed ? named?.(on.name)?.object : undefined;
   return {
     reason,
     sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${waitEnd(object, wait)}`,
     details: message,
     needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
-    actions: upstreamChoices(upstream, now) ?? actionsFor(object, { ...cause, on: root ?? on }),
+    actions: upstreamChoices(upstream, now) ?? actionsFor(object, { ...cause, on: root ?? target }),
   };
 }
 

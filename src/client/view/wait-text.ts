@@ -23,6 +23,8 @@ export function blockerText(
   const { reason, on, holders = [], lacks } = wait;
   if (reason === Reason.JobAlreadyActive) return "another run of this job is still active";
   if (reason === Reason.Replaced) return "the run that it replaces is being stopped";
+  if (reason === Reason.RetryDelay) return "the delay between tries is not over";
+  if (reason === Reason.Suspended) return "the job is suspended";
   if (reason === Reason.NotDue) return "its time is still to come";
   if (reason === Reason.OtherCluster) {
     const other = activeIn(object);
