@@ -49,6 +49,16 @@ it.each<[string, string, LockedCronJob]>([
     `The run of ${at(NOON - HOUR)} succeeded.`,
     jobWith({ decisions: [success(NOON - HOUR)] }),
   ],
+  [
+    "Last run stopped",
+    `${at(NOON - HOUR)} was stopped by a person.`,
+    jobWith({
+      decisions: [
+        success(NOON),
+        { ...success(NOON - HOUR), outcome: "Stopped", reason: "StopRequested" },
+      ],
+    }),
+  ],
   ["Idle", "No result of a run is known.", jobWith({})],
   ["Waiting", "load has not finished a run that this one needs.", jobWith({ waiting: [WAIT] })],
   [

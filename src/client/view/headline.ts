@@ -144,10 +144,12 @@ function suspended({ object, now }: JobFacts): Headline {
   const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
   if (suspension === undefined) return { tone: "Idle", title, statements: [] };
   const sentence = `The job is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
+  const ready = conditionOf(object, "Ready");
+  const details = ready?.reason === reason ? ready.message : undefined;
   return {
     tone: "Idle",
     title,
-    statements: [plain(reason, sentence, actionsFor(object, { reason }))],
+    statements: [{ reason, sentence, details, actions: actionsFor(object, { reason }) }],
   };
 }
 
@@ -202,7 +204,8 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
     past.findLast((run) => hasStarted(run) && !isResolution(run)),
   ];
   const isCurrent = isDone(newest) && tick >= parseTime(lastScheduleTime);
-  const isNews = last && last.tick !== tick && (!isDone(newest) || last.tick > tick);
+  const isStopped = last !== undefined && times.get(last.tick)?.state === "Stopped";
+  const isNews = last && last.tick !== tick && (isStopped || !isDone(newest) || last.tick > tick);
   const runs = [isNews && last, newest?.line]
     .flatMap((run) => run || [])
     .toSorted((a, b) => b.tick - a.tick);
@@ -233,7 +236,9 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   if (standsBack(object) !== undefined || endsElsewhere(object))
     return headline("Idle", "Runs elsewhere", unknown);
   const outcome =
-    runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told;
+    isStopped && isDone(newest)
+      ? "Stopped"
+      : (runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told);
   if (outcome === "Succeeded")
     return headline(
       "Healthy",
