@@ -7,7 +7,7 @@ import { backlogOf, listTimes, withListed, type Backlog } from "../../domain/led
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { NO_TIMES, specText, type Schedule } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { stoppedUntil } from "../../domain/suspend/pause.ts";
+import { isStopped, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { hasHiddenMoves, isMoved, movedTimeOf } from "./moved.ts";
 import { knownLedger } from "./requests.ts";
 import { hasHiddenTimes, writtenTimes, type Seen } from "./runs.ts";
@@ -82,7 +82,7 @@ export function knownTimes(seen: Seen, now: number, named?: SeenNamed): KnownTim
     return { ...shared, from: now, schedule: NO_TIMES };
   if (!isHidden(object) && ledger?.schedule === specText(object.spec))
     return { ...shared, ...backlogOf(ledger, written) };
-  const told = toldTimes(seen, written);
+  const told = toldTimes(object, written, ticksFrom(knownLedger(chain.at(-1) ?? seen)));
   const from = decidedUpTo(seen, written, [...told.keys()][0], now);
   if (!isHidden(object)) return { ...shared, from, schedule: written };
   const schedule = withTold(object, { from, schedule: written }, told, now);
@@ -101,15 +101,13 @@ function chainOf(seen: Seen, named: SeenNamed | undefined): Seen[] {
 }
 
 /** The time that waits and the next ones of the status, each with the moment at which it is due. */
-function toldTimes(seen: Seen, written: Schedule): Map<number, number> {
-  const { object } = seen;
+function toldTimes(object: LockedCronJob, written: Schedule, decided: number): Map<number, number> {
   const { nextScheduleTime, movedTimes } = object.status ?? {};
   const next = object.status?.nextScheduleTimes ?? [nextScheduleTime ?? []].flat();
   const told = new Map<number, number>();
   const waiting = parseTime(scheduledWait(object)?.scheduledTime);
   if (waiting > 0)
     told.set(waiting, parseTime(movedTimeOf(object, waiting)) || written.dueAt(waiting));
-  const decided = ticksFrom(knownLedger(seen));
   for (const [i, due] of next.map((time) => parseTime(time)).entries()) {
     const unmoved = parseTime(movedTimes?.at(i - next.length)?.scheduledTime);
     const tick = written.lastDue(decided, due) ?? due;
@@ -133,7 +131,9 @@ function decidedUpTo(
   const least = ledger?.lastTick ?? parseTime(object.status?.lastScheduleTime);
   if (first !== undefined && step > 0)
     return Math.max(least, first - step * Math.max(1, Math.ceil((first - now) / step)));
-  const due = written.lastDue(recorded, now) ?? recorded;
+  // A time that has passed may have moved into a suspension, and then the status does not have it.
+  const mayBeOpen = hasHiddenMoves(object) && isStopped(object, object.status, now);
+  const due = (mayBeOpen ? null : written.lastDue(recorded, now)) ?? recorded;
   return Math.max(least, Math.min(due, (first ?? Infinity) - 1));
 }
 
@@ -149,7 +149,9 @@ function withTold(
 ): Schedule {
   const stopped = stoppedUntil(object, object.status, now);
   const last = Math.max(from, ...told.keys());
-  const end = stopped === Infinity ? last : (schedule.lastDue(from, stopped ?? now) ?? from);
+  // With businessDays, a calendar takes no time away. So each one before the next ones is due by the end of the suspension.
+  const isWhole = stopped === Infinity || isMoved(object);
+  const end = isWhole ? last : (schedule.lastDue(from, stopped ?? now) ?? from);
   const hasGap = stopped !== undefined || scheduledWait(object) !== undefined;
   const oldest = schedule.lastFire(from, end, MOST_UNTOLD) ?? schedule.next(from);
   const untold = hasGap ? listTimes(schedule, oldest, { to: end }) : [];
@@ -157,6 +159,8 @@ function withTold(
   return withListed(list, Math.max(last, end), {
     ...schedule,
     isMoved: isMoved(object),
-    dueAt: (tick) => told.get(tick) ?? schedule.dueAt(tick),
+    dueAt: (tick) =>
+      told.get(tick) ??
+      Math.min(schedule.dueAt(tick), tick <= end ? (stopped ?? now) - 1 : Infinity),
   });
 }

@@ -41,6 +41,11 @@ export interface Forecast {
   readonly isUnsure?: true;
 }
 
+/** What makes the forecast of a job more exact, as far as the reader may see it. */
+export interface Surroundings extends Pick<Seen, "ledger"> {
+  named?: SeenNamed | undefined;
+}
+
 /** undefined if no run is planned. */
 export function forecastOf(seen: Seen, now: number, named?: SeenNamed): Forecast | undefined {
   return plainForecast(seen, now) ?? forecastsIn(knownJob(seen, now, named), 1)[0];
@@ -50,19 +55,36 @@ export function forecastOf(seen: Seen, now: number, named?: SeenNamed): Forecast
 export const forecastsOf = (seen: Seen, now: number, most: number, named?: SeenNamed): Forecast[] =>
   forecastsIn(knownJob(seen, now, named), most);
 
-/** The status has the answer if nothing waits or is left out. That saves reading the schedule. */
-export function plainForecast(seen: Seen, now: number): Forecast | undefined {
+/** Nothing waits or is left out, so the next runs are those of the schedule. */
+export function isOnSchedule(seen: Seen, now: number): boolean {
   const { object, ledger } = seen;
-  const { spec, status = {} } = object;
-  const tick = parseTime(nextScheduledTime(object));
-  const isPlain =
-    tick > (ledger?.lastTick ?? 0) &&
-    (spec.after ?? status.waiting ?? ledger?.retries ?? clusterPauseEnd(seen)) === undefined &&
-    !spec.jitterSeconds &&
+  const { spec, status } = object;
+  return (
+    (spec.after ?? status?.waiting ?? ledger?.retries ?? clusterPauseEnd(seen)) === undefined &&
     !isStopped(object, status, now) &&
-    !skipsOf(seen).includes(tick) &&
-    standsBack(object) === undefined;
-  return isPlain ? { tick, at: parseTime(status.nextScheduleTime), source: "Schedule" } : undefined;
+    skipsOf(seen).length === 0 &&
+    standsBack(object) === undefined
+  );
+}
+
+/** For most jobs the status has the answer, which saves reading the schedule. */
+function plainForecast(seen: Seen, now: number): Forecast | undefined {
+  const { object, ledger } = seen;
+  const [tick, at] = [
+    parseTime(nextScheduledTime(object)),
+    parseTime(object.status?.nextScheduleTime),
+  ];
+  if (tick <= (ledger?.lastTick ?? 0) || !isOnSchedule(seen, now)) return undefined;
+  if (!object.spec.jitterSeconds) return { tick, at, source: "Schedule" };
+  if (at <= now) return undefined;
+  return {
+    // The status has the time only with its jitter, and a list that is sorted needs no other.
+    get tick(): number {
+      return forecastsOf(seen, now, 1)[0]?.tick ?? tick;
+    },
+    at,
+    source: "Schedule",
+  };
 }
 
 /** As forecastsOf. */
@@ -121,8 +143,11 @@ function scheduledRuns(job: KnownJob, most: number): Prospect[] {
       runs.push(latest(run, { ...run, at: free, isUnsure }));
     // In a queue, the later times wait until this one has started or is given up.
     if (startsAll(job)) free = Math.max(free, run.givesUpAt ?? run.at);
-    tick = free === Infinity ? null : timeAfter(job, run);
+    tick = timeAfter(job, run);
   }
+  // The search has ended before the schedule has.
+  if (tick !== null && runs.length === 0)
+    return [{ ...scheduledProspect(job, tick), is: "starts", isUnsure: true }];
   return runs;
 }
 
@@ -149,6 +174,7 @@ const FORESEEN: readonly string[] = [
   Reason.ClusterPaused,
   Reason.RetryDelay,
   Reason.NotDue,
+  Reason.ScheduleGoesFirst,
   Reason.UpstreamPending,
   Reason.UpstreamFailed,
 ];

@@ -6,15 +6,18 @@ import { decisionsOf } from "../../../api/deprecated.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { parseTime } from "../../../base/text.ts";
-import { neededUpTo } from "../../../domain/after/needs.ts";
+import { timesFrom } from "../../../domain/after/graph.ts";
+import { neededUpTo, needsPeriods } from "../../../domain/after/needs.ts";
 import { DEFAULT_WAIT_SECONDS } from "../../../domain/after/upstream.ts";
 import { backlogRuleOf, catchUpOf, lastStartOf } from "../../../domain/gates/lateness.ts";
-import { endOf } from "../../../domain/history/past-run.ts";
-import { dueAfter } from "../../../domain/ledger/backlog.ts";
+import { kindOfMiss } from "../../../domain/history/misses.ts";
+import { endOf, isSkippedByPerson } from "../../../domain/history/past-run.ts";
+import { dueAfter, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfSchedule } from "../../../domain/ledger/retries.ts";
 import { isLeftOut } from "../../../domain/open-times/outcome.ts";
+import { NO_TIMES } from "../../../domain/schedule/index.ts";
 import { scheduledWait } from "../coming-times.ts";
-import { openRuns } from "../runs.ts";
+import { hasCalendar, openRuns } from "../runs.ts";
 import { latest, type KnownJob, type Prospect, type Start } from "./job.ts";
 
 type After = NonNullable<LockedCronJobSpec["after"]>[number];
@@ -25,17 +28,17 @@ export const MOST_STEPS = 200;
 export const startsAll = ({ object }: KnownJob): boolean => catchUpOf(object.spec) === "All";
 
 /** The times up to the answer are past their deadline at `at`, or beyond the limit of a queue. */
-export function expiredUpTo(job: KnownJob, at: number): number {
+function expiredUpTo(job: KnownJob, at: number): number {
   const { object, schedule, countsFrom: from } = job;
   const allowedMs = lastStartOf({ owner: object, schedule: undefined }, { tick: 0 });
-  const late = allowedMs === Infinity ? null : schedule.lastDue(from, at - allowedMs - 1);
+  const late = allowedMs === Infinity ? null : schedule.lastDue(from, at - allowedMs);
   const due = startsAll(job) ? schedule.lastDue(from, at) : null;
   const surplus = due && schedule.lastFire(from, due, backlogRuleOf(object.spec).limit);
   return Math.max(late ?? from, surplus ?? from);
 }
 
 /** The time that starts at `at` in place of this one: the newest that is due, and for which the jobs before it have succeeded. */
-export function newerTime(job: KnownJob, tick: number, at: number): number | undefined {
+function newerTime(job: KnownJob, tick: number, at: number): number | undefined {
   if (startsAll(job)) return undefined;
   const own = upstreamsFor(job, tick);
   const isReady = (one: Prospect, i: number): boolean =>
@@ -56,23 +59,63 @@ export function scheduledProspect(job: KnownJob, tick: number): Prospect {
   return known;
 }
 
-function decide(job: KnownJob, tick: number): Prospect {
+/** A calendar may make a period longer, and then its run needs more times of another job. */
+const hasHiddenPeriods = ({ object }: KnownJob): boolean =>
+  hasCalendar(object) && needsPeriods(object, undefined);
+
+/** When the schedule comes to a time. In a queue, that is after the oldest one has started or is given up. */
+function turnOf(job: KnownJob, tick: number): Start {
+  const { schedule, countsFrom, resumed } = job;
   const own = latest<Start>(
-    { at: job.schedule.dueAt(tick), isUnsure: !job.isSure(tick) },
-    job.resumed,
+    { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || hasHiddenPeriods(job) },
+    resumed,
   );
+  const oldest = (job.object.spec.after && startsAll(job) && schedule.next(countsFrom)) || tick;
+  const { givesUpAt = 0 } = oldest < tick ? scheduledProspect(job, oldest) : {};
+  return givesUpAt > own.at ? { ...own, at: givesUpAt, isUnsure: true } : own;
+}
+
+function decide(job: KnownJob, tick: number): Prospect {
+  const own = turnOf(job, tick);
   if (tick <= job.countsFrom || job.isSkipped(tick)) return { ...own, tick, is: "leftOut" };
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
   const [first, ...others] = [...before, own];
-  const start = { ...latest<Start & Partial<Prospect>>(first, ...others), tick };
-  const lost = before.find(({ is }) => is !== "starts");
+  const start = { ...latest<Start>(first, ...others), tick };
+  const [lost] = before.filter(({ is }) => is !== "starts").toSorted((a, b) => a.at - b.at);
   if (lost?.is === "leftOut" || newerTime(job, tick, lost ? own.at : start.at) !== undefined)
-    return { ...start, is: "leftOut" };
-  const deadline = lastStartOf({ owner: job.object, schedule: { ok: true, ...job } }, { tick });
-  if (lost !== undefined || tick <= expiredUpTo(job, start.at))
-    return { ...start, is: "failed", at: Math.max(own.at, Math.min(start.at, deadline)) };
-  const isOver = (start.givesUpAt ?? Infinity) <= own.at;
-  return isOver ? { ...own, tick, is: "failed" } : { ...start, is: "starts" };
+    return { ...(lost ? latest<Start>(lost, own) : start), tick, is: "leftOut" };
+  const isLost = lost !== undefined || tick <= expiredUpTo(job, start.at);
+  const newest = job.schedule.lastDue(tick, start.at) ?? tick;
+  // A calendar may exclude the times that would push this one out of the queue.
+  if (isLost && !lost && !job.isSure(newest) && start.at < deadlineOf(job, tick))
+    return { ...start, is: "starts", isUnsure: true };
+  // Of several jobs, the one that ends the wait first counts.
+  const end = Math.min(
+    isLost ? (lost ?? start).at : Infinity,
+    ...before.flatMap((one) => one.givesUpAt ?? []),
+  );
+  if (end === Infinity) return { ...start, is: "starts" };
+  const expiry = expiryOf(job, tick);
+  const [at, isLate] = [Math.max(own.at, Math.min(end, expiry)), expiry <= Math.max(end, own.at)];
+  if (isLost) return { ...start, is: "failed", at, isLate, givesUpAt: at };
+  return at > own.at
+    ? { ...start, is: "starts", isLate, givesUpAt: at }
+    : { ...own, tick, is: "failed", isLate };
+}
+
+const deadlineOf = ({ object, schedule }: KnownJob, tick: number): number =>
+  lastStartOf({ owner: object, schedule: { ok: true, schedule } }, { tick });
+
+/** The inverse of expiredUpTo. */
+function expiryOf(job: KnownJob, tick: number): number {
+  const { object, schedule } = job;
+  const deadline = deadlineOf(job, tick);
+  if (!startsAll(job)) return deadline;
+  const { limit } = backlogRuleOf(object.spec);
+  const surplus = listTimes(schedule, schedule.next(tick), { to: deadline, most: limit })[
+    limit - 1
+  ];
+  return surplus === undefined ? deadline : Math.min(deadline, schedule.dueAt(surplus));
 }
 
 /** undefined if a newer time takes its place. */
@@ -85,8 +128,11 @@ export function tryProspect(job: KnownJob, retry: KnownJob["tries"][number]): Pr
 
 /** A backfill starts a time when the schedule has decided it, and waits for no retry of another job. */
 export function backfillProspect(job: KnownJob, tick: number): Prospect {
+  const { schedule, from } = job;
+  // A backfill of `@every` has a rhythm of its own.
+  const time = tick > from ? schedule.next(schedule.lastFire(from, tick - 1) ?? from) : null;
   const own =
-    tick <= job.from ? job.unpaused : latest<Start>({ at: job.schedule.dueAt(tick) }, job.resumed);
+    time === null ? job.unpaused : (time === tick ? turnOf : scheduledProspect)(job, time);
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
   const is = before.find((one) => one.is !== "starts")?.is ?? "starts";
   const [first, ...others] = [...before, own];
@@ -129,7 +175,12 @@ function pastProspect(job: KnownJob, tick: number): Prospect {
     return { ...end, is: "failed" };
   if (line !== undefined && isLeftOut(line)) return { ...end, is: "leftOut" };
   const hasFailed = openTimes === undefined && line !== undefined && line.outcome !== "Succeeded";
-  return { ...end, is: hasFailed ? "failed" : "succeeded" };
+  if (!hasFailed) return { ...end, is: "succeeded" };
+  return {
+    ...end,
+    is: "failed",
+    isLate: !line.job && kindOfMiss(line, job.object.spec) === "tolerated",
+  };
 }
 
 /** For each entry of spec.after, what that job means for a run of this one. */
@@ -149,7 +200,8 @@ function upstreamFor(job: KnownJob, tick: number, entry: After): Prospect {
   } as const;
   const blocked = { ...pending, needsPerson: true, waitsFor: { kind: "Retry", name } } as const;
   if (told?.reason === Reason.UpstreamFailed)
-    return { ...blocked, givesUpAt: parseTime(told.until) || Infinity };
+    return { ...blocked, givesUpAt: parseTime(told.until) || undefined };
+  if (other?.schedule === NO_TIMES) return { ...pending, needsPerson: true };
   const needed = other && neededOf(job, tick, other, entry);
   // The operator knows more, such as each time of a period, and the rounds of triggers.
   if (needed === undefined || (told && needed.is === "succeeded"))
@@ -160,16 +212,17 @@ function upstreamFor(job: KnownJob, tick: number, entry: After): Prospect {
       (startsAll(job) ? undefined : dueAfter(schedule, tick)) ?? Infinity,
     );
   if (needed.is === "failed") {
-    const at = giveUp(needed.at);
-    return needed.at <= now && !needed.needsPerson
-      ? { ...blocked, givesUpAt: at }
-      : { tick, is: "failed", at: Math.max(at, needed.at), isUnsure: true };
+    if (needed.at <= now && !needed.needsPerson)
+      return { ...blocked, givesUpAt: giveUp(needed.at) };
+    // After a miss, the wait counts from the scheduled time.
+    return { tick, is: "failed", at: Math.max(needed.at, giveUp(due)), isUnsure: true };
   }
   const { kind = "Upstream", name: cause = name } = needed.waitsFor ?? {};
   return {
     ...needed,
+    isLate: false,
     waitsFor: kind === "Upstream" ? pending.waitsFor : { kind, name: cause },
-    givesUpAt: needed.givesUpAt && Math.max(needed.givesUpAt, giveUp(needed.givesUpAt)),
+    givesUpAt: needed.givesUpAt && Math.max(needed.givesUpAt, giveUp(due)),
   };
 }
 
@@ -187,19 +240,19 @@ function neededOf(
     needsAll: entry.require === "All",
   };
   const upTo = neededUpTo(pair, tick);
-  if (pair.needsAll) {
-    const after = neededUpTo(pair, job.written.previous(tick) ?? tick);
-    const lacking = lackingIn(other, after, upTo);
-    if (lacking !== undefined) return lacking;
-  }
+  const oldest = other.schedule.next(other.from) ?? Infinity;
+  // If a calendar excludes the other job's open times, this run needs none of them.
+  if (oldest <= upTo && !other.isSure(oldest)) return undefined;
+  const after = neededUpTo(pair, job.written.previous(tick) ?? tick);
+  const whole = pair.needsAll ? periodProspect(other, after, upTo) : undefined;
+  if (whole !== undefined) return whole;
   let time = other.schedule.lastFire(other.from, upTo) ?? lastDecided(other, upTo);
   // For a job with other times, the next run takes the place of one that is left out, or is too late.
   for (let steps = 0; time !== null && steps < MOST_STEPS; steps++) {
     const prospect = prospectOf(other, time);
-    const isLate = prospect.is === "failed" && time > other.from && !startsAll(other);
+    const isLate = prospect.isLate === true && !startsAll(other);
     if (prospect.is !== "leftOut" && !isLate) return prospect;
-    if (pair.needsAll) return { ...prospect, is: "succeeded" };
-    time = time > other.from ? timeAfter(other, prospect) : other.written.next(time);
+    time = timeAfter(other, prospect);
   }
   return undefined;
 }
@@ -208,30 +261,55 @@ function lastDecided(job: KnownJob, upTo: number): number | null {
   const written = job.written.previous(Math.min(upTo, job.from) + 1);
   if (written !== null && job.written.intervalSeconds === null && job.isSure(written))
     return written;
-  const recorded = [
-    ...job.results().map(({ tick }) => tick),
-    parseTime(job.object.status?.lastScheduleTime),
-  ];
-  return Math.max(0, ...recorded.filter((tick) => tick <= upTo)) || null;
+  return recordedTimes(job).findLast((tick) => tick <= upTo) ?? null;
 }
 
-/** `require: All`: a time of the period that gets no success by itself. Of the coming ones, the oldest is dropped first. */
-function lackingIn(job: KnownJob, after: number, upTo: number): Prospect | undefined {
-  const open = (job.object.status?.openTimes?.ranges ?? []).flatMap(({ first, last }) => [
-    first,
-    last,
-  ]);
-  const coming = job.schedule.next(job.schedule.lastFire(job.from, after) ?? job.from) ?? [];
-  const lacking = [...open.map((time) => parseTime(time)), coming]
-    .flat()
-    .filter((time) => after < time && time <= upTo && !job.isSkipped(time))
-    .map((time) => prospectOf(job, time))
-    .find(({ is }) => is === "failed" || is === "leftOut");
-  return lacking && { ...lacking, is: "failed" };
+const recordedTimes = ({ results, object }: KnownJob): number[] =>
+  [...results().map(({ tick }) => tick), parseTime(object.status?.lastScheduleTime)]
+    .filter((tick) => tick > 0)
+    .toSorted((a, b) => a - b);
+
+/** A person has skipped the time, in this job or in one that it has its times from. */
+const isWaived = (job: KnownJob | undefined, time: number): boolean =>
+  job !== undefined &&
+  (job.isSkipped(time) ||
+    job.results().some(({ tick, reason }) => tick === time && isSkippedByPerson(reason)) ||
+    isWaived(job.other(timesFrom(job.object.spec) ?? ""), time));
+
+/** `require: All`: the first time of the period that gets no success by itself, or else its last one. */
+function periodProspect(job: KnownJob, after: number, upTo: number): Prospect | undefined {
+  const { object, written, schedule, from } = job;
+  const open = (object.status?.openTimes?.ranges ?? []).flatMap(({ first, last }) => [first, last]);
+  const first = written.intervalSeconds === null ? written.next(after) : null;
+  // A period can have a thousand times. Of the coming ones, the oldest is dropped first.
+  const times = [
+    first !== null && job.isSure(first) ? first : 0,
+    ...open.map((time) => parseTime(time)),
+    ...job.results().map(({ tick }) => tick),
+    schedule.next(schedule.lastFire(from, after) ?? from) ?? 0,
+    schedule.lastFire(from, upTo) ?? lastDecided(job, upTo) ?? 0,
+  ];
+  const all = times
+    .filter((time) => after < time && time <= upTo)
+    .filter((time) => !isWaived(job, time))
+    .map((time) => prospectOf(job, time));
+  const lacking = all.find(({ is }) => is === "failed" || is === "leftOut");
+  if (lacking !== undefined) return { ...lacking, is: "failed" };
+  const [last, ...others] = all.filter(({ is }) => is === "starts").toReversed();
+  return last === undefined ? all.at(-1) : latest(last, ...others);
 }
 
 /** The next time that may start. A long suspension drops too many to look at each. */
 export function timeAfter(job: KnownJob, { tick, at, is }: Prospect): number | null {
+  if (tick <= job.from)
+    return recordedTimes(job).find((time) => time > tick) ?? job.schedule.next(job.from);
   if (is === "starts") return job.schedule.next(tick);
-  return newerTime(job, tick, at) ?? job.schedule.next(Math.max(tick, expiredUpTo(job, at)));
+  const { schedule } = job;
+  // The last time that expires is not passed over, because the jobs after this one wait longest for it.
+  const expired = expiredUpTo(job, at);
+  const own = newerTime(job, tick, at) ?? (expired > tick ? expired : schedule.next(tick));
+  const origin = job.other(timesFrom(job.object.spec) ?? "");
+  if (own === null || origin === undefined || tick <= origin.from) return own;
+  const theirs = timeAfter(origin, prospectOf(origin, tick));
+  return Math.max(own, (theirs && schedule.lastFire(tick, theirs)) ?? own);
 }
