@@ -218,8 +218,15 @@ describe("a pipeline in the next 24 hours", () => {
   });
 
   test("has the steps that wait for an active run", () => {
-    const waiting = [{ source: "Schedule", reason: "UpstreamPending" }];
-    const plans = plansOf("0 11 1 6 *", {
+    const waiting = [
+      {
+        source: "Schedule",
+        reason: "UpstreamPending",
+        scheduledTime: at(NOON - HOUR),
+        on: { name: "a" },
+      },
+    ];
+    const plans = plansOf("0 11 1 1 *", {
       a: [[], 90, { activeCount: 1, lastScheduleTime: at(NOON - HOUR) }],
       b: [["a"], 10, { waiting } as LockedCronJobStatus],
     });

@@ -4,7 +4,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { isPaused, failuresText } from "../../domain/suspend/pause.ts";
-import { asWritten } from "../../domain/takeover/reference.ts";
+import { asWritten, withReference } from "../../domain/takeover/reference.ts";
 import {
   MAX_NOTE,
   shownNote,
@@ -20,6 +20,9 @@ import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "
 import { suspendedAfterDeploy } from "./next-deploy.ts";
 import { commandFor } from "../reader.ts";
 import { underWay } from "../view/move.ts";
+import type { Surroundings } from "../view/forecast.ts";
+import { knownJob, type KnownJob } from "../view/forecast/job.ts";
+import { startSentences, suspensionSentences } from "../view/forecast/resume.ts";
 
 export const isNote = (text: string): boolean => shownNote(text) === text;
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;
@@ -42,7 +45,12 @@ export function suspensionEnd(field: string, text: string, clock: ZonedNow): num
 }
 
 /** What is suspended for as long already stays as it is. So its note still says why, and it can be resumed by it. */
-export function suspended(object: LockedCronJob, wanted: Suspension, now: number): Change {
+export function suspended(
+  object: LockedCronJob,
+  wanted: Suspension,
+  now: number,
+  around: Surroundings = {},
+): Change {
   // The CronJob continues in a moment, whatever this reference says.
   if (isUnderWay(object) && object.spec.cronJobRef !== undefined) {
     throw new Refusal(`${object.metadata.name}: ${underWay(object)}`);
@@ -75,8 +83,30 @@ export function suspended(object: LockedCronJob, wanted: Suspension, now: number
   const why = untilAndWhy({ until, ...(kept !== null && { note: kept }) }, (ms) =>
     shownJobTime(object, ms),
   );
-  const text = parts(`suspended${why}`, active > 0 && rest, withoutUs(object));
+  const job = isPaused(object.spec, object.status)
+    ? undefined
+    : foreseen(object, around, now, until);
+  const text = [
+    parts(`suspended${why}`, active > 0 && rest, withoutUs(object)),
+    ...(job ? suspensionSentences(job) : []),
+  ].join("\n");
   return { text, body: { spec, annotations: { [SUSPEND_NOTE_ANNOTATION]: kept } } };
+}
+
+/** The job, suspended until then; undefined if its runs depend on other clusters or its CronJob, or it has no status yet. */
+function foreseen(
+  object: LockedCronJob,
+  { ledger, named }: Surroundings,
+  now: number,
+  until: number,
+): KnownJob | undefined {
+  if (
+    object.status?.observedGeneration === undefined ||
+    object.spec.fleet ||
+    suspendedCronJob(object)
+  )
+    return undefined;
+  return knownJob({ object: withReference(asWritten(object)), ledger }, now, named, until);
 }
 
 const parts = (...texts: (string | false | undefined)[]): string =>
@@ -90,7 +120,12 @@ export interface Resumption {
 }
 
 /** @throws Refusal during a move */
-export function resumed(object: LockedCronJob, { note, id }: Resumption, now: number): Change {
+export function resumed(
+  object: LockedCronJob,
+  { note, id }: Resumption,
+  now: number,
+  around: Surroundings = {},
+): Change {
   const { metadata, spec } = object;
   const before = suspensionOf(asWritten(object), now);
   if (isUnderWay(object)) throw new Refusal(`${metadata.name}: ${underWay(object)}`);
@@ -108,7 +143,7 @@ export function resumed(object: LockedCronJob, { note, id }: Resumption, now: nu
   const staysPaused = !hasFailed && isPaused(spec, object.status);
   const text = staysPaused
     ? `no longer suspended, but no scheduled run starts, because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${commandFor(metadata, "resume")}`
-    : (stays ?? parts(resumedText(object, hasFailed), off));
+    : (stays ?? parts(resumedText(object, hasFailed, foreseen(object, around, now, now)), off));
   const annotations = {
     [SUSPEND_NOTE_ANNOTATION]: null,
     ...(hasFailed ? { [RESUME_ANNOTATION]: id } : {}),
@@ -125,7 +160,8 @@ function suspendedCronJob({ status }: LockedCronJob): string | undefined {
 }
 
 /** A fleet has one pause after failures. A suspension is that of one cluster. */
-function resumedText(object: LockedCronJob, hasFailed: boolean): string {
+function resumedText(object: LockedCronJob, hasFailed: boolean, job: KnownJob | undefined): string {
+  if (job !== undefined) return ["resumed", ...startSentences(job, "now")].join("\n");
   const others = runners(object);
   const back = standsBack(object);
   if (!hasFailed && back !== undefined)
@@ -137,7 +173,7 @@ function resumedText(object: LockedCronJob, hasFailed: boolean): string {
   return `resumed${where}; ${missedText(object.spec)}`;
 }
 
-/** What happens to the runs that were missed until now. */
+/** What happens to the runs that were missed until now, where their times are not known. */
 function missedText(spec: LockedCronJobSpec): string {
   if (spec.onResume === "FromNow") return "missed runs do not start (onResume: FromNow)";
   return {

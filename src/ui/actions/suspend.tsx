@@ -14,6 +14,7 @@ import { stillRunning } from "../../client/view/fleet.ts";
 import { refuseBesideCronJob } from "../../client/cluster.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { StillOpen } from "../requests/notes.tsx";
+import { surroundingsIn } from "../runs/surroundings.ts";
 import { Preview, TimeField, TimeHint } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId } from "./steps.ts";
@@ -25,13 +26,19 @@ interface Props {
 }
 
 export function Suspend({ objects }: Props) {
-  const { client, now, jobs } = useCluster();
+  const cluster = useCluster();
+  const { client, now, jobs } = cluster;
   const [until, setUntil] = useState("");
   const [note, setNote] = useState("");
   const endFor = (object: LockedCronJob): number =>
     until === "" ? Infinity : suspensionEnd("Until", until, clockOf(object, now.peek()));
   const changeOf = (object: LockedCronJob) =>
-    suspended(object, { until: endFor(object), ...(note !== "" && { note }) }, now.peek());
+    suspended(
+      object,
+      { until: endFor(object), ...(note !== "" && { note }) },
+      now.peek(),
+      surroundingsIn(cluster, object),
+    );
   const mistake = refusalOf(() => objects.map(endFor));
   const end = until === "" ? "you resume them" : "the end below";
   const followers = followersOf(objects, jobs.found.value.objects.values());
@@ -69,13 +76,15 @@ export function Suspend({ objects }: Props) {
 }
 
 export function Resume({ objects }: Props) {
-  const { client, now } = useCluster();
+  const cluster = useCluster();
+  const { client, now } = cluster;
   const [note, setNote] = useState<string>();
   const notes = new Set(objects.map((object) => suspensionOf(object, now.peek())?.note));
   const chosen = objects.filter(
     (object) => note === undefined || suspensionOf(object, now.peek())?.note === note,
   );
-  const changeOf = (object: LockedCronJob) => resumed(object, { note, id: newId() }, now.peek());
+  const changeOf = (object: LockedCronJob) =>
+    resumed(object, { note, id: newId() }, now.peek(), surroundingsIn(cluster, object));
   return (
     <Question
       title={`Resume ${nameOf(chosen)}`}

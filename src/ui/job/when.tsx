@@ -1,10 +1,13 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { ago } from "../../base/text.ts";
+import { rfc3339 } from "../../base/text.ts";
 import { here, standsBack } from "../../client/view/fleet.ts";
+import { comingTimes, forecastsOf, forecastText } from "../../client/view/forecast.ts";
 import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
+import { dueAtOf } from "../runs/schedule.ts";
+import { surroundingsIn } from "../runs/surroundings.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
 import { movesInWords } from "../../client/view/schedule.ts";
 
@@ -41,18 +44,37 @@ export function When({ object }: { object: LockedCronJob }) {
   );
 }
 
+const MOST_TIMES = 5;
+
+const SOURCES = { Schedule: "", Retry: "next try ", Backfill: "backfill ", Trigger: "manual run " };
+
 function NextTimes({ object, parts }: { object: LockedCronJob; parts: readonly Part[] }) {
-  const now = useCluster().now.value;
-  const times = object.status?.nextScheduleTimes ?? [];
+  const cluster = useCluster();
+  const now = cluster.now.value;
   const back = standsBack(object);
   if (back !== undefined) return <p class="quiet">This cluster starts no scheduled run: {back}.</p>;
-  if (times.length === 0) return <p class="quiet">No run is planned{here(object)}.</p>;
+  const { ledger, named } = surroundingsIn(cluster, object);
+  // Which times start after a suspension without an end depends on that end, so the first one stands for all.
+  const runs = forecastsOf({ object, ledger }, now, MOST_TIMES, named)
+    .filter(({ at }, i) => i === 0 || at !== undefined)
+    .slice(0, MOST_TIMES);
+  if (runs.length === 0) return <p class="quiet">No run is planned{here(object)}.</p>;
+  const span = { from: 0, to: Math.max(...runs.map(({ tick }) => tick)) };
+  const skipped = comingTimes({ object, ledger }, span, now, 2 * MOST_TIMES, named).filter(
+    ({ isSkipped }) => isSkipped,
+  );
+  const lines = [
+    ...runs.map((run) => ({ tick: run.tick, text: SOURCES[run.source] + forecastText(run, now) })),
+    ...skipped.map(({ tick }) => ({ tick, text: "skipped" })),
+  ].toSorted((a, b) => a.tick - b.tick);
   return (
     <ol class="times">
-      {times.map((time) => (
-        <li key={time}>
-          <time dateTime={time}>{timeInWords(Date.parse(time), now, parts)}</time>{" "}
-          <span class="quiet">{ago(time, now)}</span>
+      {lines.map(({ tick, text }, i) => (
+        <li key={i}>
+          <time dateTime={rfc3339(dueAtOf(object, tick))}>
+            {timeInWords(dueAtOf(object, tick), now, parts)}
+          </time>{" "}
+          <span class="quiet">{text}</span>
         </li>
       ))}
     </ol>

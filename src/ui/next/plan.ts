@@ -1,16 +1,24 @@
 /** What one LockedCronJob does in the next 24 hours. */
 import { decisionsOf } from "../../api/deprecated.ts";
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { catchUpOf } from "../../domain/gates/lateness.ts";
+import { present } from "../../base/present.ts";
+import { backlogRuleOf } from "../../domain/gates/lateness.ts";
+import { dueAfter } from "../../domain/ledger/backlog.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
-import type { ClockChange, Schedule } from "../../domain/schedule/index.ts";
+import type { ClockChange } from "../../domain/schedule/index.ts";
 import type { Row } from "../grid/rows.ts";
-import { chainStart, readSchedules } from "../runs/schedule.ts";
+import { chainStart, dueAtOf, readSchedules } from "../runs/schedule.ts";
 import { barsOf, duesOf, type Bar, type Due, type Period } from "./bars.ts";
 import { behind, type Upstreams } from "./pipelines.ts";
-import { waitOf } from "../../client/view/waiting.ts";
-import { hasHiddenMoves, lastDueTime } from "../../client/view/moved.ts";
+import { skipsOf } from "../../client/view/coming-times.ts";
+import {
+  forecastsOf,
+  isOnSchedule,
+  type Forecast,
+  type Surroundings,
+} from "../../client/view/forecast.ts";
+import { hasCalendar } from "../../client/view/runs.ts";
+import { hasHiddenMoves, isMoved, lastDueTime } from "../../client/view/moved.ts";
 import { parseTime } from "../../base/text.ts";
 
 export interface Plan {
@@ -18,6 +26,8 @@ export interface Plan {
   readonly row: Row;
   /** Of the next run, also when it is later than these 24 hours. */
   readonly next?: number;
+  /** The run that waits for a person. It has no bar. */
+  readonly blocked?: Forecast;
   /** How long a run usually takes, seconds. */
   readonly usual: number | undefined;
   readonly bars: readonly Bar[];
@@ -41,6 +51,7 @@ export function planOf(
   now: number,
   { from, to }: Period,
   upstreams?: Upstreams,
+  around: Surroundings = {},
 ): Plan {
   const { object } = row;
   const read = readSchedules(object);
@@ -53,38 +64,32 @@ export function planOf(
   const start = chainStart(object, schedule, now);
   const told = (status.nextScheduleTimes ?? []).map((time) => Date.parse(time));
   const calendars = (spec.excludes ?? []).flatMap(({ calendar }) => calendar ?? []);
-  // The operator knows the calendars, and says when the next run is.
-  const first = calendars.length === 0 ? 0 : (told[0] ?? 0) - 1000 * (spec.jitterSeconds ?? 0) - 1;
-  const begin = Math.max(stopped ?? 0, first);
-  const after =
-    begin === Infinity
-      ? begin
-      : (schedule.lastFire(start, schedule.unmovedAt(Math.max(begin, now))) ?? start);
   const isHidden = hasHiddenMoves(object);
   const isInPipeline = upstreams !== undefined;
-  const coming = isHidden
-    ? told.map((time) => ({ time, from: time, to: time, runs: 1 }))
-    : duesOf(schedule, after, to, isInPipeline);
-  const dues = behind(
-    [...waitingDue(object, now), ...lateDue(object, schedule, stopped), ...coming],
-    upstreams,
-  );
+  const runs = firstRuns(object, around, now, schedule.countFires(start, to, MOST_FORESEEN));
+  const last = runs?.findLast(({ source }) => source === "Schedule");
+  const after =
+    runs === undefined ? start : last?.at && (schedule.lastDue(last.tick, last.at) ?? last.tick);
+  const first = (runs ?? []).flatMap((run) => dueOf(object, run, isHidden));
+  const later = after === undefined || isHidden ? [] : duesOf(schedule, after, to, isInPipeline);
+  const dues = behind([...first, ...later], upstreams);
   const running = runningNow(object, length, now, from);
   const free = running?.to ?? 0;
   // A run that has to wait may begin later than that.
   const bars = barsOf(spec, dues, length, free).filter((bar) => bar.from < to);
-  const isLess = !isHidden && (all !== schedule || begin > now);
+  const isLess =
+    !isHidden && (all !== schedule || stopped !== undefined || skipsOf({ object }).length > 0);
+  const waiting = first.filter(({ time }) => time <= now);
   const wanted = isLess
     ? barsOf(
         spec,
-        behind([...waitingDue(object, now), ...duesOf(all, start, to, isInPipeline)], upstreams),
+        behind([...waiting, ...duesOf(all, start, to, isInPipeline)], upstreams),
         length,
         free,
       )
     : [];
-  const tick = schedule.next(after);
-  const due = isHidden ? (told[0] ?? null) : tick && schedule.dueAt(tick);
-  const next = (spec.after && dues[0]?.from) ?? due;
+  const next = dues[0]?.from ?? (runs === undefined ? dueAfter(schedule, start) : undefined);
+  const blocked = stopped === undefined ? runs?.find(({ at }) => at === undefined) : undefined;
   const clockChange = schedule.clockChanges(now).find(({ at }) => at < to);
   return {
     row,
@@ -93,26 +98,43 @@ export function planOf(
     wanted,
     excluded: isLess && stopped === undefined ? countOf(wanted) - countOf(bars) : 0,
     calendars: !isHidden && bars.some((bar) => bar.to > (told.at(-1) ?? 0)) ? calendars : [],
-    ...(next !== null && { next }),
+    ...present({ next, blocked }),
     ...(stopped !== undefined && { stopped }),
     ...(clockChange !== undefined && { clockChange }),
   };
 }
 
-/** The run of a pipeline that is under way. */
-function waitingDue(object: LockedCronJob, now: number): Due[] {
-  const isWaiting = waitOf(object)?.reason === Reason.UpstreamPending;
-  return isWaiting ? [{ time: now, from: now, to: now, runs: 1 }] : [];
+/** Beyond so many runs, the timeline shows the times of the schedule. */
+const MOST_FORESEEN = 100;
+
+/** undefined if the schedule alone tells. @param count its times in these 24 hours */
+function firstRuns(
+  object: LockedCronJob,
+  { ledger, named }: Surroundings,
+  now: number,
+  count: number,
+): Forecast[] | undefined {
+  const seen = { object, ledger };
+  const { spec, status } = object;
+  const isPlain = isOnSchedule(seen, now) && !hasCalendar(object) && !hasHiddenMoves(object);
+  if (isPlain) return undefined;
+  const waiting = status?.waiting === undefined ? 1 : backlogRuleOf(spec).limit;
+  return forecastsOf(
+    seen,
+    now,
+    Math.min(MOST_FORESEEN, waiting + (count < MOST_FORESEEN ? count : 0)),
+    named,
+  );
 }
 
-/** When a suspension ends, the latest run that was missed starts. */
-function lateDue({ metadata, spec, status }: LockedCronJob, schedule: Schedule, stopped = 0) {
-  if (stopped === 0 || stopped === Infinity) return [];
-  const last = Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
-  const tick = schedule.lastFire(last, schedule.unmovedAt(stopped));
-  const isWanted = spec.onResume !== "FromNow" && catchUpOf(spec) !== "None";
-  const starts = tick === stopped || (tick !== null && isWanted);
-  return starts ? [{ time: stopped, from: stopped, to: stopped, runs: 1 }] : [];
+/** @param isHidden a calendar moves its runs, so only those of the status can be placed */
+function dueOf(
+  object: LockedCronJob,
+  { tick, at, isUnsure, waitsFor }: Forecast,
+  isHidden: boolean,
+): Due[] {
+  if (at === undefined || (isHidden && isUnsure && waitsFor === undefined)) return [];
+  return [{ time: isMoved(object) ? dueAtOf(object, tick) : tick, from: at, to: at, runs: 1 }];
 }
 
 const countOf = (bars: readonly Bar[]): number => bars.reduce((sum, { runs }) => sum + runs, 0);

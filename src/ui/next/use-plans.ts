@@ -5,6 +5,7 @@ import type { Kept } from "../../domain/history/object.ts";
 import { blocksOf } from "../../domain/job/pods.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { rowOf } from "../grid/rows.ts";
+import { surroundingsIn } from "../runs/surroundings.ts";
 import { usualSeconds } from "../runs/usual.ts";
 import type { Period } from "./bars.ts";
 import { DAY, MINUTE } from "./load.ts";
@@ -39,7 +40,14 @@ function keepPlans(cluster: Cluster, tell: (plans: Plans) => void): () => void {
     const objects = [...jobs.found.peek().objects.values()];
     const plan = inOrder(objects, (object, upstreams) => {
       const row = rowOf(object, now.peek(), blocks);
-      return planOf(row, usualOf(cluster, object, unread), now.peek(), period, upstreams);
+      return planOf(
+        row,
+        usualOf(cluster, object, unread),
+        now.peek(),
+        period,
+        upstreams,
+        surroundingsIn(cluster, object),
+      );
     });
     const plans = await inSteps(objects, plan, ended.signal);
     if (plans !== undefined) tell({ ...period, plans: plans.toSorted(byNext) });
@@ -76,8 +84,9 @@ function keepPlans(cluster: Cluster, tell: (plans: Plans) => void): () => void {
   };
 }
 
-const specId = ({ metadata: { uid, generation = 0 } }: LockedCronJob): string =>
-  `${uid}/${generation}`;
+/** A skip changes the plan, too, and no spec. */
+const specId = ({ metadata: { uid, generation = 0 }, status }: LockedCronJob): string =>
+  `${uid}/${generation}/${status?.skips?.length}`;
 
 const byNext = (a: Plan, b: Plan): number => (a.next ?? Infinity) - (b.next ?? Infinity) || 0;
 

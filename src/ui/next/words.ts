@@ -4,6 +4,7 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { effectText } from "../../domain/schedule/index.ts";
 import { duration } from "../../base/text.ts";
 import { goesOnElsewhere, standsBack } from "../../client/view/fleet.ts";
+import { forecastText } from "../../client/view/forecast.ts";
 import { dateOf, timeOf, type OffsetAt } from "../parts/clock.ts";
 import type { Bar, Period } from "./bars.ts";
 import { busiest, DAY, HALF_HOUR, MINUTE, quietest, type Load } from "./load.ts";
@@ -35,7 +36,7 @@ function manyText(runs: number): string {
 
 /** All that is special about these 24 hours, the most important first. */
 export function notesOf(plan: Plan, clock: OffsetAt, period: Period): string[] {
-  const { row, stopped, excluded, calendars, clockChange, error } = plan;
+  const { row, stopped, excluded, calendars, clockChange, error, blocked } = plan;
   if (error !== undefined) return [`Wrong schedule: ${error}`];
   const off = goesOnElsewhere(row.object) ? "Suspended here" : "Suspended";
   const what = isPaused(row.object.spec, row.object.status) ? "Paused after failures" : off;
@@ -45,6 +46,7 @@ export function notesOf(plan: Plan, clock: OffsetAt, period: Period): string[] {
     ...(stopped === undefined
       ? []
       : [stopped === Infinity ? what : `${what} until ${whenText(stopped, clock, period)}`]),
+    ...(blocked === undefined ? [] : [`A run starts only ${forecastText(blocked, period.from)}`]),
     ...(excluded > 0 ? [`${counted(excluded, "run")} excluded`] : []),
     ...(calendars.length === 0 ? [] : [`Calendar ${calendars.join(", ")} unknown`]),
     ...(clockChange === undefined ? [] : [`${effectText(clockChange)}: clocks change`]),

@@ -1,4 +1,5 @@
 import type { WaitingStatus } from "../../api/status.ts";
+import type { Forecast } from "../../client/view/forecast.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
 import { OUTCOMES, type PastRun } from "../../domain/history/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
@@ -20,6 +21,8 @@ export interface Run extends Omit<PastRun, "outcome"> {
   try?: Try;
   /** A person asked for it, or for its first try. "retry": a further try of a scheduled run. */
   manual?: Manual["kind"];
+  /** Of a planned run: when it starts, which may be long after it is due. */
+  forecast?: Forecast;
   /** When it gives up waiting for its mutexes, ms. */
   waitsUntil?: number;
 }

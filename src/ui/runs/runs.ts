@@ -22,6 +22,7 @@ import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
 import { scheduleOf, dueAtOf } from "./schedule.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
+import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/view/forecast.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 
 export type { Run, State } from "./run.ts";
@@ -43,9 +44,10 @@ export interface Known {
   /** undefined for users who may not read it. */
   ledger: Ledger | undefined;
   history: History;
+  named?: SeenNamed | undefined;
 }
 
-export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
+export function runsOf({ object, ledger, history, named }: Known, now: number): Run[] {
   const lines = addRuns(history, ledger?.past?.lines ?? []).runs;
   const past = pastRuns(object, ledger, runsOfLines(lines));
   const known = ledger === undefined ? [...past, ...runsOfStatus(object, past)] : past;
@@ -58,7 +60,7 @@ export function runsOf({ object, ledger, history }: Known, now: number): Run[] {
     ...repeatedRuns(object, ledger, now),
     ...nextTries(object, ledger),
   ];
-  const coming = comingRuns(object, ledger, now);
+  const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
   const here = [...known.filter((run) => !isCancelledRepeat(run, known)), ...active];
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
   return withTries(object, runs).toSorted((a, b) => a.tick - b.tick);
@@ -233,6 +235,21 @@ function comingRuns(object: LockedCronJob, ledger: Ledger | undefined, now: numb
   const count = schedule.countFires(from, due, MAX_WAITING);
   return [{ ...dueRun(object, due), ...(count > 1 && { count }) }, ...runs];
 }
+
+/** The planned run is the one that will start, which a suspension or a skip makes another one than the next of the schedule. */
+function withForecast({ named, ...seen }: Omit<Known, "history">, runs: Run[], now: number): Run[] {
+  const stopped = stoppedUntil(seen.object, seen.ledger ?? seen.object.status, now);
+  if (stopped === Infinity || isOnSchedule(seen, now) || standsBack(seen.object)) return runs;
+  const due = stopped === undefined ? runs.filter(({ state }) => state !== "Planned") : [];
+  const forecast = forecastsOf(seen, now, due.length === 0 ? 1 : MOST_DUE, named).find(
+    ({ source, tick }) =>
+      source === "Schedule" && (stopped !== undefined || dueAtOf(seen.object, tick) > now),
+  );
+  return forecast === undefined ? runs : [...due, { ...planned(forecast.tick), forecast }];
+}
+
+/** Behind a longer queue, the planned run is the next one of the schedule. */
+const MOST_DUE = 10;
 
 /** Runs that wait together are counted up to here. */
 const MAX_WAITING = 1_000;

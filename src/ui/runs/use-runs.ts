@@ -7,6 +7,7 @@ import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { runsOf, type Run } from "./runs.ts";
+import { namedIn, versionsBefore } from "./surroundings.ts";
 
 /** What the operator has recorded of a LockedCronJob. The component is drawn again when it changes. */
 export const useRecords = (object: LockedCronJob): Records => recordsIn(useCluster(), object);
@@ -22,10 +23,10 @@ const lastRuns = new WeakMap<LockedCronJob, { inputs: readonly unknown[]; runs: 
 export function runsIn(cluster: Cluster, object: LockedCronJob): Run[] {
   const { ledger, history = EMPTY } = recordsIn(cluster, object);
   const now = cluster.now.peek();
-  const inputs = [ledger, history, nextTimeOf(object) <= now];
+  const inputs = [ledger, history, nextTimeOf(object) <= now, versionsBefore(cluster, object)];
   const last = lastRuns.get(object);
   if (last?.inputs.every((input, i) => input === inputs[i])) return last.runs;
-  const runs = runsOf({ object, ledger, history }, now);
+  const runs = runsOf({ object, ledger, history, named: namedIn(cluster, object) }, now);
   lastRuns.set(object, { inputs, runs });
   return runs;
 }
@@ -43,13 +44,15 @@ function recordsIn({ ledgers, historyOf }: Cluster, object: LockedCronJob): Reco
 
 /** @param atMost so many of the newest runs that are over */
 export function useRuns(object: LockedCronJob, atMost = Infinity): Run[] {
-  const { now } = useCluster();
+  const cluster = useCluster();
+  const { now } = cluster;
+  const others = versionsBefore(cluster, object);
   const { ledger, history } = useRecords(object);
   const next = nextTimeOf(object);
   const isDue = useMemo(() => computed(() => next <= now.value), [next]).value;
   return useMemo(() => {
     const { runs, days } = history ?? EMPTY;
     const newest = { runs: runs.slice(-Math.min(atMost, runs.length)), days };
-    return runsOf({ object, ledger, history: newest }, now.peek());
-  }, [object, ledger, history, isDue, atMost]);
+    return runsOf({ object, ledger, history: newest, named: namedIn(cluster, object) }, now.peek());
+  }, [object, ledger, history, isDue, atMost, others]);
 }

@@ -1,5 +1,5 @@
 /** `lockedcron list`: every LockedCronJob with what it does now and next. */
-import { GROUP, KIND } from "../../../api/names.ts";
+import { GROUP, keyOf, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { jobTime } from "../../../client/time/local.ts";
@@ -9,7 +9,7 @@ import { blocksOf } from "../../../domain/job/pods.ts";
 import { scheduleSpecOf } from "../../../client/view/runs.ts";
 import { problemOf, blockIn } from "../../../client/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
-import { ago, messageOf } from "../../../base/text.ts";
+import { ago, messageOf, span } from "../../../base/text.ts";
 import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../../../client/view/fleet.ts";
 import { imagesOf, withReference } from "../../../domain/takeover/reference.ts";
 import { hasReason } from "../../../kube/errors.ts";
@@ -34,6 +34,8 @@ import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
 import { lastDueTime } from "../../../client/view/moved.ts";
+import { forecastOf, forecastText, type Forecast } from "../../../client/view/forecast.ts";
+import { objectKey } from "../../../kube/resources.ts";
 
 export const list: CommandSpec = {
   example: "lockedcron list --all-namespaces",
@@ -81,16 +83,22 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   ]);
   const blocks = blocksOf(found);
   const current = await readStarts(client, items, io.now());
+  const seen = new Map(
+    items.map((one) => [objectKey(one), { object: withReference(current(one)) }]),
+  );
   const listed = items.map((stored) => {
     const item = withReference(current(stored));
     const presence = presenceFor(item, working, io.now());
     const block = blockIn(item, blocks);
-    return { stored, item, presence, problem: problemOf(item, io.now(), block, presence) };
+    const next = forecastOf({ object: item }, io.now(), (name) =>
+      seen.get(keyOf(item.metadata.namespace, name)),
+    );
+    return { stored, item, next, presence, problem: problemOf(item, io.now(), block, presence) };
   });
   const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
     .filter(({ item }) => !switches.has("not-ready") || healthOf(item)?.status !== "True")
-    .toSorted((a, b) => soonestFirst(a.item, b.item));
+    .toSorted(soonestFirst);
   if (output === "json" || output === "yaml") {
     const objects = shown.map(({ stored }) => stored);
     await io.out(objectList(objects, output));
@@ -116,6 +124,7 @@ interface Listed {
   stored: LockedCronJob;
   /** What the table shows. */
   item: LockedCronJob;
+  next: Forecast | undefined;
   problem: string | undefined;
 }
 
@@ -139,17 +148,15 @@ function whyNone(
 const nameOf = ({ item }: Listed): string =>
   `${KIND.toLowerCase()}.${GROUP}/${item.metadata.name}\n`;
 
-/** Times of one form sort as text. Those without one come last. */
-const timeOf = ({ status }: LockedCronJob): string => status?.nextScheduleTime ?? "never";
-
-const soonestFirst = (a: LockedCronJob, b: LockedCronJob): number =>
-  timeOf(a).localeCompare(timeOf(b)) || a.metadata.name.localeCompare(b.metadata.name);
+const soonestFirst = (a: Listed, b: Listed): number =>
+  (a.next?.at ?? Infinity) - (b.next?.at ?? Infinity) ||
+  a.item.metadata.name.localeCompare(b.item.metadata.name);
 
 /** A column that says the same in each row is left out, so that the rows fit on a screen. */
 function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: number): string {
   const isWide = values.output === "wide";
   const hasZones = listed.some(({ item }) => zoneOf(item) !== "UTC");
-  const hasNotes = listed.some(({ item }) => noteOf(item, now) !== "");
+  const hasNotes = listed.some((one) => noteOf(one, now) !== "");
   const columns: [head: string, isShown: boolean, cellOf: (one: Listed) => string][] = [
     ["NAMESPACE", switches.has("all-namespaces"), ({ item }) => item.metadata.namespace],
     ["NAME", true, ({ item }) => item.metadata.name],
@@ -157,12 +164,12 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
     ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item)],
     ["ACTIVE", true, ({ item }) => String(item.status?.activeCount ?? 0)],
     ["LAST", true, ({ item }) => ago(lastDueTime(item), now)],
-    ["NEXT", true, ({ item }) => nextOf(item, now)],
+    ["NEXT", true, (one) => nextOf(one, now)],
     ["PROBLEM", true, ({ problem = "-" }) => problem],
     ["POLICY", isWide, ({ item }) => item.spec.concurrencyPolicy ?? "Forbid"],
     ["SUCCEEDED", isWide, ({ item }) => ago(item.status?.lastSuccessfulTime, now)],
     ["IMAGES", isWide, ({ item }) => imagesOf(item) || "-"],
-    ["NOTE", hasNotes, ({ item }) => noteOf(item, now)],
+    ["NOTE", hasNotes, (one) => noteOf(one, now)],
   ];
   const shown = columns.filter(([, isShown]) => isShown);
   const rows = listed.map((one) => shown.map(([, , cellOf]) => cellOf(one)));
@@ -173,33 +180,39 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
 const short = (schedule: string): string =>
   schedule.length > 40 ? `${schedule.slice(0, 39)}…` : schedule;
 
-function noteOf(item: LockedCronJob, now: number): string {
+function noteOf({ item, next }: Listed, now: number): string {
   const suspension = suspensionOf(item, now);
   const other = activeIn(item);
+  const { kind, name } = next?.waitsFor ?? {};
+  const isExplained = suspension
+    ? next?.at !== undefined && !goesOnElsewhere(item)
+    : kind === "Retry" || kind === "ClusterResume" || (kind === "Resume" && name !== undefined);
   return [
     suspension && untilAndWhy(suspension, (ms) => jobTime(item, ms)).trim(),
     suspension && goesOnElsewhere(item) && withoutUs(item),
     other && `active in cluster ${other}`,
     ...(item.status?.waiting ?? []).map(({ reason, on, until }) => {
-      if (reason === Reason.RetryDelay) return `next try in ${ago(until, now)}`;
+      if (reason === Reason.RetryDelay) return `next try ${ago(until, now)}`;
       return on.kind === "Semaphore" || reason === Reason.UpstreamPending
         ? `waits for ${on.name}`
         : undefined;
     }),
+    isExplained && `next run ${forecastText(next, now)}`,
   ]
     .filter(Boolean)
     .join("; ");
 }
 
-function nextOf(item: LockedCronJob, now: number): string {
+function nextOf({ item, next }: Listed, now: number): string {
   if (suspensionOf(item, now) !== undefined) return "suspended";
   if (isPaused(item.spec, item.status)) return "paused";
   if (conditionOf(item, "Ready")?.reason === Reason.NeverFires) return "never";
   if (conditionOf(item, "ScheduleValid")?.reason === Reason.OnRequest) return "on request";
   if (standsBack(item) !== undefined) return "not here";
-  const next = item.status?.nextScheduleTime;
-  const isPast = Date.parse(next ?? "") <= now;
-  return `${ago(next, now)}${isPast ? " ago" : ""}`;
+  if (next === undefined) return "-";
+  if (next.at === undefined) return "blocked";
+  if (next.at > now) return `in ${span(next.at - now)}`;
+  return next.waitsFor === undefined ? `${span(now - next.at)} ago` : "waiting";
 }
 
 const zoneOf = (item: LockedCronJob): string => scheduleSpecOf(item).timeZone ?? "UTC";

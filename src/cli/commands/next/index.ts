@@ -35,7 +35,7 @@ const MAX_LINE = 1024 * 1024;
 
 export const next: CommandSpec = {
   example: "lockedcron next --schedule '0 9 * * 1-5' --time-zone Europe/Berlin --count 3",
-  details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years.
+  details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years. It reads no cluster: list and status show what a job starts next, with its suspensions, skips and waits.
 
 With -f it reads LockedCronJobs and calendars from files, folders or - for standard input. For each run, it prints the scheduled time, the moved time and the start of the period in the zone of the job. The errors and warnings of lint go to standard error, and the exit code is 1 if there is an error.
 

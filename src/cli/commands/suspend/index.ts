@@ -11,6 +11,7 @@ import {
   suspensionEnd,
 } from "../../../client/requests/suspend.ts";
 import { stillRunning } from "../../../client/view/fleet.ts";
+import { isStopped } from "../../../domain/suspend/pause.ts";
 import type { Suspension } from "../../../domain/suspend/suspension.ts";
 import { isKubeError } from "../../../kube/errors.ts";
 import { readCurrent, refuseBesideCronJob } from "../../../client/cluster.ts";
@@ -27,6 +28,7 @@ import {
 import { TIME_DETAILS } from "../span-flags.ts";
 import { pauseCluster, resumeCluster } from "./pause.ts";
 import { warnIfUnheard } from "../../cluster/presence.ts";
+import { readSurroundings } from "../../cluster/surroundings.ts";
 import { writeAsked } from "../../cluster/write.ts";
 import {
   ALL_NAMESPACES,
@@ -56,7 +58,7 @@ const SWITCH: readonly Flag[] = [
 
 export const suspend: CommandSpec = {
   example: "lockedcron suspend report nightly --namespace team --until 2h",
-  details: `Starts no new runs. Active runs continue. A job that is already suspended for longer stays as it is.
+  details: `Starts no new runs. Active runs continue. The command says what starts on resume. A job that is already suspended for longer stays as it is.
 
 The suspension survives a deploy, unless the manifest says suspend: false. Then the command warns, and --until still works.
 
@@ -90,6 +92,7 @@ ${TIME_DETAILS}`,
         await readCurrent(cluster.client, object, io.now()),
         wantedIn(timeZoneOf(object)),
         io.now(),
+        await readSurroundings(cluster.client, object),
       ),
     );
   }),
@@ -122,7 +125,9 @@ With --cluster, the whole cluster continues. LockedCronJobs that are suspended s
     if (call.switches.has("cluster")) return resumeCluster(cluster, call, io);
     const { note } = call.values;
     return changeEach(cluster, call, io, "resume", async (object) => {
-      const change = resumed(object, { note, id: randomUUID() }, io.now());
+      const isHeld = isStopped(object, object.status, io.now());
+      const around = isHeld ? await readSurroundings(cluster.client, object) : {};
+      const change = resumed(object, { note, id: randomUUID() }, io.now(), around);
       if (change.body !== undefined) await refuseBesideCronJob(cluster.client, object);
       return change;
     });

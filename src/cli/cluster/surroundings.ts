@@ -1,0 +1,28 @@
+/** Reads what a forecast needs beside the job. A read that fails makes the forecast less exact, and stops no command. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { readLedger } from "../../client/cluster.ts";
+import type { Surroundings } from "../../client/view/forecast.ts";
+import type { Seen } from "../../client/view/runs.ts";
+import { MAX_UPSTREAM, namesAfter } from "../../domain/after/graph.ts";
+import { withReference } from "../../domain/takeover/reference.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+
+export async function readSurroundings(
+  client: KubeClient,
+  job: LockedCronJob,
+): Promise<Surroundings> {
+  const { namespace } = job.metadata;
+  const [names, before] = [new Set(namesAfter(job.spec)), new Map<string, Seen>()];
+  // A Set also visits what is added during the loop.
+  for (const name of names) {
+    if (before.size >= MAX_UPSTREAM) break;
+    const object = await client
+      .get(resources.lockedCronJobs, { namespace, name })
+      .catch(() => undefined);
+    if (object !== undefined) before.set(name, { object: withReference(object) });
+    for (const next of namesAfter(object?.spec)) names.add(next);
+  }
+  const ledger = await readLedger(client, job).catch(() => undefined);
+  return { ledger, named: (name) => before.get(name) };
+}
