@@ -1,5 +1,6 @@
 /** Makes a plan that fails as small as it can be, and tells its story. */
 import type { FleetPlan } from "./fleet/plan.ts";
+import { smallerForecast } from "./forecast/plan.ts";
 import { clock } from "./judge/seen.ts";
 import type { Plan } from "./plan.ts";
 import { smallerTakeover } from "./takeover/plan.ts";
@@ -62,6 +63,7 @@ function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
 }
 
 function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  if ("specs" in plan) return yield* smallerForecast(plan);
   if ("pipelines" in plan) return yield* smallerQuarter(plan);
   if ("holidays" in plan) return yield* smallerCalendar(plan);
   if ("cronJob" in plan) return yield* smallerTakeover(plan);
@@ -96,7 +98,11 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
       .map(({ at, line }) => `${new Date(at).toISOString().slice(5, 22)} ${line}`)
       .join("\n");
   }
-  const until = (violations.find((one) => one.kind === kind)?.at ?? Infinity) + AFTER_MS;
+  // What refutes a forecast comes long after it.
+  const until =
+    "specs" in plan
+      ? Infinity
+      : (violations.find((one) => one.kind === kind)?.at ?? Infinity) + AFTER_MS;
   const shown = lines.filter(({ at }) => at <= until).sort((a, b) => a.at - b.at);
   const told: string[] = [];
   for (const [i, { at, line }] of shown.entries()) {
@@ -109,7 +115,7 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
 }
 
 function settingOf(plan: Exclude<AnyPlan, QuarterPlan>): string[] {
-  if ("cronJob" in plan || "holidays" in plan)
+  if ("cronJob" in plan || "holidays" in plan || "specs" in plan)
     return [JSON.stringify({ ...plan, steps: undefined })];
   return [
     "sites" in plan

@@ -5,6 +5,7 @@ import { burstPlanOf, planOf } from "./draw.ts";
 import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
+import { forecastPlanOf } from "./forecast/plan.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
@@ -37,6 +38,7 @@ const FAMILIES: Family[] = [
   },
   { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
   { flags: ["--quarter"], draw: quarterPlanOf, fixed: {}, limits: {} },
+  { flags: ["--forecast"], draw: forecastPlanOf, fixed: {}, limits: {} },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
 ];
@@ -67,20 +69,23 @@ export interface Tally {
   seeds: Record<string, number[]>;
   /** Each exemption, once for each history that needed it. */
   exemptions: { name: Exemption; seed: number }[];
+  counts: Record<string, number>;
   runs: number;
   virtualMs: number;
   cpuMs: number;
 }
 
 export async function playAll(draw: Family["draw"], from: number, to: number): Promise<Tally> {
-  const tally: Tally = { seeds: {}, exemptions: [], runs: 0, virtualMs: 0, cpuMs: 0 };
+  const tally: Tally = { seeds: {}, exemptions: [], counts: {}, runs: 0, virtualMs: 0, cpuMs: 0 };
   const before = process.cpuUsage();
   for (let seed = from; seed <= to; seed++) {
-    const { violations, exemptions, runs, virtualMs } = await tryPlan(draw(seed));
+    const { violations, exemptions, runs, virtualMs, counts = {} } = await tryPlan(draw(seed));
     for (const kind of new Set(violations.map((one) => one.kind))) {
       (tally.seeds[kind] ??= []).push(seed);
     }
     for (const name of exemptions) tally.exemptions.push({ name, seed });
+    for (const [name, count] of Object.entries(counts))
+      tally.counts[name] = (tally.counts[name] ?? 0) + count;
     tally.runs += runs;
     tally.virtualMs += virtualMs;
   }

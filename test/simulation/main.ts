@@ -15,6 +15,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --coordination     plans with after, semaphores, maxActiveRuns and retry
   --calendar         plans over ten days, with businessDays, periods and require: All
   --quarter          a quarter of a year in a billing team, with the real commands
+  --forecast         the next runs that the views show, compared with those that start
   --burst            plans with many jobs that are due at once
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
@@ -95,6 +96,10 @@ async function playMany(from: number, to: number, processes: number, brief: bool
   const seedsOf = (kind: string): number[] => tallies.flatMap(({ seeds }) => seeds[kind] ?? []);
   if (!brief) for (const kind of kinds) await explain(seedsOf(kind)[0]!, kind);
   const areInLimits = printExemptions(tallies, count);
+  for (const name of new Set(tallies.flatMap(({ counts }) => Object.keys(counts)).sort())) {
+    const total = tallies.reduce((all, { counts }) => all + (counts[name] ?? 0), 0);
+    console.log(`${String(total).padStart(6)}  ${name}`);
+  }
   for (const kind of kinds) {
     const seeds = seedsOf(kind);
     console.log(`${String(seeds.length).padStart(6)}  ${kind}: ${seeds.slice(0, 8).join(" ")}`);
@@ -121,6 +126,7 @@ async function main(): Promise<boolean> {
       takeover: flag,
       burst: flag,
       quarter: flag,
+      forecast: flag,
       calendar: flag,
       coordination: flag,
       brief: flag,

@@ -21,8 +21,11 @@ import { playCalendar } from "./calendar/world.ts";
 import { judgeQuarter } from "./quarter/judge/index.ts";
 import type { QuarterPlan } from "./quarter/plan.ts";
 import { playQuarter } from "./quarter/world.ts";
+import { judgeForecasts } from "./forecast/judge.ts";
+import type { ForecastPlan } from "./forecast/plan.ts";
+import { playForecasts } from "./forecast/world.ts";
 
-export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan | QuarterPlan;
+export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan | QuarterPlan | ForecastPlan;
 
 export interface Verdict {
   violations: Violation[];
@@ -30,9 +33,16 @@ export interface Verdict {
   exemptions: Exemption[];
   runs: number;
   virtualMs: number;
+  /** What the judge has compared, by kind. */
+  counts?: Record<string, number>;
 }
 
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("specs" in plan) {
+    const seen = await playForecasts(plan, tell);
+    const virtualMs = seen.end - BEGIN;
+    return { ...judgeForecasts(plan, seen), exemptions: [], runs: seen.starts.length, virtualMs };
+  }
   if ("pipelines" in plan) {
     const books = await playQuarter(plan, tell);
     const virtualMs = books.end - BEGIN;

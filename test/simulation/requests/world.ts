@@ -83,7 +83,7 @@ export type World = ReturnType<typeof worldOf>;
 export function withJobs(
   specs: Record<string, object>,
   play: (world: World) => Promise<unknown>,
-  options: Pick<SimulatedOptions, "stepMs"> = {},
+  options: Pick<SimulatedOptions, "stepMs" | "seed" | "workOf"> = {},
 ) {
   const work: Parameters<typeof worldOf>[1] = {};
   function workOf({ metadata }: Job) {

@@ -1,0 +1,37 @@
+/** `make simulate FORECAST=1` compares many more forecasts. */
+import { expect, it } from "vitest";
+import type { forecastOf } from "../../../src/client/view/forecast.ts";
+import { IS_QUICK } from "../../../tools/ci/scope.ts";
+import { playAll } from "../families.ts";
+import { judgeForecasts } from "./judge.ts";
+import { forecastPlanOf, type ForecastPlan } from "./plan.ts";
+import { playForecasts } from "./world.ts";
+
+it("the run that the views announce is the one that starts, at that time", async () => {
+  const plans = IS_QUICK ? 10 : 300;
+  const { seeds, counts } = await playAll(forecastPlanOf, 1, plans);
+  expect(seeds, "see node test/simulation/main.ts --forecast --seed N").toEqual({});
+  for (const reader of ["ledgers", "statuses"])
+    expect(counts[`forecasts from ${reader}: exact`]).toBeGreaterThan(10 * plans);
+});
+
+const bySchedule: typeof forecastOf = ({ object }) => {
+  const at = Date.parse(object.status?.nextScheduleTime ?? "");
+  return Number.isNaN(at) ? undefined : { tick: at, at, source: "Schedule" };
+};
+
+it.each([
+  ["suspendUntil", "a run starts earlier (ledgers)"],
+  ["skip", "no run starts then (ledgers)"],
+] as const)(
+  "the judge refutes status.nextScheduleTime as a forecast after %s",
+  async (verb, kind) => {
+    const plan: ForecastPlan = {
+      ...forecastPlanOf(1),
+      specs: { load: { schedule: "*/2 * * * *" } },
+      steps: [{ at: 20, job: "load", do: verb, seconds: 130 }],
+    };
+    const { violations } = judgeForecasts(plan, await playForecasts(plan, undefined, bySchedule));
+    expect(violations.map((one) => one.kind)).toContain(kind);
+  },
+);
