@@ -46,7 +46,16 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const { ms = 0 } = openAt(openTimes, tick) ?? {};
   if (ms > 0) return tick - ms;
   const time = timeBefore(facts, tick);
-  return time === openTimes?.passedOn?.tick ? openTimes?.passedOn?.previous : time;
+  const { passedOn } = openTimes ?? {};
+  if (time === undefined || passedOn === undefined) return time;
+  // Of several skipped times in a row, the origin may have run one, and its next period begins there.
+  const isAmongSkipped =
+    facts.schedule.origin !== undefined &&
+    !isOnlyRequested(facts.schedule, tick) &&
+    passedOn.previous < time &&
+    time < passedOn.tick &&
+    passedOn.tick < tick;
+  return time === passedOn.tick || isAmongSkipped ? passedOn.previous : time;
 }
 
 function timeBefore(facts: PeriodFacts, tick: number): number | undefined {

@@ -39,6 +39,21 @@ describe("skip", () => {
       ),
   );
 
+  it.each(
+    [
+      ["mail", "load"],
+      ["mail", "load", "load"],
+      ["load", "mail", "load"],
+    ].map((names) => ({ names })),
+  )("loses no period when $names skip one time after the other", ({ names }) =>
+    withJobs({ load: MINUTELY, mail: after("load") }, async (w) => {
+      for (const [i, name] of names.entries()) await w.ask(`skip ${name} --run ${at(i + 2)}`);
+      const next = `12:0${names.length + 2}`;
+      await w.until(`${next}:20`);
+      expect(w.periods("mail")).toEqual(["12:00 12:01", `12:01 ${next}`]);
+    }),
+  );
+
   it("and its undo count although the operator is away until after the time", () =>
     withJobs({ load: MINUTELY }, async (w) => {
       await w.withoutOperator(async () => {
