@@ -7,7 +7,7 @@ import { listTimes } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
-import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
@@ -133,10 +133,14 @@ export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfil
   );
   const oldest = schedule.next(asked.from - 1) ?? asked.from;
   const active = new Set(runsAtWork(ledger).map(({ tick }) => tick));
+  const work = workUnderWay(ledger);
+  // The run after a skipped time has that period too, and so has its try.
+  const isInLaterRun = (time: number): boolean =>
+    work.some(({ tick, previous = tick }) => previous < time && time < tick);
   return {
     first: oldest,
     begin: previousTime(facts, oldest),
-    active: periods.filter(({ tick }) => active.has(tick)).length,
+    active: periods.filter(({ tick }) => active.has(tick) || isInLaterRun(tick)).length,
     last: periods.at(-1)?.tick ?? asked.to,
     periods: periods.length,
     succeeded: periods.filter(successCheck(object, past)).length,
