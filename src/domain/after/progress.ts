@@ -54,6 +54,8 @@ export interface Progress {
   until?: number;
   /** A backfill from `time` to this one is the repair. */
   through?: number;
+  /** Of several times that a run needs: how many it lacks, and the ranges that `text` names. */
+  lacking?: { count: number; ranges: { first: string; last: string }[] };
 }
 
 /** The backfills and retries that have still to start this time. */
@@ -218,7 +220,13 @@ export function resultOfAll(
   const named =
     ranges.slice(0, MOST_NAMED).join(", ") + (ranges.length > MOST_NAMED ? " and later ones" : "");
   const text = `${first.text}. This run lacks ${lacking.length} of its ${times.length} times: ${named}`;
-  if (lost.length === 0) return { ...first, text };
+  const facts = {
+    count: lacking.length,
+    ranges: rangesOf(results, lacks)
+      .slice(0, MOST_NAMED)
+      .map(([from, to]) => ({ first: rfc3339(from), last: rfc3339(to) })),
+  };
+  if (lost.length === 0) return { ...first, text, lacking: facts };
   const needsBackfill = (one: Progress): boolean => {
     const line = upstream.lines.get(one.time);
     return isLost(one) && (line === undefined || !hasStarted(line));
@@ -232,6 +240,7 @@ export function resultOfAll(
     ...first,
     is: "failed",
     text: text + doubt,
+    lacking: facts,
     endedAt,
     ...(through !== undefined && { through }),
   };

@@ -73,11 +73,11 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
 }
 
 /** Without a schedule or a run that could count, `time` is no time of the upstream. */
-function lacksOf({ is, time, upstream }: Progress): Pick<Wait, "lacks"> {
+function lacksOf({ is, time, lacking, upstream }: Progress): Pick<Wait, "lacks"> {
   const isKnown =
     upstream.ledger && (upstream.origin ?? upstream).schedule && !upstream.times.isIncomplete;
   return isKnown && is !== "absent" && (is !== "pending" || upstream.partnerOf === undefined)
-    ? { lacks: { time: rfc3339(time) } }
+    ? { lacks: { time: rfc3339(time), ...lacking } }
     : {};
 }
 

@@ -170,3 +170,18 @@ it("a cause that only a message has is shown at once", () =>
   The schedule is not valid. No run starts.
     Details: 61 is above the maximum 59 in minute (0-59): "61"`);
   }));
+
+it("a run that needs all times of its period names those that it lacks", () =>
+  play(
+    {
+      load: { schedule: "0 13-15 14 1 *" },
+      sum: { schedule: "0 16 * * *", after: [{ name: "load", require: "All" }] },
+    },
+    async (w) => {
+      w.pods("load", { fails: true });
+      await skipTo(w, "2027-01-14T16:01Z");
+      expect(await top(w, "sum")).toMatch(
+        /no success for 3 times\s+\(Thu 14 Jan, 13:00 to Thu 14 Jan, 15:00\)/,
+      );
+    },
+  ));
