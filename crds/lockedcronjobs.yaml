@@ -2964,6 +2964,32 @@ spec:
              properties:
               kind: {description: "Job, Mutex, Semaphore, LockedCronJob, CronJob, Lease, Cluster or Redis.", type: string}
               name: {description: "Its name. A mutex or a semaphore has namespace/name, and a lock in Redis its key.", type: string}
+            holders:
+             description: Up to three runs that hold the mutex or the slots. Absent far back in a queue, and for a holder outside of this cluster.
+             type: array
+             items:
+              description: One run.
+              type: object
+              properties:
+               lockedCronJob: {description: "Its LockedCronJob, as namespace/name.", type: string}
+               job: {description: Its Job., type: string}
+             x-kubernetes-list-type: atomic
+            lacks:
+             description: The scheduled times of a job in spec.after that it lacks.
+             type: object
+             properties:
+              time: {description: "The oldest one that has failed, or else the oldest one.", type: string, format: date-time}
+              count: {description: "With require: All, how many it lacks.", type: integer}
+              ranges:
+               description: "With require: All, the oldest eight ranges of them."
+               type: array
+               items:
+                description: Times in a row.
+                type: object
+                properties:
+                 first: {description: The first one., type: string, format: date-time}
+                 last: {description: The last one., type: string, format: date-time}
+               x-kubernetes-list-type: atomic
             until: {description: The latest end of this wait. Absent when there is no limit., type: string, format: date-time}
             endsWhen: {description: "JobEnds, MutexIsFree, UpstreamSucceeds, TimePasses, BackendAnswers or UserActs.", type: string}
           x-kubernetes-list-type: atomic

@@ -94,23 +94,25 @@ it("a run that waits for a failed one is repaired by a button, or by a command",
   const { out } = await until(
     "the run waits",
     () => site.command("status", "report", "-n", SPACE),
-    (said) => said.out.includes("To repair load:"),
+    (said) => said.out.includes("To retry load:"),
   );
   expect(out).toMatch(
     new RegExp(
-      `To repair load: +lockedcron retry load -n ${SPACE} --kubeconfig \\S+ --run ${time}$`,
+      `To retry load: +lockedcron retry load -n ${SPACE} --kubeconfig \\S+ --run ${time}$`,
       "m",
     ),
   );
   await using overview = await pages.open("/");
+  await overview.getByRole("row", { name: "Blocked" }).getByText("Details").click();
   await overview.getByText(/also needs: .*--kubeconfig/).waitFor();
   await using page = await pages.open(`/jobs/${SPACE}/report/runs/${time}`);
+  await page.getByText("Details").click();
   await page.getByText(`lockedcron retry load -n ${SPACE} --run ${time}`).waitFor();
-  await page.getByRole("button", { name: "Repair load" }).click();
+  await page.getByRole("button", { name: "Retry load" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("button", { name: "Retry" }).click();
   await dialog.getByRole("link", { name: "See the run" }).click();
-  await page.getByText("The backfill of").waitFor();
+  await page.getByRole("heading", { name: /^load,/ }).waitFor();
 });
 
 it("a request that has missed its slot has no log", async () => {

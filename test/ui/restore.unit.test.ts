@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
-import { troublesOf } from "../../src/ui/job/troubles.ts";
+import { troublesOf } from "../../src/client/view/troubles.ts";
 import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { labelOf, type Run } from "../../src/ui/runs/run.ts";
 import { commandOf } from "../../src/client/view/actions.ts";

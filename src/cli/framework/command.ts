@@ -1,10 +1,6 @@
 /** How a command is declared, what it is given, and what it gives back. */
-import { messageOf } from "../../base/text.ts";
 import type { Flag as PlainFlag, ParsedFlags } from "../../config/command-line.ts";
-import { hasReason } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-import { valueAt } from "../../base/is-record.ts";
-import { command } from "../../client/reader.ts";
 
 export interface Cluster {
   client: KubeClient;
@@ -87,20 +83,4 @@ export interface CommandSpec {
 }
 
 export { quote } from "../../base/text.ts";
-
-/** A 404 names the object that is missing. Without a name, the API server does not serve the path. */
-export const isMissingObject = (error: unknown): boolean =>
-  hasReason(error, "NotFound") && valueAt(error.details, "name") !== undefined;
-
-/** What went wrong, in words for the user. */
-export function explain(error: unknown): string {
-  if (hasReason(error, "Unauthorized")) {
-    return "the cluster does not accept the credentials of your kubeconfig. Log in again";
-  }
-  const causes = [error, valueAt(error, "cause")];
-  return causes.some((one) => hasReason(one, "NotFound") && !isMissingObject(one))
-    ? `LockedCronJob is not installed in this cluster. Install the operator first, or run: ${applyCrds()}`
-    : messageOf(error);
-}
-
-export const applyCrds = (): string => command("kubectl", "apply", "-f", "crds/");
+export { applyCrds, explain, isMissingObject } from "../../client/explain.ts";

@@ -93,7 +93,7 @@ function runOf({ object, ledger }: Seen, { reason, job, tick }: Problem): PastRu
   if (reason !== "Failed" && reason !== "Missed" && reason !== Reason.MayHaveFinished)
     return undefined;
   const isIt = (run: PastRun): boolean =>
-    job === undefined ? run.outcome === reason && run.tick === tick : run.job === job;
+    job === undefined ? run.outcome === reason && run.tick === (tick ?? run.tick) : run.job === job;
   return recentRuns({ object, ledger }).findLast(isIt) ?? recentRuns({ object }).findLast(isIt);
 }
 

@@ -104,7 +104,7 @@ function repairText(progress: Progress): string {
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
   return canBeRepaired(progress) || keepsPeriod
-    ? `. A trigger does not count. To repair it: ${command}`
+    ? `. A trigger does not count. To retry it: ${command}`
     : "";
 }
 
@@ -124,7 +124,7 @@ function listedText({ time, upstream }: Progress, listed: OpenRange): string {
       : ["--downstream"]),
   );
   return isRepeatable(openAt(ledger?.openTimes, time) ?? listed)
-    ? `. A trigger does not count. To repair it: ${retry}`
+    ? `. A trigger does not count. To retry it: ${retry}`
     : `. Check its results. Run ${commandFor(owner.metadata, "confirm", ...run)} if the work is done, and otherwise: ${retry} --unfinished`;
 }
 

@@ -143,7 +143,7 @@ function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Sce
   const { owner } = scene;
   const what = `try ${tryOf(requestOf(retry))} of run ${rfc3339(retry.tick)} was`;
   const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
-  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To run it again: ${commandFor(owner.metadata, "retry")}`;
+  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To retry it: ${commandFor(owner.metadata, "retry")}`;
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 

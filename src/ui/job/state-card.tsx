@@ -9,7 +9,7 @@ import { Time } from "../parts/time.tsx";
 import { runsIn, useRuns } from "../runs/use-runs.ts";
 import { FailedRuns } from "./failed-run.tsx";
 import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
-import { troublesOf } from "./troubles.ts";
+import { troublesOf } from "../../client/view/troubles.ts";
 import { useHeadline } from "./use-headline.ts";
 
 export function StateCard({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {

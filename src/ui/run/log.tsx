@@ -8,7 +8,7 @@ import { hasReason } from "../../kube/errors.ts";
 import { setQuery, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
-import { exitText } from "../parts/exit.ts";
+import { exitText } from "../../client/view/exit.ts";
 import type { Run, State } from "../runs/runs.ts";
 import { downloadLog } from "./download.ts";
 import { Lines } from "./lines.tsx";

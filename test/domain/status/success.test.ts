@@ -11,7 +11,7 @@ import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import { buildStatus } from "../../../src/domain/status/status.ts";
 import { checkSuccess } from "../../../src/domain/status/success.ts";
-import { troublesOf } from "../../../src/ui/job/troubles.ts";
+import { troublesOf } from "../../../src/client/view/troubles.ts";
 import {
   aDecision,
   aJobView,

@@ -9,7 +9,7 @@ describe("an open time", () => {
     withJobs({ load: MINUTELY }, async (w) => {
       await failAt(w, "load", [1, 3], 4);
       expect(await w.ask("trigger load --wait")).toContain(
-        "2 scheduled times are not done, and a trigger repairs none",
+        "2 scheduled times are not done, and a trigger closes none",
       );
       await w.ask(`retry load --run ${at(3)} --wait`);
       w.edit("load", { schedule: "0 0 1 1 *" });
@@ -285,7 +285,7 @@ it("history says what it has forgotten, and still has an open time of that span"
       "Done",
     ]);
     // It is the next day in Auckland.
-    expect(await w.ask("retry load --all --to 2027-01-14")).toContain("nothing to repeat");
+    expect(await w.ask("retry load --all --to 2027-01-14")).toContain("nothing to retry");
     await w.ask("retry load --all --from 2027-01-15 --wait");
     expect(await w.run("history load --periods --check")).toMatchObject({
       code: 1,

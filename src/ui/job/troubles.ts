@@ -1,1 +1,0 @@
-export { troublesOf } from "../../client/view/troubles.ts";

@@ -1,1 +1,0 @@
-export { exitText } from "../../client/view/exit.ts";
