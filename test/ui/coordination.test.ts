@@ -55,7 +55,10 @@ it("draws the jobs before and after a job, with their state for one time", async
     () => page.locator(".pipeline li").count(),
     (count) => count === 6,
   );
-  await page.getByText(`After ${REPORTS.join(", ")}`).waitFor();
+  await page
+    .locator(".job > header")
+    .getByText(`After ${REPORTS.join(", ")}`)
+    .waitFor();
   await until("its status names each of them", async () => {
     const { status } = await site.admin.get(resources.lockedCronJobs, {
       namespace: SPACE,
@@ -287,7 +290,7 @@ it("names the failed job that a plan leaves out", async () => {
     name: "d-sum",
   });
   const { past } = await readRecords(site.admin, object);
-  const wanted = { object, tick: past[0]?.tick ?? NaN, isRetry: true, id: "one" };
+  const wanted = { object, ticks: [past[0]?.tick ?? NaN], isRetry: true, id: "one" };
   expect((await planRerun(site.admin, wanted, Date.now())).obstacles).toEqual(["d-load"]);
 });
 
@@ -310,7 +313,7 @@ it("a repair that has failed too can be repeated while a later job still waits",
     );
     const wanted = {
       object,
-      tick: Date.parse(status?.lastScheduleTime ?? ""),
+      ticks: [Date.parse(status?.lastScheduleTime ?? "")],
       isRetry: true,
       id: `e${failures}`,
     };

@@ -38,7 +38,11 @@ const LACKS = {
 };
 
 it.each<[string, string, LockedCronJob]>([
-  ["Up to date", `The run of ${at(NOON)} succeeded.`, jobWith({ decisions: [success(NOON)] })],
+  [
+    "Last run succeeded",
+    `The run of ${at(NOON)} succeeded.`,
+    jobWith({ decisions: [success(NOON)] }),
+  ],
   [
     "Up to date",
     `No scheduled time since ${at(NOW)} is open.`,

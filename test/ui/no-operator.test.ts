@@ -147,7 +147,7 @@ it("a reference shows with the schedule of its CronJob, and its manifest as it w
   await admin.patch(resources.lockedCronJobs, metadata, patch, { subresource: "status" });
 
   await using page = await pages.open();
-  await page.getByRole("row", { name: "payout" }).getByText("7 3 * * *").waitFor();
+  await page.getByRole("row", { name: "payout" }).getByText("At 03:07 each day").waitFor();
   await page.getByRole("link", { name: "payout" }).click();
   await page.getByText("Manifest", { exact: true }).click();
   const manifest = await page.locator("details pre").innerText();
@@ -169,7 +169,7 @@ it("the page shows a run that the ledger has, and the status not yet", async () 
   await ledgers.write(await ledgers.reserve(owner), ledger);
   await using page = await pages.open();
   const row = page.getByRole("row", { name: "short" });
-  await row.getByText(/^Next/).waitFor();
+  await row.locator(".next").waitFor();
 
   const body = { status: { nextScheduleTime: new Date(Date.now() - 2_000).toISOString() } };
   await admin.patch(

@@ -85,8 +85,9 @@ function hostileStatus(): LockedCronJob["status"] {
 it("shows HTML, long words and marks of others as text", async () => {
   await using page = await pages.open("/", { viewport: PHONE });
   await page.getByRole("gridcell", { name: "Waiting" }).first().click();
-  await page.getByText("<script>hacked=1</script>").first().waitFor();
   const chosen = page.getByRole("complementary", { name: "The chosen run" });
+  await chosen.getByText("Details").click();
+  await chosen.getByText("<script>hacked=1</script>").first().waitFor();
   expect(await chosen.evaluate((panel) => panel.scrollWidth - panel.clientWidth)).toBe(0);
   const run = new URL(page.url()).hash;
   for (const address of [run, `#/jobs/${SPACE}/report`, "#/next", "#/locks"]) {

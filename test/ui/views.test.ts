@@ -29,7 +29,7 @@ const VIEWS: readonly [address: string, heading: RegExp][] = [
   [`/jobs/${SPACE}/invoices`, /invoices/],
   [`/jobs/${SPACE}/invoices/runs/${RUN?.job}`, /invoices/],
   [`/?search=invoices&run=${SPACE}/invoices/${RUN?.job}`, /1 job/],
-  ["/jobs/another-team/invoices", /only namespace ui-views/],
+  ["/jobs/another-team/invoices", /does not exist/],
   ["/elsewhere", /nothing/],
 ];
 

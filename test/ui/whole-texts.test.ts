@@ -62,6 +62,7 @@ const cutIn = (page: Page): Promise<string[]> =>
 
 /** Scrolls from the first row to the last one. @returns the names that were on the screen */
 async function readAll(page: Page): Promise<string[]> {
+  await page.evaluate(() => scrollTo(0, 0));
   const seen = new Set<string>();
   for (let isEnd = false; !isEnd;) {
     expect(await cutIn(page)).toEqual([]);
@@ -110,7 +111,6 @@ describe.each([{ width: 1920, height: 1080 }, DESKTOP, { width: 940, height: 800
 
       await go("/next");
       await page.locator(".plan .bars").first().waitFor({ state: "attached" });
-      await page.evaluate(() => scrollTo(0, 0));
       expect(await readAll(page)).toEqual(KEYS.toSorted());
     });
   },

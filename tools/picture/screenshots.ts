@@ -6,13 +6,14 @@ import { mkdir } from "node:fs/promises";
 import path from "node:path";
 import type { Page } from "playwright-core";
 import { resources } from "../../src/kube/kinds.ts";
+import { booksPipeline } from "../samples/books.ts";
 import { buildPage, PAGE } from "../ui/build.ts";
 import { startCluster } from "../cluster/cluster.ts";
 import { clientOf, installCrd } from "../lab/fixture.ts";
 import { startReplica } from "../lab/replica.ts";
 import { until } from "../until.ts";
 import { startBrowser, startUi } from "../lab/browser.ts";
-import { COMPANY, makeTrouble, PULL_ERROR } from "../samples/company.ts";
+import { COMPANY, makeTrouble } from "../samples/company.ts";
 import { createSamples } from "../samples/jobs.ts";
 
 const IMAGES = path.resolve(import.meta.dirname, "../../docs/images");
@@ -33,7 +34,7 @@ await using _replica = await startReplica({
   redis: [],
   namespace: "default",
 });
-await createSamples(client, COMPANY);
+await createSamples(client, [...COMPANY, ...booksPipeline("billing")]);
 await makeTrouble(client);
 await until("each job has a status", async () => {
   const { items } = await client.list(resources.lockedCronJobs);
@@ -67,11 +68,8 @@ async function take(
 /** The histories come after the rows, which have ten runs until then. */
 const manyRuns = (row: number): string => `.row:nth-child(${row}) .cell:nth-child(12)`;
 
-await take("ui-runs", "#/", manyRuns(12), (page) => page.getByText(PULL_ERROR).waitFor());
-await take("ui-why", "#/?namespace=data", manyRuns(4), async (page) => {
-  await page.setViewportSize({ width: 1280, height: 560 });
-  await page.click(".cell.Missed");
-  await page.waitForSelector(".why-panel .sentence");
-});
-await take("ui-job", "#/jobs/billing/invoices", ".failed-run .lines");
+await take("ui-runs", "#/", manyRuns(8), (page) => page.getByText("Pod cannot start").waitFor());
+await take("ui-job", "#/jobs/billing/daily-billing", ".period-list li", (page) =>
+  page.setViewportSize({ width: 1280, height: 706 }),
+);
 await take("ui-next", "#/next", ".plan .bars");

@@ -132,7 +132,7 @@ groups:
         annotations:
           summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} failed, but may have done its work. Check its results."
           description: >-
-            `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}` says why, and names the commands that confirm or repeat the run.
+            `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}` says why, and names the commands that confirm or retry the run.
           runbook: docs/on-call.md#lockedcronjobmayhavefinished
       - alert: LockedCronJobLate
         expr: max by (job_namespace, lockedcronjob, severity, receiver) (timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30)

@@ -242,7 +242,9 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   if (outcome === "Succeeded")
     return headline(
       "Healthy",
-      isCurrent ? "Up to date" : "Last run succeeded",
+      isCurrent && object.status?.openTimes?.since !== undefined
+        ? "Up to date"
+        : "Last run succeeded",
       "The last run succeeded.",
     );
   if (outcome !== undefined)

@@ -35,7 +35,7 @@ export function State({ row: { object, problem } }: { row: Row }) {
             {shown.map(({ sentence }) => sentence).join(" ")}{" "}
             <Offers
               object={object}
-              details={shown[0]?.details}
+              details={problem && shown[0]?.details}
               actions={
                 shown[0]?.actions.filter(({ verb }) =>
                   ["logs", "locks", "kubectl"].includes(verb),

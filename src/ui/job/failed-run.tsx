@@ -66,7 +66,12 @@ function FailedRun({ failure, children }: { failure: Failure; children?: Compone
           {next.state === "Running" ? "is active." : `waits: ${causeOf(asked(next))}`}
         </p>
       )}
-      <Offers object={object} actions={[]} details={run.message}>
+      <Offers
+        object={object}
+        actions={[]}
+        details={run.message}
+        isOpen={run.reason === Reason.NeverStarted}
+      >
         {!isRepeated && run.reason !== Reason.AlreadyPast && (
           <RunActions object={object} run={run} />
         )}

@@ -12,15 +12,18 @@ const FORMAT = {
   minute: "2-digit",
 } as const;
 
+const NEAR_MS = 62 * 86_400_000;
+
 /** It takes long to make one. */
 const formats = new Map<string, Intl.DateTimeFormat>();
 
 /**
- * `Thu 24 Dec, 02:00`, on the clock of the reader or in another time zone. It has the year when that is another one, and seconds when there
+ * `Thu 24 Dec, 02:00`, on the clock of the reader or in another time zone. It has the year when that is another one and not near, and seconds when there
  * are some.
  */
 export function timeText(ms: number, timeZone?: string): string {
-  const hasYear = new Date(ms).getFullYear() !== new Date().getFullYear();
+  const hasYear =
+    Math.abs(ms - Date.now()) > NEAR_MS && new Date(ms).getFullYear() !== new Date().getFullYear();
   const hasSeconds = ms % 60_000 >= 1_000;
   const key = `${timeZone} ${hasYear} ${hasSeconds}`;
   const format =

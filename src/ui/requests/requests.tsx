@@ -95,17 +95,15 @@ function Item({ object, request }: Props) {
             {text}
           </div>
         ))}
+        {origin !== undefined && (
+          <div>
+            For <a href={toJob({ namespace, name: origin })}>{origin}</a> and the jobs after it.
+          </div>
+        )}
         <details class="quiet">
           <summary>Details</summary>
           {state !== "Refused" && <div>{message}</div>}
-          Requested{user !== undefined && ` by ${user} (unverified)`}
-          {origin !== undefined && (
-            <>
-              {" "}
-              for <a href={toJob({ namespace, name: origin })}>{origin}</a> and the jobs after it,
-            </>
-          )}{" "}
-          with the id <code>{id}</code>
+          Requested{user !== undefined && ` by ${user} (unverified)`} with the id <code>{id}</code>
         </details>
       </div>
       {goesOn(request) &&

@@ -1,5 +1,6 @@
 /** What happened to a run, why, and what to do. */
 import type { ComponentChildren } from "preact";
+import { TROUBLE } from "../../api/trouble-texts.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -39,7 +40,12 @@ export function Why({ object, run, found, pod = found?.pods.at(-1), children }: 
       <div>
         <p class="sentence">{sentenceOf(asked)}</p>
         {text !== undefined && <p>{text}</p>}
-        <Offers object={object} actions={actions} details={run.message} />
+        <Offers
+          object={object}
+          actions={actions}
+          details={run.message}
+          isOpen={run.reason in TROUBLE}
+        />
 
         {children}
       </div>

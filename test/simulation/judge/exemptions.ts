@@ -70,7 +70,7 @@ export const EXEMPTIONS = {
   },
   unseenRequest: {
     what: "a request is replaced in its annotation before a replica could record it",
-    page: "daily-use.md#run-it-now",
+    page: "daily-use.md#trigger-and-stop",
     limit: 0.006,
   },
   launchAcrossBackfill: {
@@ -80,7 +80,7 @@ export const EXEMPTIONS = {
   },
   lateStatus: {
     what: "status.waiting shows an earlier state, because a fault keeps the writer from the present one",
-    page: "daily-use.md#see-what-it-does",
+    page: "daily-use.md#see-whether-the-work-is-done",
     limit: 0.06,
   },
   stuckWaiter: {

@@ -1,27 +1,64 @@
 import { expect, it } from "vitest";
-import { withJobs } from "./world.ts";
+import { withJobs, type World } from "./world.ts";
 import { skipTo } from "./open-times.ts";
 import { blocksOf } from "../../../tools/docs/blocks.ts";
 
-const blocks = blocksOf("docs/periods.md");
+const NIGHTLY = { schedule: "0 2 * * *", timeZone: "Europe/Berlin" };
+const argvOf = (line: string) =>
+  line
+    .match(/"[^"]*"|\S+/g)!
+    .slice(1)
+    .map((word) => word.replaceAll('"', ""));
+
+async function failBut(w: World, name: string, good: number) {
+  for (const day of [15, 16, 17, 18]) {
+    w.pods(name, { fails: day !== good });
+    await skipTo(w, `2027-01-${day}T02:00Z`);
+  }
+  w.pods(name, { seconds: 20 });
+}
 
 it("the commands of docs/periods.md print what the page shows", () =>
   withJobs(
-    { billing: { schedule: "0 2 * * *", timeZone: "Europe/Berlin" } },
+    { billing: NIGHTLY },
     async (w) => {
-      for (const day of [15, 16, 17, 18]) {
-        w.pods("billing", { fails: day !== 16 });
-        await skipTo(w, `2027-01-${day}T02:00Z`);
-      }
-      w.pods("billing", {});
-      for (const { text, output } of blocks) {
-        for (const line of text.trim().split("\n")) {
-          const [, ...argv] = line.match(/"[^"]*"|\S+/g)!.map((word) => word.replaceAll('"', ""));
-          expect(await w.command(...argv)).toMatchObject({
+      await failBut(w, "billing", 16);
+      for (const { text, output } of blocksOf("docs/periods.md")) {
+        for (const line of text.trim().split("\n"))
+          expect(await w.command(...argvOf(line))).toMatchObject({
             code: 0,
             ...(output && { out: output }),
           });
-        }
+      }
+      w.replicas.killAll(true);
+    },
+    { stepMs: 86_400_000 },
+  ));
+
+/** The ids of requests are random, and so are the names of their Jobs. */
+const withoutIds = (text = "") => text.replaceAll(/[\da-f-]{36}|report-[bm]\w{9}/g, "ID");
+
+it("the commands of docs/daily-use.md print what the page shows", () =>
+  withJobs(
+    {
+      report: NIGHTLY,
+      load: { ...NIGHTLY, schedule: "30 0 * * *" },
+      sum: { after: [{ name: "load" }] },
+    },
+    async (w) => {
+      await failBut(w, "report", 18);
+      const blocks = blocksOf("docs/daily-use.md").filter(({ text }) =>
+        /^lockedcron (?!ui|logs)/.test(text),
+      );
+      for (const { text, output } of blocks) {
+        const argv = argvOf(text);
+        // The page shows what a terminal gets.
+        const { code, out } = await w.command(
+          ...argv,
+          ...(argv[0] === "status" ? ["-o", "short"] : []),
+        );
+        expect([text, code, withoutIds(out)]).toEqual([text, 0, withoutIds(output)]);
+        await w.wait(/backfill|trigger/.test(text) ? 5 : 60);
       }
       w.replicas.killAll(true);
     },
