@@ -379,7 +379,7 @@ describe("lockedcron", () => {
   test("suspend and resume set the field, once, and name what is not there", async () => {
     expect(await command("suspend", "several", "nobody", "-n", "team")).toEqual({
       code: 1,
-      out: "team/several: suspended\n",
+      out: "team/several: suspended\nOn resume, up to 100 missed runs start.\n",
       error: expect.stringMatching(/^lockedcron suspend: .*"?nobody"? not found/),
     });
     const suspended = await stateOf("several");
@@ -387,8 +387,8 @@ describe("lockedcron", () => {
     expect((await command("suspend", "several", "-n", "team")).out).toBe(
       "team/several: already suspended\n",
     );
-    expect((await command("resume", "several", "-n", "team")).out).toBe(
-      "team/several: resumed; missed runs may start now\n",
+    expect((await command("resume", "several", "-n", "team")).out).toMatch(
+      /^team\/several: resumed\nThe .* starts? /,
     );
     expect((await stateOf("several")).spec.suspend).toBe(false);
   });

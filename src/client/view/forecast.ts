@@ -16,9 +16,9 @@ import {
   type Prospect,
 } from "./forecast/job.ts";
 import {
-  backfillProspect,
   backfillWith,
   MOST_STEPS,
+  nextOfBackfill,
   scheduledProspect,
   startsAll,
   timeAfter,
@@ -114,7 +114,7 @@ export function forecastsIn(job: KnownJob, most: number): Forecast[] {
     ...triggers.flatMap(ofWait),
     ...as(
       "Backfill",
-      backfills.map(({ next }) => backfillProspect(job, next)),
+      backfills.flatMap((backfill) => nextOfBackfill(job, backfill) ?? []),
     ),
   ];
   // A run that waits for a person stays before the later times of the schedule.

@@ -15,6 +15,15 @@ it("the run that the views announce is the one that starts, at that time", async
     expect(counts[`forecasts from ${reader}: exact`]).toBeGreaterThan(10 * plans);
 });
 
+/** Each has a mix of calendars, limits and requests that is rare among the plans. */
+const RARE = [357, 382, 550, 596, 699, 825, 974, 1049, 1262];
+
+if (!IS_QUICK) {
+  it.each(RARE)("also in the rare plan %i", async (seed) => {
+    expect((await playAll(forecastPlanOf, seed, seed)).seeds).toEqual({});
+  });
+}
+
 const bySchedule: typeof forecastOf = ({ object }) => {
   const at = Date.parse(object.status?.nextScheduleTime ?? "");
   return Number.isNaN(at) ? undefined : { tick: at, at, source: "Schedule" };

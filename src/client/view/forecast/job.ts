@@ -35,6 +35,8 @@ export interface Prospect extends Start {
   /** `starts` includes a run that is active. `leftOut` is on purpose, and `failed` is each other end without a success. */
   readonly is: "starts" | "succeeded" | "leftOut" | "failed";
   readonly tick: number;
+  /** The time that starts in its place. */
+  readonly newer?: number | undefined;
   /** It is missed, or will be given up, for a deadline of its own job. */
   readonly isLate?: boolean;
   /** A run that waits for a retry of another job is missed then. */

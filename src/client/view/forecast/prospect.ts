@@ -17,6 +17,7 @@ import { isOfSchedule } from "../../../domain/ledger/retries.ts";
 import { isLeftOut } from "../../../domain/open-times/outcome.ts";
 import { NO_TIMES } from "../../../domain/schedule/index.ts";
 import { scheduledWait } from "../coming-times.ts";
+import type { OpenBackfill } from "../requests.ts";
 import { hasCalendar, openRuns } from "../runs.ts";
 import { latest, type KnownJob, type Prospect, type Start } from "./job.ts";
 
@@ -82,8 +83,9 @@ function decide(job: KnownJob, tick: number): Prospect {
   const [first, ...others] = [...before, own];
   const start = { ...latest<Start>(first, ...others), tick };
   const [lost] = before.filter(({ is }) => is !== "starts").toSorted((a, b) => a.at - b.at);
-  if (lost?.is === "leftOut" || newerTime(job, tick, lost ? own.at : start.at) !== undefined)
-    return { ...(lost ? latest<Start>(lost, own) : start), tick, is: "leftOut" };
+  const newer = newerTime(job, tick, lost ? own.at : start.at);
+  if (lost?.is === "leftOut" || newer !== undefined)
+    return { ...(lost ? latest<Start>(lost, own) : start), tick, is: "leftOut", newer };
   const isLost = lost !== undefined || tick <= expiredUpTo(job, start.at);
   const newest = job.schedule.lastDue(tick, start.at) ?? tick;
   // A calendar may exclude the times that would push this one out of the queue.
@@ -126,8 +128,8 @@ export function tryProspect(job: KnownJob, retry: KnownJob["tries"][number]): Pr
   return isReplaced ? undefined : { ...start, tick: retry.tick, is: "starts" };
 }
 
-/** A backfill starts a time when the schedule has decided it, and waits for no retry of another job. */
-export function backfillProspect(job: KnownJob, tick: number): Prospect {
+/** A backfill starts a time when the schedule has decided it. */
+function backfillProspect(job: KnownJob, tick: number): Prospect {
   const { schedule, from } = job;
   // A backfill of `@every` has a rhythm of its own.
   const time = tick > from ? schedule.next(schedule.lastFire(from, tick - 1) ?? from) : null;
@@ -139,11 +141,25 @@ export function backfillProspect(job: KnownJob, tick: number): Prospect {
   return { ...latest<Start>(first, ...others), tick, is };
 }
 
+/** The next run of a backfill. It passes over the times for which a job before it has no success. */
+export function nextOfBackfill(
+  job: KnownJob,
+  { next, to, after }: OpenBackfill,
+): Prospect | undefined {
+  let tick: number | null | undefined = next;
+  for (let steps = 0; tick && tick <= to && steps < MOST_STEPS; steps++) {
+    const run = backfillProspect(job, tick);
+    if (run.is === "starts" && run.waitsFor?.kind !== "Retry") return run;
+    tick = job.ledger ? after(tick) : job.written.next(tick);
+  }
+  return undefined;
+}
+
 /** Without the ledger, only the next time and the end of a request are known. */
 export const backfillWith = (
   { backfills, ledger }: KnownJob,
   tick: number,
-): KnownJob["backfills"][number] | undefined =>
+): OpenBackfill | undefined =>
   backfills.find(({ has, next, to }) => (ledger ? has(tick) : next <= tick && tick <= to));
 
 /** Of any time of a job, whatever starts it. */
@@ -233,7 +249,12 @@ function neededOf(
   other: KnownJob,
   entry: After,
 ): Prospect | undefined {
-  if (other.origin === job.origin) return prospectOf(other, tick);
+  if (other.origin === job.origin) {
+    const { newer, ...same } = prospectOf(other, tick);
+    // This job's status may show that a calendar excludes the newer times.
+    const isLast = newer !== undefined && job.schedule.lastFire(tick, newer) === null;
+    return isLast ? { ...same, is: "starts", isUnsure: true } : same;
+  }
   const pair = {
     follower: job.written,
     upstream: other.written,
@@ -295,6 +316,9 @@ function periodProspect(job: KnownJob, after: number, upTo: number): Prospect | 
     .map((time) => prospectOf(job, time));
   const lacking = all.find(({ is }) => is === "failed" || is === "leftOut");
   if (lacking !== undefined) return { ...lacking, is: "failed" };
+  // A time from before the job's creation lacks, unless a calendar excludes it.
+  if (first !== null && first <= Math.min(upTo, parseTime(object.metadata.creationTimestamp)))
+    all.push({ tick: first, is: "starts", at: job.now, isUnsure: true });
   const [last, ...others] = all.filter(({ is }) => is === "starts").toReversed();
   return last === undefined ? all.at(-1) : latest(last, ...others);
 }
