@@ -66,7 +66,7 @@ export function planOf(
   const calendars = (spec.excludes ?? []).flatMap(({ calendar }) => calendar ?? []);
   const isHidden = hasHiddenMoves(object);
   const isInPipeline = upstreams !== undefined;
-  const runs = firstRuns(object, around, now, schedule.countFires(start, to, MOST_FORESEEN));
+  const runs = firstRuns(object, around, now, () => schedule.countFires(start, to, MOST_FORESEEN));
   const last = runs?.findLast(({ source }) => source === "Schedule");
   const after =
     runs === undefined ? start : last?.at && (schedule.lastDue(last.tick, last.at) ?? last.tick);
@@ -107,22 +107,23 @@ export function planOf(
 /** Beyond so many runs, the timeline shows the times of the schedule. */
 const MOST_FORESEEN = 100;
 
-/** undefined if the schedule alone tells. @param count its times in these 24 hours */
+/** undefined if the schedule alone tells. @param countTimes its times in these 24 hours */
 function firstRuns(
   object: LockedCronJob,
   { ledger, named }: Surroundings,
   now: number,
-  count: number,
+  countTimes: () => number,
 ): Forecast[] | undefined {
   const seen = { object, ledger };
   const { spec, status } = object;
   const isPlain = isOnSchedule(seen, now) && !hasCalendar(object) && !hasHiddenMoves(object);
   if (isPlain) return undefined;
+  const count = countTimes();
   const waiting = status?.waiting === undefined ? 1 : backlogRuleOf(spec).limit;
   return forecastsOf(
     seen,
     now,
-    Math.min(MOST_FORESEEN, waiting + (count < MOST_FORESEEN ? count : 0)),
+    Math.min(MOST_FORESEEN, waiting + (count < MOST_FORESEEN ? count : 1)),
     named,
   );
 }

@@ -157,10 +157,12 @@ export function nextOfBackfill(
 
 /** Without the ledger, only the next time and the end of a request are known. */
 export const backfillWith = (
-  { backfills, ledger }: KnownJob,
+  { backfills, ledger, written }: KnownJob,
   tick: number,
 ): OpenBackfill | undefined =>
-  backfills.find(({ has, next, to }) => (ledger ? has(tick) : next <= tick && tick <= to));
+  backfills.find(({ has, next, to }) =>
+    ledger ? has(tick) : tick === next || (tick <= to && written.lastFire(next, tick) === tick),
+  );
 
 /** Of any time of a job, whatever starts it. */
 function prospectOf(job: KnownJob, tick: number): Prospect {
