@@ -60,15 +60,16 @@ export function scheduledProspect(job: KnownJob, tick: number): Prospect {
   return known;
 }
 
-/** A calendar may make a period longer, and then its run needs more times of another job. */
-const hasHiddenPeriods = ({ object }: KnownJob): boolean =>
-  hasCalendar(object) && needsPeriods(object, undefined);
+/** A calendar or a skip may make a period longer, and then its run needs more times of another job. */
+const mayNeedMore = (job: KnownJob, tick: number): boolean =>
+  needsPeriods(job.object, undefined) &&
+  (hasCalendar(job.object) || isWaived(job, job.written.previous(tick) ?? 0));
 
 /** When the schedule comes to a time. In a queue, that is after the oldest one has started or is given up. */
 function turnOf(job: KnownJob, tick: number): Start {
   const { schedule, countsFrom, resumed } = job;
   const own = latest<Start>(
-    { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || hasHiddenPeriods(job) },
+    { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || mayNeedMore(job, tick) },
     resumed,
   );
   const oldest = (job.object.spec.after && startsAll(job) && schedule.next(countsFrom)) || tick;
