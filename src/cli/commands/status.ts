@@ -5,7 +5,7 @@ import type { Job, LockedCronJob } from "../../api/types.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
-import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
@@ -13,7 +13,7 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
+import { isRun, parseWritten, waitingTries } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/view/schedule.ts";
@@ -37,6 +37,7 @@ import {
   table,
   type Cluster,
 } from "../cluster/cluster.ts";
+import { readSurroundings } from "../cluster/surroundings.ts";
 import { onClocks } from "./next/index.ts";
 import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
 import { podsOf, warningsIn } from "../cluster/pods.ts";
@@ -48,9 +49,7 @@ import { commandOf, upstreamChoices, type Action } from "../../client/view/actio
 import { toldBy } from "../../client/view/problem.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
-import { readLedger } from "../../client/cluster.ts";
 import { headlineOf } from "../../client/view/headline.ts";
-import type { JobFacts } from "../../client/view/statement.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
 import { refusalOfRetry } from "./retry-advice.ts";
@@ -126,7 +125,7 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     return refusals;
   };
   if (output === "short") {
-    const { named, ledger } = await readPipeline(cluster, current);
+    const { named, ledger } = await readSurroundings(cluster.client, current);
     const facts = { object: current, ledger, state, now: io.now(), named };
     const { statements } = headlineOf(facts, state, facts.now, named);
     await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
@@ -137,24 +136,6 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(describe(current, { ...found, refusals }, io.now(), presence, slots));
   }
   return 0;
-}
-
-/** Its ledger, and the jobs before it through all steps, as far as the person may read them. */
-async function readPipeline(
-  cluster: Cluster,
-  object: LockedCronJob,
-): Promise<Pick<JobFacts, "ledger" | "named">> {
-  const [names, seen] = [new Set(namesAfter(object.spec)), new Map<string, Seen>()];
-  for (const name of names) {
-    const earlier = await undefinedIfForbidden(find({ ...cluster, name }, lockedCronJobs));
-    if (earlier === undefined) continue;
-    seen.set(name, {
-      object: withReference(earlier),
-      ledger: await readLedger(cluster.client, earlier),
-    });
-    for (const next of namesAfter(earlier.spec)) names.add(next);
-  }
-  return { ledger: await readLedger(cluster.client, object), named: (name) => seen.get(name) };
 }
 
 export function describe(

@@ -2,6 +2,7 @@
 import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
+import { parseTime } from "../../base/text.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/manual/queued-request.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
@@ -18,6 +19,7 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
 import { runNamed } from "../time/run.ts";
+import { forecastsOf, forecastText } from "../view/forecast.ts";
 import { isInDownstream } from "../view/problem.ts";
 import { lacksQueue, openBackfills } from "../view/requests.ts";
 import { openRuns, waitingTries, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
@@ -192,12 +194,14 @@ function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): st
   if (backfill !== undefined) {
     return `Then a backfill starts the run of ${shownJobTime(object, backfill.next)} at once. To cancel it: ${cancelCommand(object, backfill.id)}`;
   }
-  const next = object.status?.nextScheduleTime;
+  const next = forecastsOf(seen, now, 1).find(({ source }) => source === "Schedule");
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);
   if (isOff && goesOnElsewhere(object)) return `It is suspended here, but ${withoutUs(object)}.`;
   // Another cluster may have a request that waits.
   const which = isInFleet(object) ? "scheduled run of the fleet" : "run";
-  if (next !== undefined)
-    return `The next ${which} starts at ${shownJobTime(object, Date.parse(next))}.`;
+  // Only the status has the next time of a cluster that stands back.
+  const at = isInFleet(object) ? parseTime(object.status?.nextScheduleTime) : next?.at;
+  if (at) return `The next ${which} starts at ${shownJobTime(object, at)}.`;
+  if (next !== undefined && !isIdle) return `The next run starts ${forecastText(next, now)}.`;
   return isIdle ? "No run starts next, because it is suspended." : "No run starts next.";
 }

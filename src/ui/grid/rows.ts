@@ -59,7 +59,7 @@ export function rowsOf(
 ): Row[] {
   const rows = Array.from(objects, (object) => ({
     ...rowOf(object, now, blocks, presenceOf?.(object, now)),
-    next: forecastOf({ object }, now)?.at ?? Number.MAX_SAFE_INTEGER,
+    next: startOf(object, now),
   }));
   return withPipelines(
     rows.toSorted(
@@ -69,6 +69,15 @@ export function rowsOf(
         (a.key < b.key ? -1 : 1),
     ),
   );
+}
+
+/** The order is computed every few seconds, and the forecast of a suspended job takes long. */
+const starts = new WeakMap<LockedCronJob, number>();
+
+function startOf(object: LockedCronJob, now: number): number {
+  const at = starts.get(object) ?? forecastOf({ object }, now)?.at ?? Number.MAX_SAFE_INTEGER;
+  starts.set(object, at);
+  return at;
 }
 
 /** Each job stands behind those that it waits for. */

@@ -1,11 +1,10 @@
 /** The state and the next run of a job, for its row and its page. */
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { forecastOf, forecastText } from "../../client/view/forecast.ts";
 import { headlineOf, type Headline } from "../../client/view/headline.ts";
-import type { Seen } from "../../client/view/runs.ts";
 import { stateOf, type State } from "../../client/view/state.ts";
 import { ledgerOf, useCluster } from "../cluster/cluster.ts";
+import { namedIn } from "../runs/surroundings.ts";
 
 interface Told extends Headline {
   readonly state: State;
@@ -14,23 +13,17 @@ interface Told extends Headline {
 }
 
 export function useHeadline(object: LockedCronJob, pods: readonly Pod[]): Told {
-  const { jobs, ledgers, presenceOf, now: clock } = useCluster();
-  const now = clock.value;
-  const seenOf = (one: LockedCronJob): Seen => ({
-    object: one,
-    ledger: ledgerOf(one, ledgers.found.value.objects),
-  });
-  const named = (name: string): Seen | undefined => {
-    const other = jobs.found.value.objects.get(keyOf(object.metadata.namespace, name));
-    return other && seenOf(other);
-  };
-  const [seen, state] = [
-    seenOf(object),
-    stateOf(object, { pods, warnings: [] }, now, presenceOf(object, now)),
-  ];
+  const cluster = useCluster();
+  const now = cluster.now.value;
+  const seen = { object, ledger: ledgerOf(object, cluster.ledgers.found.value.objects) };
+  const named = namedIn(cluster, object);
+  const state = stateOf(object, { pods, warnings: [] }, now, cluster.presenceOf(object, now));
   return {
     ...headlineOf(seen, state, now, named),
     state,
-    next: forecastText(forecastOf(seen, now, named), now),
+    next:
+      state.problems[0]?.effect === "Unattended"
+        ? "unknown"
+        : forecastText(forecastOf(seen, now, named), now),
   };
 }

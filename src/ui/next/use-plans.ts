@@ -72,7 +72,7 @@ function keepPlans(cluster: Cluster, tell: (plans: Plans) => void): () => void {
   const specs = computed(() => Array.from(jobs.found.value.objects.values(), specId).join());
   const basis = computed(() =>
     jobs.found.value.isComplete
-      ? `${minute.value} ${ledgers.found.value.isComplete} ${specs.value}`
+      ? `${minute.value} ${ledgers.found.value.isComplete} ${ledgers.gaps.value.length} ${specs.value}`
       : "",
   );
   const stop = basis.subscribe((text) => {

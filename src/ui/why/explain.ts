@@ -6,6 +6,7 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { shownJobTime } from "../../client/time/local.ts";
 import { backlogText } from "../../client/view/backlog.ts";
 import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/view/fleet.ts";
+import { forecastText } from "../../client/view/forecast.ts";
 import { clauseOf } from "../../client/view/meaning.ts";
 import { problemsOf, type Facts, type Problem } from "../../client/view/problem.ts";
 import { launchOf } from "../../client/view/recent.ts";
@@ -141,7 +142,8 @@ function plannedText(asked: Asked): string {
   const [obstacle, back] = [obstacleOf(asked), standsBack(object)];
   if (obstacle !== undefined)
     return `The next run is due on ${time}, but ${obstacleText(object, obstacle)}.`;
-  return back === undefined
+  if (back !== undefined) return `This cluster does not start the run of ${time}: ${back}.`;
+  return run.forecast?.waitsFor === undefined
     ? `The next run starts on ${time}.`
-    : `This cluster does not start the run of ${time}: ${back}.`;
+    : `The run of ${shownJobTime(object, run.tick)} starts ${forecastText(run.forecast, now)}.`;
 }

@@ -35,6 +35,7 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
   const [zone, yours] = [timeZoneOf(object), timeText(tick, timeZone)];
   const isUnknown = hasHiddenMoves(object) && movedTimeOf(object, tick) === undefined;
   const late = startedAt === undefined || manual !== undefined || isUnknown ? 0 : startedAt - dueAt;
+  const startsAt = run.forecast ? run.forecast.at : dueAt;
   const lasts = state === "Running" && startedAt !== undefined ? now - startedAt : undefined;
   return [
     ...time(manual === "trigger" ? "Requested" : "Scheduled", tick, elsewhere(object, tick, zone)),
@@ -49,7 +50,12 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
       startedAt,
       late < LATE_MS ? "" : `, ${duration(late)} late`,
     ),
-    ...text("Starts in", state === "Planned" && reason === "" ? duration(dueAt - now) : undefined),
+    ...text(
+      "Starts in",
+      state === "Planned" && reason === "" && startsAt !== undefined
+        ? duration(Math.max(0, startsAt - now))
+        : undefined,
+    ),
     ...text(
       isPending ? "Pending for" : "Running for",
       lasts === undefined ? undefined : duration(lasts),
