@@ -71,7 +71,7 @@ beforeEach(async () => {
   await page.goto(`${team.url}/#/`);
   taps = 0;
 });
-afterEach(() => void expect(errors.splice(0)).toEqual([]));
+afterEach(() => expect(errors.splice(0)).toEqual([]));
 afterAll(async () => {
   await browser?.close();
   await team?.[Symbol.asyncDispose]();

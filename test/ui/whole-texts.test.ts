@@ -46,7 +46,7 @@ const cutIn = (page: Page): Promise<string[]> =>
       range.selectNode(text);
       const { left, right, bottom, width } = range.getBoundingClientRect();
       if (width === 0 || !text.parentElement?.checkVisibility()) return false;
-      for (let box = text.parentElement; box !== null; box = box.parentElement) {
+      for (let box: Element | null = text.parentElement; box !== null; box = box.parentElement) {
         const { display, overflowY } = getComputedStyle(box);
         if (display === "inline" || display === "contents") continue;
         const edge = box.getBoundingClientRect();

@@ -232,7 +232,7 @@ export async function writePast(
       const list: OpenTimes = { since: (runs[0]?.tick ?? 1) - 1, lines: past.count };
       const contents = serializeLedger({
         ...ledger,
-        ...(needsEachTime(spec as LockedCronJobSpec) && {
+        ...(needsEachTime(spec) && {
           openTimes: opened(list, asRanges(open, "Failed")),
         }),
         past,

@@ -14,15 +14,17 @@ export async function readSurroundings(
 ): Promise<Surroundings> {
   const { namespace } = job.metadata;
   const [names, before] = [new Set(namesAfter(job.spec)), new Map<string, Seen>()];
+  const ledgerOf = (one: LockedCronJob): Promise<Seen["ledger"]> =>
+    readLedger(client, one).catch(() => undefined);
   // A Set also visits what is added during the loop.
   for (const name of names) {
     if (before.size >= MAX_UPSTREAM) break;
     const object = await client
       .get(resources.lockedCronJobs, { namespace, name })
       .catch(() => undefined);
-    if (object !== undefined) before.set(name, { object: withReference(object) });
+    if (object !== undefined)
+      before.set(name, { object: withReference(object), ledger: await ledgerOf(object) });
     for (const next of namesAfter(object?.spec)) names.add(next);
   }
-  const ledger = await readLedger(client, job).catch(() => undefined);
-  return { ledger, named: (name) => before.get(name) };
+  return { ledger: await ledgerOf(job), named: (name) => before.get(name) };
 }

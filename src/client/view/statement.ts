@@ -42,8 +42,8 @@ export interface JobFacts extends Seen {
   readonly named?: SeenNamed | undefined;
 }
 
-export const asSentence = (clause: string): string =>
-  `${clause.charAt(0).toUpperCase()}${clause.slice(1)}.`;
+export const asSentence = (words: string): string =>
+  `${words.charAt(0).toUpperCase()}${words.slice(1)}.`;
 
 export function problemStatement(facts: JobFacts, problem: Problem): Statement {
   const { object, state } = facts;

@@ -1,6 +1,7 @@
 /** What a person can do. Each action is offered only to those who may do it. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { comingTime } from "../../client/requests/skip.ts";
+import { skipsOf } from "../../client/view/coming-times.ts";
 import { lacksQueue } from "../../client/view/requests.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -56,7 +57,7 @@ function SkipNext({ object }: { object: LockedCronJob }) {
     ? tryOut(() => ({ tick: comingTime({ object, ledger, past: [] }, now) }))
     : {};
   if (tick === undefined || lacksQueue(object)) return null;
-  return ledger?.openTimes?.skips?.some((one) => one.tick === tick)
+  return skipsOf({ object, ledger }).includes(tick)
     ? resolveButton(object, "Unskip", [tick])
     : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);
 }

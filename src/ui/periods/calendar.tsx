@@ -9,10 +9,20 @@ import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { knownZone } from "../parts/time.tsx";
 import { writtenSchedule } from "../runs/schedule.ts";
+import { namedIn, versionsBefore } from "../runs/surroundings.ts";
 import { SheetCells } from "./cells.tsx";
 import { Choice } from "./choice.tsx";
 import { periodsOfSheet } from "./periods.ts";
-import { isWithin, sheetAt, sheetNamed, unitFor, UNITS, type Slot, type Unit } from "./sheet.ts";
+import {
+  isWithin,
+  sheetAt,
+  sheetNamed,
+  unitFor,
+  UNITS,
+  type Sheet,
+  type Slot,
+  type Unit,
+} from "./sheet.ts";
 import { useKept, type KeptRecords } from "./use-kept.ts";
 
 export function PeriodCalendar({ object }: { object: LockedCronJob }) {
@@ -34,7 +44,7 @@ export function PeriodCalendar({ object }: { object: LockedCronJob }) {
 
 function Sheets({ kept }: { kept: KeptRecords }) {
   const { object, ledger } = kept;
-  const [now, zone] = [useSlowNow(), knownZone(object)];
+  const [cluster, now, zone] = [useCluster(), useSlowNow(), knownZone(object)];
   const [unit] = useState(() => unitFor(writtenSchedule(object), now));
   // The sheet stays when its last open time is closed.
   const [start] = useState(
@@ -51,8 +61,8 @@ function Sheets({ kept }: { kept: KeptRecords }) {
   );
   const chosen = choice.filter(({ from }) => isWithin(sheet, from));
   const { periods = [], refusal } = useMemo(
-    () => tryOut(() => ({ periods: periodsOfSheet(kept, sheet, now) })),
-    [kept, sheet, Math.floor(now / 60_000)],
+    () => tryOut(() => ({ periods: periodsOfSheet(kept, sheet, now, namedIn(cluster, object)) })),
+    [kept, sheet, versionsBefore(cluster, object), Math.floor(now / 60_000)],
   );
   const show = (wanted: Unit, at: number): void => {
     choose([]);
@@ -61,38 +71,7 @@ function Sheets({ kept }: { kept: KeptRecords }) {
   const focus = chosen[0]?.from ?? [start, now].find((at) => isWithin(sheet, at)) ?? sheet.from;
   return (
     <>
-      <header>
-        <div class="pager">
-          <button
-            type="button"
-            aria-label="Earlier"
-            onClick={() => show(sheet.unit, sheet.from - 1)}
-          >
-            ‹
-          </button>
-          <h2 aria-live="polite">{sheet.title}</h2>
-          <button type="button" aria-label="Later" onClick={() => show(sheet.unit, sheet.to + 1)}>
-            ›
-          </button>
-        </div>
-        <div class="switch" role="group" aria-label="Cells of the calendar">
-          {UNITS.map((one) => (
-            <button
-              key={one}
-              type="button"
-              aria-pressed={one === sheet.unit}
-              onClick={() => show(one, focus)}
-            >
-              {one}
-            </button>
-          ))}
-        </div>
-        {!isWithin(sheet, now) && (
-          <button type="button" class="plain" onClick={() => show(sheet.unit, now)}>
-            Today
-          </button>
-        )}
-      </header>
+      <Navigation {...{ sheet, focus, now, show }} />
       {refusal === undefined ? (
         <>
           <div>
@@ -113,3 +92,42 @@ function Sheets({ kept }: { kept: KeptRecords }) {
     </>
   );
 }
+
+interface NavigationProps {
+  sheet: Sheet;
+  /** Another unit opens at this instant. */
+  focus: number;
+  now: number;
+  show: (unit: Unit, at: number) => void;
+}
+
+const Navigation = ({ sheet, focus, now, show }: NavigationProps) => (
+  <header>
+    <div class="pager">
+      <button type="button" aria-label="Earlier" onClick={() => show(sheet.unit, sheet.from - 1)}>
+        ‹
+      </button>
+      <h2 aria-live="polite">{sheet.title}</h2>
+      <button type="button" aria-label="Later" onClick={() => show(sheet.unit, sheet.to + 1)}>
+        ›
+      </button>
+    </div>
+    <div class="switch" role="group" aria-label="Cells of the calendar">
+      {UNITS.map((one) => (
+        <button
+          key={one}
+          type="button"
+          aria-pressed={one === sheet.unit}
+          onClick={() => show(one, focus)}
+        >
+          {one}
+        </button>
+      ))}
+    </div>
+    {!isWithin(sheet, now) && (
+      <button type="button" class="plain" onClick={() => show(sheet.unit, now)}>
+        Today
+      </button>
+    )}
+  </header>
+);

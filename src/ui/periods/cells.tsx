@@ -49,12 +49,7 @@ export function SheetCells({
     );
   }
   function move(event: KeyboardEvent & { currentTarget: HTMLElement }): void {
-    const step = {
-      ArrowLeft: -1,
-      ArrowRight: 1,
-      ArrowUp: -COLUMNS[unit],
-      ArrowDown: COLUMNS[unit],
-    }[event.key];
+    const step = stepOf(event.key, COLUMNS[unit]);
     if (step === undefined) return;
     event.preventDefault();
     event.currentTarget.querySelectorAll("button")[focused + step]?.focus();
@@ -117,3 +112,6 @@ function figureOf(
   if (others.length === 0) return successes > 1 ? `${successes}×` : "";
   return isComing(standing) ? "" : String(count);
 }
+
+const stepOf = (key: string, columns: number): number | undefined =>
+  ({ ArrowLeft: -1, ArrowRight: 1, ArrowUp: -columns, ArrowDown: columns })[key];

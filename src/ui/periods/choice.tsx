@@ -1,6 +1,7 @@
 /** Beside the cells: the chosen periods, or else those of the sheet that need a person, and what to do with them. */
 import { unknownIn } from "../../client/requests/retry-all.ts";
 import { shownJobTime } from "../../client/time/local.ts";
+import { skipsOf } from "../../client/view/coming-times.ts";
 import { isInFleet } from "../../client/view/fleet.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { isAccountedFor } from "../../client/view/periods.ts";
@@ -167,7 +168,11 @@ function Buttons({
       )}
       {resolveButton(object, "GiveUp", undone)}
       {resolveButton(object, "Skip", ticksWith(coming, "planned", "suspended", "waiting"))}
-      {resolveButton(object, "Unskip", ticksWith(coming, "skipped"))}
+      {resolveButton(
+        object,
+        "Unskip",
+        ticksWith(coming, "skipped").filter((tick) => skipsOf(kept).includes(tick)),
+      )}
       {from !== undefined &&
         to !== undefined &&
         askButton(

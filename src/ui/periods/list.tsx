@@ -102,7 +102,7 @@ function stateText(
   const skip = ledger.openTimes?.skips?.find((one) => one.tick === tick);
   if (skip !== undefined) return `Skipped${byText(skip.by)}`;
   if (row === undefined) {
-    if (standing === "skipped") return "Skipped";
+    if (standing === "skipped") return "Skipped in a job before this one";
     if (standing === "suspended") return "The job is suspended then";
     return isSure ? "Planned" : "Planned, unless a calendar changes it";
   }

@@ -1,5 +1,5 @@
 /** The past and coming periods of a sheet, and what a cell says of several. Pure. */
-import { comingTimes } from "../../client/view/coming-times.ts";
+import { comingTimes, skipsOf, type SeenNamed } from "../../client/view/coming-times.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
 import { openBackfills } from "../../client/view/requests.ts";
@@ -71,11 +71,12 @@ export function periodsOfSheet(
   records: Records,
   { from, to, slots }: Sheet,
   now: number,
+  named?: SeenNamed,
 ): JobPeriod[] {
   const periods = new Map<number, JobPeriod>();
   const resumed = stoppedUntil(records.object, records.ledger, now) ?? 0;
   for (const slot of slots)
-    for (const { tick, isSkipped, isSure } of comingTimes(records, slot, now, MOST_COMING))
+    for (const { tick, isSkipped, isSure } of comingTimes(records, slot, now, MOST_COMING, named))
       periods.set(tick, {
         tick,
         isSure,
@@ -86,8 +87,7 @@ export function periodsOfSheet(
   for (const row of periodRows(records, { from: Math.max(from, begin), to }, now)) {
     const { tick, state } = row;
     const isRequested = state !== "Active" && requests.some(({ has }) => has(tick));
-    const isSkipped =
-      state === "Waiting" && records.ledger.openTimes?.skips?.some((one) => one.tick === tick);
+    const isSkipped = state === "Waiting" && skipsOf(records).includes(tick);
     // A state of a newer release counts as doubt.
     const standing = isRequested ? "waiting" : isSkipped ? "skipped" : (OF_STATE[state] ?? "doubt");
     periods.set(tick, { tick, row, isRequested, standing });
