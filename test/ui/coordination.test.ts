@@ -168,7 +168,10 @@ const cellOf = (page: Page, job: string, state: string): Locator =>
   page.getByRole("gridcell", { name: new RegExp(`-${job}, .*: ${state}`) });
 
 async function askFromHere(page: Page): Promise<Locator> {
-  await page.locator(".pipeline-run").getByRole("button", { name: "from here" }).click();
+  await page
+    .locator(".pipeline-run")
+    .getByRole("button", { name: /Retry|Backfill/ })
+    .click();
   expect(await page.locator(".stages, dialog [role=alert]").innerText()).toContain("-sum: ");
   return page.getByRole("dialog").getByRole("button", { name: /Retry|Backfill/ });
 }

@@ -92,7 +92,7 @@ it("the first screen has the cause, the last lines and Retry", async () => {
   await card.getByText(`${pods[2]}: price is missing`).waitFor();
   for (const part of [
     card.getByText(/\(try 3 of 3\) failed.*Exit code 3/),
-    card.getByRole("button", { name: "Retry from here" }),
+    card.getByRole("button", { name: "Retry" }),
     card.getByRole("region", { name: "Log of container main" }),
   ]) {
     expect(await part.evaluate((one) => one.getBoundingClientRect().bottom)).toBeLessThan(
@@ -134,7 +134,9 @@ it("the page of the last job repairs the first one", async () => {
   const card = page.getByRole("region", CARD);
   await card.getByRole("heading", { name: "The cause is in load" }).waitFor();
   await card.getByText(`${pods[2]}: price is missing`).waitFor();
-  await card.getByRole("button", { name: "Retry, only load" }).click();
+  await card.getByRole("button", { name: "Retry load" }).click();
+  await page.getByLabel("With the jobs after it").click();
+  await page.getByText("starts again, with the present").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Retry" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await card.getByText("is active").waitFor();

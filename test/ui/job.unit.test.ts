@@ -42,7 +42,7 @@ describe("the next time in words", () => {
 
   it("names the days of the reader's calendar, though the other clock shows another day", () => {
     expect(timeInWords(at, NOW, berlin, () => -5 * HOUR)).toBe(
-      "Friday 02:00 in Berlin, tomorrow 20:00 for you",
+      "Fri 25 Dec 02:00 in Berlin, tomorrow 20:00 for you",
     );
   });
 

@@ -224,7 +224,7 @@ itInAll("retries the open days in a whole pipeline", async () => {
   await createSamples(site.admin, [books("first"), books("second", { spec })], { now: NOW });
   await Promise.all(["first", "second"].map(letSucceed));
   await page.reload();
-  await tap(job("first"), button("Retry all 3 from here"));
+  await tap(job("first"), button("Retry all 3"));
   await dialog().getByText("second: 3 times from").waitFor();
   await tap(button("Retry", dialog()));
   await expectRetried("first");
@@ -242,4 +242,20 @@ itInAll("gives up the chosen days, and not an open one between them", async () =
   );
   await day(22, "1 skipped").waitFor();
   expect(await daysThatAre("open")).toEqual(["10"]);
+});
+
+itInAll("leaves out a day that another person closes while the dialog is open", async () => {
+  await tap(job("books"), button(/^Retry \d open$/));
+  await site.command("confirm", "books", "-n", SPACE, `--run=${MONTH}-09`);
+  await dialog().getByText("no longer open: 1").waitFor();
+  expect(await dialog().innerText()).not.toMatch(/ 9 |succeeded/);
+});
+
+itInAll("closes a stopped run of a job without a schedule, and offers no backfill", async () => {
+  await createSamples(site.admin, [{ key: `${SPACE}/manual`, schedule: "@manual", minutes: 1 }]);
+  await tap(job("manual"), button("Run now"), button("Run now", dialog()), button("Close"));
+  await tap(button("Stop the run"), button("Stop the run", dialog()), button("Close"));
+  await tap(button(/: 1 open$/), button("Give up"), button("Give up", dialog()), button("Close"));
+  await button(/: 1 skipped$/).waitFor();
+  expect(await button("Backfill").count()).toBe(0);
 });

@@ -1,4 +1,5 @@
 /** `lockedcron status` for a person: the state, its causes and the commands, then the schedule and the last runs. */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
 import { commandFor, flagsNote } from "../../client/reader.ts";
@@ -162,7 +163,7 @@ function runsText(facts: JobFacts): string {
     (count === undefined ? "" : `${count} up to `) +
       shownJobTime(object, tick) +
       (KINDS[manualKindOf(object.metadata.name, job) ?? ""] ?? ""),
-    isLostInRestore(reason) ? "Result unknown" : outcome,
+    isLostInRestore(reason) ? "Result unknown" : reason === Reason.Confirmed ? reason : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);
   const leads = table(rows).split("\n");

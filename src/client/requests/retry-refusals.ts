@@ -1,6 +1,7 @@
 /** Why `retry` does not repeat one time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { messageOf } from "../../base/text.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import {
@@ -60,6 +61,10 @@ export function refuseActive(object: LockedCronJob, same: readonly Run[]): void 
   );
 }
 
+/** For the page, without the command that would run finished work again. */
+export const briefOf = (error: unknown): string =>
+  error instanceof Refusal && "brief" in error ? String(error.brief) : messageOf(error);
+
 /** @param mayRepeat a success is no obstacle if a repetition after it has not succeeded */
 export function refuseDone(
   object: LockedCronJob,
@@ -74,9 +79,8 @@ export function refuseDone(
       throw new Refusal(
         `${why}, but the time is in doubt now. Check its results.${actionsText(object, choicesAt(listed))}`,
       );
-    throw new Refusal(
-      `${why}. To run it anyway: ${listed ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), "--all") : backfillOfTime(object, line.tick)}`,
-    );
+    const message = `${why}. To run it anyway: ${listed ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), "--all") : backfillOfTime(object, line.tick)}`;
+    throw Object.assign(new Refusal(message), { brief: `${why}. Only a backfill runs it again.` });
   };
   const done =
     isDone(outcome) && isResolution(line)

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/history/past-run.ts";
-import { isDone, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { isDone, isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
 import { openCount } from "../../domain/open-times/status.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
@@ -21,6 +21,8 @@ import { offered, otherClusters, type State } from "./state.ts";
 import {
   asSentence,
   endStatement,
+  failedBefore,
+  openTimesText,
   problemStatement,
   waitStatement,
   type JobFacts,
@@ -41,7 +43,12 @@ export function headlineOf(seen: Seen, state: State, now: number, named?: SeenNa
   const facts = { ...seen, state, now, named };
   const problem = problems(facts);
   // The rest of the status is old.
-  if (state.problems[0]?.effect === "Unattended") return problem;
+  if (state.problems[0]?.effect === "Unattended") {
+    const open = seen.object.status?.openTimes?.count
+      ? [plain("OpenTimes", openTimesText(seen.object))]
+      : [];
+    return { ...problem, statements: [...problem.statements, ...open] };
+  }
   const current = [problem, running(facts), suspended(facts), waiting(facts)].filter(
     ({ statements }) => statements.length > 0,
   );
@@ -166,7 +173,8 @@ function waiting(facts: JobFacts): Headline {
         !isProblem(facts, reason) && !(source === "Schedule" && NO_WAIT.includes(reason)),
     )
     .map((wait) => waitStatement(facts, wait));
-  return { tone: "Waiting", title: "Waiting", statements };
+  const isBlocked = facts.object.status?.waiting?.some((wait) => failedBefore(wait, facts.named));
+  return { tone: "Waiting", title: isBlocked ? "Blocked" : "Waiting", statements };
 }
 
 /** The other parts tell these from newer facts. */
@@ -239,6 +247,9 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
     isStopped && isDone(newest)
       ? "Stopped"
       : (runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told);
+  // A trigger or the retry of an older time does not do the newest one.
+  if (outcome === "Succeeded" && newest && isOpenState(newest.state))
+    return headline("Waiting", "Last time not done", unknown);
   if (outcome === "Succeeded")
     return headline(
       "Healthy",

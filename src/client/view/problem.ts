@@ -12,7 +12,6 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { shownTime } from "../reader.ts";
-import { shownJobTime } from "../time/local.ts";
 import { actionsFor, beforeRepeat, type Action, type Cause, TRIGGER } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
@@ -112,7 +111,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const [why, message] = [presence === "active" ? active : NO_REPLICA, lastError(object)];
   const error = message === undefined ? "" : `. Its last message: ${message}`;
   const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}${error}${instead}`;
-  const summary = `the job is overdue since ${shownJobTime(object, tick)}, because ${why}${instead}`;
+  const summary = `the job has been overdue for ${ago(since, now)}, because ${why}${instead}`;
   return { reason: "Overdue", effect, tick, text, summary, message, actions };
 }
 

@@ -42,6 +42,7 @@ export interface JobFacts extends Seen {
   readonly named?: SeenNamed | undefined;
 }
 
+/** Only for our own words. A message of the operator stays as it is. */
 export const asSentence = (words: string): string =>
   `${words.charAt(0).toUpperCase()}${words.slice(1)}.`;
 
@@ -144,7 +145,7 @@ function factsText(object: LockedCronJob, reason: string): string | undefined {
   return undefined;
 }
 
-function openTimesText(object: LockedCronJob): string {
+export function openTimesText(object: LockedCronJob): string {
   const { count = 0, oldest, ranges = [] } = object.status?.openTimes ?? {};
   const { unknown, ranges: listed = [] } = listOfStatus(object.status);
   const since = oldest === undefined ? "" : `, from ${shownJobTime(object, parseTime(oldest))} on`;
@@ -172,7 +173,7 @@ export function waitStatement({ object, now, named }: JobFacts, wait: WaitingSta
 }
 
 /** The job further up a pipeline whose failure holds up the one that this run waits for. */
-function failedBefore(
+export function failedBefore(
   first: WaitingStatus,
   named: SeenNamed | undefined,
 ): WaitingStatus["on"] | undefined {

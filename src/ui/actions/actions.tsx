@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { comingTime } from "../../client/requests/skip.ts";
 import { skipsOf } from "../../client/view/coming-times.ts";
 import { lacksQueue } from "../../client/view/requests.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
@@ -10,18 +11,16 @@ import { jobsToStop } from "../../domain/manual/manual.ts";
 import { openRuns } from "../../client/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import type { Run } from "../runs/runs.ts";
-import { writtenSchedule } from "../runs/schedule.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { ask, askButton } from "./question.tsx";
 import { Resolve, resolveButton } from "./resolve.tsx";
-import { PipelineButtons, RetryButtons } from "./retry-open.tsx";
+import { RetryButton, WithLaterJobs } from "./retry-open.tsx";
 import { mayChange } from "./rights.ts";
 import { Backfill } from "./backfill.tsx";
 import { RunNow } from "./run-now.tsx";
 import { tryOut } from "./steps.ts";
 import { Stop } from "./stop.tsx";
 import { Resume, Suspend } from "./suspend.tsx";
-import { dueUpTo } from "../../client/view/moved.ts";
 import { isBroken } from "../runs/run.ts";
 
 /** For one LockedCronJob: run now, skip, suspend, resume, backfill. */
@@ -29,10 +28,6 @@ export function JobActions({ object }: { object: LockedCronJob }) {
   const { client, now } = useCluster();
   if (!mayChange(client, object.metadata.namespace)) return null;
 
-  const backfill = (): void => {
-    const last = lastTime(object, now.peek());
-    ask(<Backfill object={object} from={last} to={last} />);
-  };
   return (
     <span class="actions">
       {askButton("Run now", <RunNow object={object} />)}
@@ -44,9 +39,7 @@ export function JobActions({ object }: { object: LockedCronJob }) {
       ) : (
         askButton("Suspend", <Suspend objects={[object]} />)
       )}
-      <button type="button" onClick={backfill}>
-        Backfill
-      </button>
+      {!isManual(object.spec) && askButton("Backfill", <Backfill object={object} />)}
     </span>
   );
 }
@@ -62,21 +55,19 @@ function SkipNext({ object }: { object: LockedCronJob }) {
     : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);
 }
 
-const YEAR_MS = 366 * 86_400_000;
-
-/** The last scheduled time. `@every` has one only after its first run. */
-function lastTime(object: LockedCronJob, now: number): number {
-  const started = Date.parse(object.status?.lastScheduleTime ?? "");
-  const schedule = writtenSchedule(object);
-  const isEvery = schedule !== undefined && schedule.intervalSeconds !== null;
-  return (isEvery ? started : schedule?.lastFire(now - YEAR_MS, dueUpTo(object, now))) || now;
-}
-
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>
   suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
 
 /** For one run: stop, retry or backfill, alone or with the jobs after it. */
-export function RunActions({ object, run }: { object: LockedCronJob; run: Run }) {
+export function RunActions({
+  object,
+  run,
+  isOfOther,
+}: {
+  object: LockedCronJob;
+  run: Run;
+  isOfOther?: boolean;
+}) {
   const { client } = useCluster();
   const { ledger } = useRecords(object);
   if (!mayChange(client, object.metadata.namespace)) return null;
@@ -89,7 +80,13 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   const isLost = isLostInRestore(run.reason);
   // Without the ledger, the page cannot tell whether the time has succeeded since.
   if (isRetry && !isLost && run.manual !== "trigger" && ledger !== undefined) {
-    return <RetryButtons object={object} ticks={[run.tick]} />;
+    return (
+      <RetryButton
+        object={object}
+        ticks={[run.tick]}
+        verb={isOfOther ? `Retry ${object.metadata.name}` : "Retry"}
+      />
+    );
   }
   if (["Running", "Waiting", "Planned"].includes(run.state)) return null;
   const { tick, manual } = run;
@@ -97,8 +94,9 @@ export function RunActions({ object, run }: { object: LockedCronJob; run: Run })
   if (manual === "trigger") return askButton("Run now", <RunNow object={object} />);
   const alone = <Backfill object={object} from={tick} to={tick} />;
   if (run.state !== "Succeeded" || ledger === undefined) return askButton("Backfill", alone);
-  return (
-    <PipelineButtons object={object} ticks={[tick]} verb="Backfill" alone={alone} isRetry={false} />
+  return askButton(
+    "Backfill",
+    <WithLaterJobs object={object} ticks={[tick]} alone={alone} isRetry={false} />,
   );
 }
 

@@ -25,8 +25,8 @@ import { fieldTime } from "./times.ts";
 interface Props {
   object: LockedCronJob;
   /** The first and the last scheduled time, ms. */
-  from: number;
-  to: number;
+  from?: number;
+  to?: number;
 }
 
 const LABELS = { from: "First time", to: "Last time" };
@@ -44,8 +44,8 @@ export function Backfill({ object, ...given }: Props) {
     );
   }, []);
   const [id] = useState(newId);
-  const [from, setFrom] = useState(fieldTime(object, given.from));
-  const [to, setTo] = useState(fieldTime(object, given.to));
+  const [from, setFrom] = useState(given.from ? fieldTime(object, given.from) : "");
+  const [to, setTo] = useState(given.to ? fieldTime(object, given.to) : "");
   const [isAtOnce, setAtOnce] = useState(false);
   // So `today` stays the day that the dialog has shown.
   const [openedAt] = useState(now.peek());

@@ -10,7 +10,7 @@ import { FlagsNote } from "../parts/flags-note.tsx";
 import { FromHere } from "../pipeline/from-here.tsx";
 import { askButton } from "./question.tsx";
 import { Resolve } from "./resolve.tsx";
-import { RetryAllButtons } from "./retry-open.tsx";
+import { RetryAllButton } from "./retry-open.tsx";
 import { Retry } from "./retry.tsx";
 import { mayChange } from "./rights.ts";
 import { RunNow } from "./run-now.tsx";
@@ -64,8 +64,7 @@ function offerOf(
     return <a href={toJob({ namespace, name }, job)}>{label}</a>;
   const target = jobs.found.peek().objects.get(keyOf(namespace, name));
   if (target === undefined) return undefined;
-  if (isRetryAll(action))
-    return mayChange(client, namespace) && <RetryAllButtons object={target} />;
+  if (isRetryAll(action)) return mayChange(client, namespace) && <RetryAllButton object={target} />;
   const question = questionFor(target, action);
   return question && mayChange(client, namespace) && askButton(label, question);
 }

@@ -1,7 +1,7 @@
 /** Each action asks once, in a dialog that says what it will do. Then the dialog says what happened. */
 import { signal } from "@preact/signals";
-import type { ComponentChildren, VNode } from "preact";
-import { useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
+import { createContext, type ComponentChildren, type VNode } from "preact";
+import { useContext, useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
 import { Refused } from "../requests/notes.tsx";
@@ -35,6 +35,9 @@ function end(): void {
 
 export const OpenQuestion = () => asked.value ?? null;
 
+/** A choice between two questions, which stands at the top of both. */
+export const QuestionOption = createContext<ComponentChildren>(null);
+
 interface QuestionProps {
   title: string;
   /** On the button that starts it. */
@@ -56,7 +59,7 @@ export function Question(props: QuestionProps) {
   const { title, verb, steps, refusal, object, job, request, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
-  const id = useId();
+  const [id, option] = [useId(), useContext(QuestionOption)];
   const run = object && job && toJob(object.metadata, job);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
@@ -75,6 +78,7 @@ export function Question(props: QuestionProps) {
       {object !== undefined && <Absence objects={[object]} />}
       {progress === undefined ? (
         <form onSubmit={start}>
+          {option}
           {children}
           {refusal !== undefined && (
             <p class="wrong" role="alert">
@@ -125,7 +129,7 @@ function Result({ progress, run, close, children }: ResultProps) {
       <div role="status">
         {count > 1 && (
           <p>
-            {done.length} of {count} done{failed.length > 0 && `, ${failed.length} failed`}
+            {done.length} of {count} handled{failed.length > 0 && `, ${failed.length} failed`}
             {open > 0 && ". Closing stops the rest."}
           </p>
         )}

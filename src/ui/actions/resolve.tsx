@@ -72,12 +72,12 @@ export function Resolve({ object, kind, ticks, job }: Props) {
     const id = newId();
     return recording(client, object, (records) => {
       const times = job === undefined ? batchFlags(records.ledger, batch) : { run: job };
-      const { text, body } = request(
+      const { body } = request(
         records,
         { id, note: note.trim() || undefined, ...times },
         now.peek(),
       );
-      if (body === undefined) return { text };
+      if (body === undefined) return { text: "nothing to do, because that is settled already." };
       // The same request gives up a time that has failed since the dialog was opened.
       if (kind === "Skip" && !batch.every((tick) => isUndecided(records.ledger, tick)))
         throw new Refusal(

@@ -3,8 +3,11 @@ import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
+import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
+import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
 import { periodsToRetry } from "../../domain/requests/open-times.ts";
-import { successCheck } from "../../domain/requests/succeeded.ts";
+import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useKept } from "../periods/use-kept.ts";
@@ -13,8 +16,8 @@ import { FromHere } from "../pipeline/from-here.tsx";
 import { readRecords } from "../pipeline/records.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchText, retryBatches, retryOfBatch, tooManyText } from "./batches.ts";
-import { TimeList } from "./fields.tsx";
-import { askButton, Question } from "./question.tsx";
+import { Check, TimeList } from "./fields.tsx";
+import { askButton, Question, QuestionOption } from "./question.tsx";
 import { Retry } from "./retry.tsx";
 import { changing, newId } from "./steps.ts";
 
@@ -24,7 +27,7 @@ interface Props {
   ticks: readonly number[];
 }
 
-export function RetryButtons({ object, ticks, verb = "Retry" }: Props & { verb?: string }) {
+export function RetryButton({ object, ticks, verb = "Retry" }: Props & { verb?: string }) {
   const { ledger } = useRecords(object);
   const [tick = 0] = ticks;
   const alone =
@@ -33,13 +36,17 @@ export function RetryButtons({ object, ticks, verb = "Retry" }: Props & { verb?:
     ) : (
       <RetryOpen {...{ object, ticks }} />
     );
-  // Several requests could each repeat the same run of a later job.
-  if (retryBatches(ledger, ticks).length > 1) return askButton(verb, alone);
-  return <PipelineButtons {...{ object, ticks, verb, alone }} isRetry />;
+  const listed = openAt(currentList(ledger), tick);
+  const isInDoubt = listed
+    ? !isRepeatable(listed)
+    : mayHaveFinished(pastRunsOf(ledger).findLast((run) => run.tick === tick) ?? {});
+  // Only the dialog of one job asks about a doubt. Several requests could each repeat the same run of a later job.
+  if (isInDoubt || retryBatches(ledger, ticks).length > 1) return askButton(verb, alone);
+  return askButton(verb, <WithLaterJobs {...{ object, ticks, alone }} isRetry />);
 }
 
 /** For the times that the list of open times has, without those in doubt or under way. */
-export function RetryAllButtons({ object }: Pick<Props, "object">) {
+export function RetryAllButton({ object }: Pick<Props, "object">) {
   const { ledger } = useRecords(object);
   const ticks = useMemo(
     () =>
@@ -49,31 +56,33 @@ export function RetryAllButtons({ object }: Pick<Props, "object">) {
     [object, ledger],
   );
   const verb = ticks.length === 1 ? "Retry" : `Retry all ${ticks.length}`;
-  return ticks.length > 0 && <RetryButtons {...{ object, ticks, verb }} />;
+  return ticks.length > 0 && <RetryButton {...{ object, ticks, verb }} />;
 }
 
-/** Two buttons if jobs come after this one, and otherwise one. */
-export function PipelineButtons({
-  verb,
-  alone,
-  ...wanted
-}: Props & { verb: string; alone: VNode; isRetry: boolean }) {
-  const { object } = wanted;
-  const { objects } = useCluster().jobs.found.value;
-  if (followersOf([object], objects.values()).length === 0) return askButton(verb, alone);
+/** The question for the whole pipeline, if jobs come after this one, with a switch to `alone`. */
+export function WithLaterJobs({ alone, ...wanted }: Props & { alone: VNode; isRetry: boolean }) {
+  const { jobs } = useCluster();
+  const [hasLater] = useState(
+    () => followersOf([wanted.object], jobs.found.peek().objects.values()).length > 0,
+  );
+  const [isOn, change] = useState(hasLater);
   return (
-    <>
-      {askButton(`${verb} from here`, <FromHere {...wanted} />)}
-      {askButton(`${verb}, only ${object.metadata.name}`, alone)}
-    </>
+    <QuestionOption.Provider
+      value={hasLater && <Check label="With the jobs after it" {...{ isOn, change }} />}
+    >
+      {isOn ? <FromHere {...wanted} /> : alone}
+    </QuestionOption.Provider>
   );
 }
 
-function RetryOpen({ object, ticks }: Props) {
+function RetryOpen({ object, ticks: chosen }: Props) {
   const { client, now, jobs } = useCluster();
-  const { ledger } = useRecords(object);
+  const { ledger, past = [] } = useKept(object) ?? {};
   const [id] = useState(newId);
-  const batches = retryBatches(ledger, ticks);
+  const outcomes = outcomesOf({ owner: object, ledger, past });
+  // Another person may close a time while the dialog is open.
+  const ticks = chosen.filter((tick) => isOpenState(outcomes.get(tick)?.state ?? "Missed"));
+  const batches = ticks.length === 0 ? [] : retryBatches(ledger, ticks);
   const steps = batches.map((batch, i) =>
     changing(client, object, async (newest) => {
       const change = retryOfBatch(
@@ -86,10 +95,7 @@ function RetryOpen({ object, ticks }: Props) {
       return change.body === undefined ? change : { ...change, text };
     }),
   );
-  const kept = useKept(object);
-  const succeeded = kept
-    ? ticks.map((tick) => ({ tick })).filter(successCheck(object, kept.past)).length
-    : 0;
+  const succeeded = ticks.filter((tick) => outcomes.get(tick)?.successes).length;
   const earlier = namesAfter(object.spec);
   const later = followersOf([object], jobs.found.value.objects.values()).map(
     ({ metadata }) => metadata.name,
@@ -104,6 +110,9 @@ function RetryOpen({ object, ticks }: Props) {
       refusal={tooManyText(batches)}
     >
       <TimeList object={object} ticks={ticks} />
+      {ticks.length < chosen.length && (
+        <p role="status">Left out, because no longer open: {chosen.length - ticks.length}.</p>
+      )}
       <p>
         Each runs with its own period and the present Job template, unless it is done by then. An
         old run may have done a part of its work.

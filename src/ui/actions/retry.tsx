@@ -22,7 +22,8 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   const [id] = useState(newId);
   const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
-  const last = useRuns(object).findLast((run) => run.tick === tick && run.manual !== "trigger");
+  const runs = useRuns(object).filter((run) => run.tick === tick && run.manual !== "trigger");
+  const last = runs.at(-1);
   const listed = openAt(currentList(ledger), tick);
   const failed = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
   const inDoubt =
@@ -65,6 +66,11 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
         If the old run started, it may have done a part of its work. Check that repeating it does no
         harm.
       </p>
+      {runs.slice(0, -1).some(({ state }) => state === "Succeeded") && (
+        <p>
+          <strong>An earlier run of this time has succeeded.</strong>
+        </p>
+      )}
       {inDoubt !== undefined && (
         <Check
           label="I have checked its results, and its work is not done"

@@ -2,6 +2,7 @@
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { briefOf } from "../../client/requests/retry-refusals.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { messageOf } from "../../base/text.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
@@ -35,7 +36,7 @@ export async function carryOut(
     try {
       done.push(await step());
     } catch (error) {
-      failed.push(messageOf(error));
+      failed.push(briefOf(error));
     }
     tell({ count, done, failed });
   }
@@ -73,7 +74,7 @@ export function tryOut<T extends object>(changeOf: () => T): Partial<T> & { refu
   try {
     return changeOf();
   } catch (error) {
-    if (error instanceof Refusal) return { ...({} as Partial<T>), refusal: error.message };
+    if (error instanceof Refusal) return { ...({} as Partial<T>), refusal: briefOf(error) };
     throw error;
   }
 }

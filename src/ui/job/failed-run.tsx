@@ -28,8 +28,8 @@ export function FailedRuns({ own, upstream }: Failures) {
       <p>
         <a href={toJob(object.metadata, idOf(run))}>{subjectOf({ object, run })}</a>{" "}
         {run.state === "Waiting"
-          ? "waits, and continues by itself when that job has succeeded."
-          : "did not start. “Retry from here” runs that job, and then this one."}
+          ? "continues by itself when that job has succeeded."
+          : "did not start. A retry of that job with the jobs after it also runs this one."}
         {others.map((other) => (
           <> It also needs a retry of {link(other)}.</>
         ))}
@@ -73,7 +73,7 @@ function FailedRun({ failure, children }: { failure: Failure; children?: Compone
         isOpen={run.reason === Reason.NeverStarted}
       >
         {!isRepeated && run.reason !== Reason.AlreadyPast && (
-          <RunActions object={object} run={run} />
+          <RunActions object={object} run={run} isOfOther={children !== undefined} />
         )}
         <a href={toJob(object.metadata, idOf(run))}>See the run</a>
         <LogSystemLink object={object} run={run} />

@@ -133,7 +133,7 @@ function neededFailure(job: JobRuns, last: number, after: number | undefined): F
 /** The view of these failures has this link or button, or a better one. */
 export function isCovered({ own, upstream }: Failures, action: Action): boolean {
   const { verb, name, job, tick, words } = action;
-  if (words !== undefined) return false;
+  if (words !== undefined && (verb !== "retry" || tick === undefined)) return false;
   if (name !== undefined)
     return lacksUpstream(own.run) && (upstream.length > 0 || verb === "retry");
   if (verb === "trigger") return own.run.manual === "trigger";

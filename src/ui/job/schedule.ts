@@ -46,7 +46,9 @@ export function timeInWords(
   // The one with the newest scheduled time. With jitter, a run is due up to a day later.
   const [part] = parts.toSorted((a, b) => newestBefore(b, at) - newestBefore(a, at));
   const today = midnightOf(now, reader);
-  const there = dayAndTime(at, today, (ms) => offsetOf(part?.schedule, ms));
+  const clock: OffsetAt = (ms) => offsetOf(part?.schedule, ms);
+  // While the two clocks show different days, "tomorrow" would be wrong on one of them.
+  const there = dayAndTime(at, midnightOf(now, clock) === today ? today : 0, clock);
   const own = dayAndTime(at, today, reader);
   const text = there.join(" ");
   if (own.join(" ") === text) return text;

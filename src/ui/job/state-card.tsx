@@ -1,8 +1,10 @@
 /** The top of a job's page: its state, the causes, and what to do. The first button is the primary one. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
 import type { Action } from "../../client/view/actions.ts";
-import { Offers } from "../actions/offers.tsx";
+import { spansText } from "../../client/view/wait-text.ts";
+import { isRetryAll, Offers } from "../actions/offers.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Time } from "../parts/time.tsx";
@@ -21,10 +23,14 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
     return other && { object: other, runs: runsIn(cluster, other) };
   };
   const failures = failuresOf({ object, runs }, state.problems, jobNamed);
-  // The calendar below has the periods, and JobActions has Resume.
+  const { openTimes, skips = [] } = object.status ?? {};
+  const isOnlyOpen =
+    openTimes?.count === 1 && parseTime(openTimes.oldest) === failures?.own.run.tick;
+  // The calendar below has the periods, and JobActions has Resume and Run now.
   const isElsewhere = (action: Action): boolean =>
     action.verb === "history" ||
-    (action.verb === "resume" && action.name === undefined) ||
+    (["resume", "trigger"].includes(action.verb) && (action.name ?? action.words) === undefined) ||
+    (isRetryAll(action) && isOnlyOpen) ||
     (failures !== undefined && isCovered(failures, action));
   return (
     <section class="state-card" data-tone={tone} aria-label="State">
@@ -48,6 +54,16 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
             />
           </div>
         ))}
+      {skips.length > 0 && (
+        <p class="statement quiet">
+          Skipped in advance:{" "}
+          {spansText(
+            object,
+            skips.map(({ scheduledTime: time }) => ({ first: time, last: time })),
+          )}
+          .
+        </p>
+      )}
       {troublesOf(object)
         .filter(({ message }) => !state.clauses.includes(message))
         .map((trouble) => (

@@ -66,8 +66,8 @@ function Overview({ found }: { found: Plans }) {
         {hasChart && hit.length > 0 && <Table plans={hit} {...axis} />}
       </div>
       <p class="quiet">
-        A pale bar stands for many runs. A dashed one does not run, because it is excluded or
-        suspended. Only the operator can read calendars.
+        A pale bar stands for many runs. A dashed one does not run, because it is excluded, skipped
+        or suspended. Only the operator can read calendars.
       </p>
     </>
   );

@@ -59,7 +59,6 @@ export function planOf(
   if (!read.ok) return { ...nothing, error: read.message };
   const { schedule, all } = read;
   const { spec, status = {} } = object;
-  const length = (usual ?? 0) * 1000;
   const stopped = stoppedUntil(object, status, now);
   const start = chainStart(object, schedule, now);
   const told = (status.nextScheduleTimes ?? []).map((time) => Date.parse(time));
@@ -67,6 +66,8 @@ export function planOf(
   const isHidden = hasHiddenMoves(object);
   const isInPipeline = upstreams !== undefined;
   const runs = firstRuns(object, around, now, () => schedule.countFires(start, to, MOST_FORESEEN));
+  // Runs that have waited are due together, and need a length to follow each other.
+  const length = 1000 * Math.max(usual ?? 0, runs === undefined ? 0 : 1);
   const last = runs?.findLast(({ source }) => source === "Schedule");
   const after =
     runs === undefined ? start : last?.at && (schedule.lastDue(last.tick, last.at) ?? last.tick);
@@ -79,11 +80,12 @@ export function planOf(
   const bars = barsOf(spec, dues, length, free).filter((bar) => bar.from < to);
   const isLess =
     !isHidden && (all !== schedule || stopped !== undefined || skipsOf({ object }).length > 0);
+  const differsUntil = all === schedule ? Math.min(to, stopped ?? to) : to;
   const waiting = first.filter(({ time }) => time <= now);
   const wanted = isLess
     ? barsOf(
         spec,
-        behind([...waiting, ...duesOf(all, start, to, isInPipeline)], upstreams),
+        behind([...waiting, ...duesOf(all, start, differsUntil, isInPipeline)], upstreams),
         length,
         free,
       )

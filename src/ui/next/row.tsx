@@ -17,7 +17,8 @@ interface RowProps {
 export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
   const notes = notesOf(plan, clock, period);
   const isOver = plan.next === undefined && notes.length > 0;
-  const said = [...notes, ...(isOver ? [] : [nextText(plan, clock, period)])].join(". ");
+  const lead = plan.blocked ? "Without that: " : notes.length > 0 ? "Next: " : "";
+  const said = [...notes, ...(isOver ? [] : [lead + nextText(plan, clock, period)])].join(". ");
   const label = barsText(plan.bars, clock);
   return (
     <div class="row plan" role="row" aria-rowindex={index + 1}>

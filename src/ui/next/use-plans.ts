@@ -39,7 +39,7 @@ function keepPlans(cluster: Cluster, tell: (plans: Plans) => void): () => void {
     const blocks = blocksOf({ pods: [...pending.found.peek().objects.values()], warnings: [] });
     const objects = [...jobs.found.peek().objects.values()];
     const plan = inOrder(objects, (object, upstreams) => {
-      const row = rowOf(object, now.peek(), blocks);
+      const row = rowOf(object, now.peek(), blocks, cluster.presenceOf(object, now.peek()));
       return planOf(
         row,
         usualOf(cluster, object, unread),

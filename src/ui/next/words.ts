@@ -47,7 +47,9 @@ export function notesOf(plan: Plan, clock: OffsetAt, period: Period): string[] {
       ? []
       : [stopped === Infinity ? what : `${what} until ${whenText(stopped, clock, period)}`]),
     ...(blocked === undefined ? [] : [`A run starts only ${forecastText(blocked, period.from)}`]),
-    ...(excluded > 0 ? [`${counted(excluded, "run")} excluded`] : []),
+    ...(excluded > 0
+      ? [`${counted(excluded, "run")} ${row.object.status?.skips ? "left out" : "excluded"}`]
+      : []),
     ...(calendars.length === 0 ? [] : [`Calendar ${calendars.join(", ")} unknown`]),
     ...(clockChange === undefined ? [] : [`${effectText(clockChange)}: clocks change`]),
   ];

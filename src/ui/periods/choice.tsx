@@ -1,4 +1,5 @@
 /** Beside the cells: the chosen periods, or else those of the sheet that need a person, and what to do with them. */
+import { awaitsResolution } from "../../client/requests/close.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
 import { shownJobTime } from "../../client/time/local.ts";
 import { skipsOf } from "../../client/view/coming-times.ts";
@@ -11,7 +12,7 @@ import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
 import { askButton } from "../actions/question.tsx";
 import { resolveButton } from "../actions/resolve.tsx";
-import { RetryButtons } from "../actions/retry-open.tsx";
+import { RetryButton } from "../actions/retry-open.tsx";
 import { mayChange } from "../actions/rights.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Cells } from "../job/cells.tsx";
@@ -77,7 +78,7 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
         </p>
       )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>
-        {hasTimes && mayChange(client, object.metadata.namespace) && (
+        {mayChange(client, object.metadata.namespace) && (
           <Buttons {...{ kept, periods, hasChoice }} />
         )}
         {periods.some(({ row }) => row) && (
@@ -105,7 +106,7 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
 function verdictOf(periods: readonly JobPeriod[], isPart: boolean): string {
   const rows = periods.flatMap(({ row }) => row ?? []);
   if (rows.length === 0) return "No period is recorded";
-  return `${rows.filter(isAccountedFor).length} of ${rows.length}${isPart ? " recorded" : ""} done once or closed`;
+  return `${rows.filter(isAccountedFor).length} of ${rows.length} done once or closed${isPart ? ", as far as recorded" : ""}`;
 }
 
 /** What the counts above it leave out. */
@@ -119,9 +120,13 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
     <>
       {older.length > 0 && (
         <p class="hint">
-          The records of single periods begin on {shownJobTime(object, begin)}.
+          The records of single periods begin on {shownJobTime(object, begin)}. The proof has
+          earlier times as Unknown.
           {counts && ` Runs by the UTC day of their start: ${counts.text}.`}
         </p>
+      )}
+      {awaitsResolution(kept) && (
+        <p class="hint">A confirmation or a skip waits for the operator.</p>
       )}
       {unknown && <p class="broken">{unknownTimesText(object, unknown)}</p>}
       {isInFleet(object) && (
@@ -146,8 +151,9 @@ function Buttons({
     hasChoice && periods.length === 1
       ? ticksWith(periods, "open", "doubt")
       : ticksWith(periods, "open");
-  const retry = open.length > 0 && (
-    <RetryButtons
+  const hasTimes = !isManual(object.spec);
+  const retry = hasTimes && open.length > 0 && (
+    <RetryButton
       object={object}
       ticks={open}
       verb={periods.length === 1 ? "Retry" : `Retry ${open.length} open`}
@@ -173,7 +179,8 @@ function Buttons({
         "Unskip",
         ticksWith(coming, "skipped").filter((tick) => skipsOf(kept).includes(tick)),
       )}
-      {from !== undefined &&
+      {hasTimes &&
+        from !== undefined &&
         to !== undefined &&
         askButton(
           from === to ? "Backfill" : "Backfill the range",

@@ -5,6 +5,7 @@ import { byText } from "../../client/requests/close.ts";
 import { jobTime } from "../../client/time/local.ts";
 import type { PeriodState } from "../../client/view/periods.ts";
 import { isResolution } from "../../domain/history/past-run.ts";
+import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { toJob } from "../address.ts";
 import { useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
@@ -101,14 +102,15 @@ function stateText(
 ): string {
   const skip = ledger.openTimes?.skips?.find((one) => one.tick === tick);
   if (skip !== undefined) return `Skipped${byText(skip.by)}`;
+  if (standing === "suspended") return "In a suspension";
   if (row === undefined) {
     if (standing === "skipped") return "Skipped in a job before this one";
-    if (standing === "suspended") return "The job is suspended then";
     return isSure ? "Planned" : "Planned, unless a calendar changes it";
   }
   const { state, successes, line } = row;
   if (isRequested) return "A retry or a backfill waits";
   if (state === "Repeated" && successes > 1) return `Succeeded ${successes} times`;
   const word = line?.reason === Reason.GivenUp ? "Given up" : (STATE_TEXTS[state] ?? state);
+  if (successes > 0 && isOpenState(state)) return `${word}, after an earlier success`;
   return state === "Confirmed" || state === "Skipped" ? word + byText(line?.requested) : word;
 }

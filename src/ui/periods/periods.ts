@@ -4,6 +4,7 @@ import type { Records } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import type { Sheet } from "./sheet.ts";
 
@@ -75,21 +76,26 @@ export function periodsOfSheet(
 ): JobPeriod[] {
   const periods = new Map<number, JobPeriod>();
   const resumed = stoppedUntil(records.object, records.ledger, now) ?? 0;
+  const heldAs = (tick: number, isSkipped: boolean): Standing | undefined =>
+    isSkipped ? "skipped" : tick < resumed ? "suspended" : undefined;
   for (const slot of slots)
     for (const { tick, isSkipped, isSure } of comingTimes(records, slot, now, MOST_COMING, named))
       periods.set(tick, {
         tick,
         isSure,
-        standing: isSkipped ? "skipped" : tick < resumed ? "suspended" : "planned",
+        standing: heldAs(tick, isSkipped) ?? "planned",
       });
   const requests = openBackfills(records, now);
   const begin = Math.min(recordsBegin(records), ...requests.map(({ next }) => next));
   for (const row of periodRows(records, { from: Math.max(from, begin), to }, now)) {
     const { tick, state } = row;
     const isRequested = state !== "Active" && requests.some(({ has }) => has(tick));
-    const isSkipped = state === "Waiting" && skipsOf(records).includes(tick);
+    const held =
+      state === "Waiting" && isUndecided(records.ledger, tick)
+        ? heldAs(tick, skipsOf(records).includes(tick))
+        : undefined;
     // A state of a newer release counts as doubt.
-    const standing = isRequested ? "waiting" : isSkipped ? "skipped" : (OF_STATE[state] ?? "doubt");
+    const standing = isRequested ? "waiting" : (held ?? OF_STATE[state] ?? "doubt");
     periods.set(tick, { tick, row, isRequested, standing });
   }
   return [...periods.values()].toSorted((a, b) => a.tick - b.tick);

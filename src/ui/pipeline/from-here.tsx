@@ -1,7 +1,7 @@
-/** The dialog of "Retry from here" and "Backfill from here". It shows the plan before anything is requested. */
+/** The dialog of a retry or a backfill with the jobs after it. It shows the plan before anything is requested. */
 import { useEffect, useState } from "preact/hooks";
-import { messageOf } from "../../base/text.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
+import { briefOf } from "../../client/requests/retry-refusals.ts";
 import { hasCalendar, openRuns } from "../../client/view/runs.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -27,12 +27,12 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
   const verb = wanted.isRetry ? "Retry" : "Backfill";
   useEffect(() => {
     planRerun(client, { ...wanted, id }, now.peek()).then(setPlan, (error: unknown) =>
-      setRefusal(messageOf(error)),
+      setRefusal(briefOf(error)),
     );
   }, []);
   return (
     <Question
-      title={`${verb} from ${objectKey(wanted.object)}`}
+      title={`${verb} ${objectKey(wanted.object)}`}
       verb={verb}
       object={wanted.object}
       request={id}

@@ -124,7 +124,8 @@ function Cancel({ object, request }: Props) {
   const cancel = changing(client, object, async (newest) => {
     const seen = { object: newest, ledger: await readLedger(client, newest) };
     // The page may be behind, and the cancellation does no harm to a follower that has finished.
-    return cancelRequested(seen, { id, openLater: [id] });
+    const change = cancelRequested(seen, { id, openLater: [id] });
+    return change.body ? { ...change, text: "cancellation requested." } : change;
   });
   return (
     <Question

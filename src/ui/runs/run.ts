@@ -1,3 +1,4 @@
+import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { Forecast } from "../../client/view/forecast.ts";
 import type { Manual } from "../../domain/manual/manual.ts";
@@ -29,7 +30,7 @@ export interface Run extends Omit<PastRun, "outcome"> {
 
 /** Its state for people. */
 export const labelOf = ({ state, reason }: Run): string =>
-  isLostInRestore(reason) ? "Result unknown" : state;
+  isLostInRestore(reason) ? "Result unknown" : reason === Reason.Confirmed ? reason : state;
 
 export const isBroken = (run: Run | undefined): boolean =>
   run?.state === "Failed" || run?.state === "Stopped" || run?.state === "Missed";
