@@ -7,7 +7,14 @@ import { fixedMove } from "../ledger/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { outcomesOf, type TimeOutcome } from "../open-times/outcome.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
-import { isManual, NO_TIMES, specText, type Schedule } from "../schedule/index.ts";
+import {
+  isManual,
+  NO_TIMES,
+  parseSchedule,
+  specOfText,
+  specText,
+  type Schedule,
+} from "../schedule/index.ts";
 import { isScheduled, previousTime } from "../ledger/period.ts";
 import { timesFrom } from "./graph.ts";
 
@@ -93,7 +100,14 @@ export function resultsOf(
 export const carriedOrClaimed = ({ carried = [], runs = [] }: Partial<Ledger> = {}): Set<number> =>
   new Set([...carried, ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick)]);
 
-/** After an edit, a backfill has times between those that the job has had. No later job may start them by itself. */
+/** Only its first expression, which tells the interval of `@every` without a zone or a calendar. */
+function lastValidSchedule(ledger: Ledger): Schedule {
+  const { schedule, schedules } = specOfText(ledger.schedule) ?? {};
+  const parsed = parseSchedule(schedule ?? schedules?.[0]?.schedule ?? "");
+  return parsed.ok ? parsed.schedule : NO_TIMES;
+}
+
+/** After an edit, or with `@every`, a backfill has times between those that the job has had. No later job may start them by itself. */
 function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
   const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
   if (ledger === undefined || isManual(owner.spec)) return times;
@@ -101,11 +115,19 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
   const own: number[] = [];
   // Times that were missed together have one line, at the last of them.
   let isInLine = false;
+  // The next line of the schedule itself gives the rhythm of `@every`.
+  let later: Pick<PastRun, "tick" | "previous"> = { tick: until };
+  const stepMs = 1000 * ((job.schedule ?? lastValidSchedule(ledger)).intervalSeconds ?? 0);
   for (const tick of known.toReversed()) {
     const line = scheduled.get(tick);
     if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
+    later = line ?? later;
+    // Before an edit, the job may have had another interval, or none.
+    const hasInterval = tick > ledger.anchor || later.previous === later.tick - stepMs;
+    const isOffRhythm = stepMs > 0 && hasInterval && (later.tick - tick) % stepMs !== 0;
     const isOfSchedule =
       (isInLine || tick > ledger.anchor) &&
+      !isOffRhythm &&
       (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
     if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);
   }

@@ -78,15 +78,11 @@ export function forecastPlanOf(seed: number): ForecastPlan {
     seconds: 60 * between(1, 7) + pick(10, 10, 40),
   }));
   const specs = Object.fromEntries(names.map((name, i) => [name, specOf(dice, names.slice(0, i))]));
-  // A backfill of `@every` has a rhythm of its own. The jobs after it start some of these times unasked, which is not foreseen.
-  const hasInterval = names.slice(0, -1).some((name) => specs[name]!.schedule?.startsWith("@"));
   return {
     seed,
     specs,
     excluded: pick("2027-01-14", "2027-01-15"),
-    steps: steps
-      .filter((step) => !hasInterval || step.do !== "backfill")
-      .toSorted((a, b) => a.at - b.at),
+    steps: steps.toSorted((a, b) => a.at - b.at),
   };
 }
 

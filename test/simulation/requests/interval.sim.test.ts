@@ -1,0 +1,64 @@
+/** A backfill of `@every` counts from `--from`, so it may have times that the schedule never had. */
+import { expect, it } from "vitest";
+import { withJobs } from "./world.ts";
+
+const PIPELINE = {
+  load: { schedule: "@every 2m" },
+  bill: { after: [{ name: "load" }] },
+  mail: { after: [{ name: "bill" }] },
+};
+const BACKFILL = "backfill load --from 2027-01-14T12:03:00Z --to 2027-01-14T12:05:10Z";
+const SCHEDULED = ["12:02", "12:04", "12:06"];
+const ALL = ["12:02", "12:03", "12:04", "12:05", "12:06"];
+
+it("the later jobs start a time off the rhythm only for a backfill of their own", () =>
+  withJobs(PIPELINE, async (w) => {
+    await w.until("12:05:20");
+    await w.ask(BACKFILL);
+    await w.until("12:07:00");
+    expect(w.times("load").toSorted()).toEqual(ALL);
+    expect(w.periods("bill")).toEqual(["12:00 12:02", "12:02 12:04", "12:04 12:06"]);
+    await w.ask("backfill bill --from 2027-01-14T12:05:00Z --to 2027-01-14T12:05:10Z");
+    await w.wait();
+    expect(w.times("bill")).toEqual([...SCHEDULED, "12:05"]);
+    expect(w.times("mail")).toEqual(SCHEDULED);
+  }));
+
+it.each([
+  ["unchanged", {}],
+  ["edited", { schedule: "0 * * * *" }],
+  ["not valid", { timeZone: "Europe/Nowhere" }],
+])("a job that catches up inherits no time off the rhythm, if the schedule is %s", (_, edit) =>
+  withJobs(PIPELINE, async (w) => {
+    await w.ask("suspend bill");
+    await w.until("12:06:20");
+    await w.ask(BACKFILL);
+    await w.wait();
+    w.edit("load", edit);
+    await w.wait(5);
+    await w.ask("resume bill");
+    await w.wait();
+    expect(w.times("bill")).toEqual(SCHEDULED);
+  }),
+);
+
+it.each([
+  ["a backfill off the rhythm", BACKFILL, {}],
+  ["such a backfill and an edit", BACKFILL, { timeZone: "Etc/UTC" }],
+  ["an edit of the interval", undefined, { schedule: "@every 7m" }],
+])("a job inherits exactly the times that were missed together, after %s", (_, backfill, edit) =>
+  withJobs({ ...PIPELINE, load: { ...PIPELINE.load, queueLimit: 1 } }, async (w) => {
+    await w.ask("suspend bill");
+    await w.withoutOperator(() => w.until("12:08:05"));
+    await w.wait();
+    await w.ask("retry load --all");
+    await w.wait(15);
+    if (backfill) await w.ask(backfill);
+    await w.wait(15);
+    w.edit("load", edit);
+    await w.wait(5);
+    await w.ask("resume bill");
+    await w.wait(20);
+    expect(w.times("bill")).toEqual([...SCHEDULED, "12:08"]);
+  }),
+);
