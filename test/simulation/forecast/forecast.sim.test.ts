@@ -16,7 +16,7 @@ it("the run that the views announce is the one that starts, at that time", async
 });
 
 /** Each has a mix of calendars, limits and requests that is rare among the plans. */
-const RARE = [357, 382, 550, 596, 699, 825, 974, 1049, 1262, 2003, 2496];
+const RARE = [357, 382, 550, 596, 699, 825, 974, 1049, 1262, 2003, 2496, 2682, 2790];
 
 if (!IS_QUICK) {
   it.each(RARE)("also in the rare plan %i", async (seed) => {

@@ -65,16 +65,22 @@ const mayNeedMore = (job: KnownJob, tick: number): boolean =>
   needsPeriods(job.object, undefined) &&
   (hasCalendar(job.object) || isWaived(job, job.written.previous(tick) ?? 0));
 
-/** When the schedule comes to a time. In a queue, that is after the oldest one has started or is given up. */
+/** When the schedule comes to a time. In a queue, that is after the oldest ones have started or are given up. */
 function turnOf(job: KnownJob, tick: number): Start {
   const { schedule, countsFrom, resumed } = job;
   const own = latest<Start>(
     { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || mayNeedMore(job, tick) },
     resumed,
   );
-  const oldest = (job.object.spec.after && startsAll(job) && schedule.next(countsFrom)) || tick;
-  const { givesUpAt = 0 } = oldest < tick ? scheduledProspect(job, oldest) : {};
-  return givesUpAt > own.at ? { ...own, at: givesUpAt, isUnsure: true } : own;
+  let older = (job.object.spec.after && startsAll(job) && schedule.next(countsFrom)) || tick;
+  for (let steps = 0; older < tick && steps < MOST_STEPS; steps++) {
+    const { is, givesUpAt } = scheduledProspect(job, older);
+    if (givesUpAt === undefined) break;
+    if (givesUpAt > own.at) return { ...own, at: givesUpAt, isUnsure: true };
+    if (is !== "starts") break;
+    older = schedule.next(older) ?? tick;
+  }
+  return own;
 }
 
 function decide(job: KnownJob, tick: number): Prospect {
@@ -129,13 +135,20 @@ export function tryProspect(job: KnownJob, retry: KnownJob["tries"][number]): Pr
   return isReplaced ? undefined : { ...start, tick: retry.tick, is: "starts" };
 }
 
+/** When the schedule starts a time, or gives it up. */
+function decisionOf(job: KnownJob, tick: number): Start {
+  const { givesUpAt, ...run } = scheduledProspect(job, tick);
+  return givesUpAt === undefined
+    ? run
+    : latest<Start>(turnOf(job, tick), { at: givesUpAt, isUnsure: run.isUnsure === true });
+}
+
 /** A backfill starts a time when the schedule has decided it. */
 function backfillProspect(job: KnownJob, tick: number): Prospect {
   const { schedule, from } = job;
   // A backfill of `@every` has a rhythm of its own.
   const time = tick > from ? schedule.next(schedule.lastFire(from, tick - 1) ?? from) : null;
-  const own =
-    time === null ? job.unpaused : (time === tick ? turnOf : scheduledProspect)(job, time);
+  const own = time === null ? job.unpaused : (time === tick ? turnOf : decisionOf)(job, time);
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
   const is = before.find((one) => one.is !== "starts")?.is ?? "starts";
   const [first, ...others] = [...before, own];
