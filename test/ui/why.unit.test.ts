@@ -178,7 +178,7 @@ it("a run waits because no replica of the operator works", () => {
   const object = { ...aLockedCronJob(), status: { nextScheduleTime: at(NOON - HOUR) } };
   const run = asked({ state: "Waiting", tick: NOON - HOUR }, {}, object);
   expect(sentenceOf(run)).toBe(
-    "The run of Thu 1 Jan, 11:00 waits: the job is overdue since Thu 1 Jan, 11:00, because no replica of the operator is active for this namespace.",
+    "The run of Thu 1 Jan, 11:00 waits: the job has been overdue for 60m, because no replica of the operator is active for this namespace.",
   );
   expect(commandsOf(run).join()).toContain("kubectl get pods");
 });

@@ -20,6 +20,7 @@ function pageOf(w: World, name: string) {
   const day = { from: now, to: now + DAY };
   const plan = planOf(rowOf(object, now), 0, now, day, undefined, { ledger, named });
   return {
+    plan,
     next: forecastText(forecastOf({ object, ledger }, now, named), now),
     timeline: [...notesOf(plan, utc, day), barsText(plan.bars, utc)].join(". "),
     planned: runsOf({ object, ledger, named, history: EMPTY }, now).at(-1),
@@ -186,3 +187,15 @@ it("a run names the active run, the mutex or the pause of the cluster that it wa
     },
   );
 });
+
+it("the timeline starts queued runs one after the other, and dashes only the suspension", () =>
+  withJobs(
+    { report: { schedule: "*/10 * * * *", suspendUntil: "2027-01-14T12:35:00Z" } },
+    async (w) => {
+      const { bars, wanted } = pageOf(w, "report").plan;
+      expect(bars.slice(0, 4).map(({ from }) => from)).toEqual(
+        ["12:35:00", "12:35:01", "12:35:02", "12:40:00"].map(at),
+      );
+      expect(wanted.map(({ from }) => from)).toEqual(["12:10", "12:20", "12:30"].map(at));
+    },
+  ));

@@ -103,7 +103,7 @@ it("a successful trigger does not make a failed time done", () =>
     w.pods("report", {});
     await w.ask("trigger report --wait");
     await w.wait();
-    expect(await top(w, "report")).toBe(`team/report: Last run succeeded
+    expect(await top(w, "report")).toBe(`team/report: Last time not done
   The run requested on Fri 15 Jan, 00:31:30 succeeded after 2 s.
   The run of Fri 15 Jan, 00:30 failed after 2 s. Exit code 1.
     To retry it: lockedcron retry report -n team --run report-29999490`);
@@ -123,7 +123,7 @@ it("a blocked run names the time that it lacks", () =>
   Fri 15 Jan, 00:30. It gives up on Sat 16 Jan, 00:31:02.
     To retry load: lockedcron retry load -n team --run 2027-01-15T00:30:00+01:00
     To see load: lockedcron status load -n team`);
-      expect(await top(w, "mail")).toBe(`team/mail: Waiting
+      expect(await top(w, "mail")).toBe(`team/mail: Blocked
   The run of Fri 15 Jan, 00:31 waits: bill has not finished its run of
   Fri 15 Jan, 00:31. Before it, load has not succeeded.
     To see load: lockedcron status load -n team`);
