@@ -121,7 +121,8 @@ function firstRuns(
   const isPlain = isOnSchedule(seen, now) && !hasCalendar(object) && !hasHiddenMoves(object);
   if (isPlain) return undefined;
   const count = countTimes();
-  const waiting = status?.waiting === undefined ? 1 : backlogRuleOf(spec).limit;
+  const waiting =
+    (status?.waiting ?? spec.suspendUntil) === undefined ? 1 : backlogRuleOf(spec).limit;
   return forecastsOf(
     seen,
     now,

@@ -125,7 +125,12 @@ function Cancel({ object, request }: Props) {
     const seen = { object: newest, ledger: await readLedger(client, newest) };
     // The page may be behind, and the cancellation does no harm to a follower that has finished.
     const change = cancelRequested(seen, { id, openLater: [id] });
-    return change.body ? { ...change, text: "cancellation requested." } : change;
+    return change.body
+      ? {
+          ...change,
+          text: `cancellation requested${request.downstream ? ", also in the jobs after it" : ""}.`,
+        }
+      : change;
   });
   return (
     <Question
