@@ -5,6 +5,7 @@ import { duration } from "../../base/text.ts";
 import { commandFor, flagsNote } from "../../client/reader.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
+import { offsetsOf, readableTime } from "../../client/time/readable.ts";
 import { commandOf } from "../../client/view/actions.ts";
 import { membersText } from "../../client/view/fleet.ts";
 import { forecastOf, forecastText } from "../../client/view/forecast.ts";
@@ -21,7 +22,6 @@ import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
-import { localTime } from "../../domain/schedule/at-advice.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { scheduleText, table } from "../cluster/cluster.ts";
 import { withReader } from "../framework/reader.ts";
@@ -35,7 +35,8 @@ export function describeShort(facts: JobFacts, refusals?: Refusals): string {
   const { object, state, now, named } = facts;
   const { namespace, name } = object.metadata;
   const timeText = (ms: number, zone?: string): string =>
-    readableTime(ms, now, zone) + (zone === timeZoneOf(object) ? "" : ` (${zone ?? "UTC"})`);
+    readableTime(ms, now, offsetsOf(zone ?? "UTC")) +
+    (zone === timeZoneOf(object) ? "" : ` (${zone ?? "UTC"})`);
   return withReader({ timeText }, () => {
     const { title, statements } = headlineOf(facts, state, now, named);
     const warnings = warningsOf(object, statements);
@@ -54,14 +55,6 @@ export function describeShort(facts: JobFacts, refusals?: Refusals): string {
     ];
     return behindNote(object) + parts.filter(Boolean).join("\n");
   });
-}
-
-/** As the page writes it: `Thu 24 Dec, 02:00`, with the year if that is another one. Intl may have other zone rules than the operator. */
-function readableTime(ms: number, now: number, zone = "UTC"): string {
-  const wall = new Date(`${localTime(ms, zone).slice(0, 19)}Z`);
-  const [weekday, day, month, year = "", clock = ""] = wall.toUTCString().split(/,? /);
-  const otherYear = localTime(now, zone).startsWith(year) ? "" : ` ${year}`;
-  return `${weekday} ${Number(day)} ${month}${otherYear}, ${clock.replace(/:00$/, "")}`;
 }
 
 /** A command with the rest of its text, a time, or a word. */

@@ -4,7 +4,7 @@ import { progressText } from "../../client/view/requests.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
 import { Offers } from "../actions/offers.tsx";
 import { pendingIn, useCluster } from "../cluster/cluster.ts";
-import { useHeadline } from "../job/use-headline.ts";
+import { NextRun, useHeadline } from "../job/use-headline.ts";
 import { Badge } from "../parts/badge.tsx";
 import type { Row } from "./rows.ts";
 
@@ -13,7 +13,7 @@ const ABOVE = ["NoOperator", "Unanswered"];
 
 export function State({ row: { object, problem } }: { row: Row }) {
   const cluster = useCluster();
-  const { tone, title, statements, next } = useHeadline(
+  const { tone, title, statements, state, forecast } = useHeadline(
     object,
     pendingIn(cluster, object.metadata.namespace).pods,
   );
@@ -55,7 +55,7 @@ export function State({ row: { object, problem } }: { row: Row }) {
       </span>
       <span class="next quiet" role="cell">
         <span class="label">Next </span>
-        {next}
+        <NextRun {...{ state, forecast }} />
       </span>
     </>
   );

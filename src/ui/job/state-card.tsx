@@ -12,11 +12,11 @@ import { runsIn, useRuns } from "../runs/use-runs.ts";
 import { FailedRuns } from "./failed-run.tsx";
 import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
 import { troublesOf } from "../../client/view/troubles.ts";
-import { useHeadline } from "./use-headline.ts";
+import { NextRun, useHeadline } from "./use-headline.ts";
 
 export function StateCard({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
   const cluster = useCluster();
-  const { tone, title, statements, state, next } = useHeadline(object, pods);
+  const { tone, title, statements, state, forecast } = useHeadline(object, pods);
   const runs = useRuns(object);
   const jobNamed = (name: string): JobRuns | undefined => {
     const other = cluster.jobs.found.value.objects.get(keyOf(object.metadata.namespace, name));
@@ -38,7 +38,9 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
         <h2>
           <Badge tone={tone} title={title} />
         </h2>
-        <p class="quiet">Next run {next}</p>
+        <p class="quiet">
+          Next run <NextRun {...{ state, forecast }} />
+        </p>
       </header>
       {failures && <FailedRuns {...failures} />}
       {statements

@@ -1,8 +1,7 @@
 import { useLayoutEffect, useRef } from "preact/hooks";
 import Plot from "uplot";
-import { loadZone } from "../../domain/schedule/zone.ts";
+import { offsetsOf } from "../../client/time/readable.ts";
 import { STEPS, timeLabels } from "./axis.ts";
-import type { OffsetAt } from "./clock.ts";
 import { zonedTimeText } from "./time.tsx";
 
 export interface Line {
@@ -54,8 +53,6 @@ export function Chart({ label, data, lines, timeZone }: ChartProps) {
 }
 
 function optionsOf(element: HTMLElement, lines: readonly Line[], timeZone: string): Plot.Options {
-  const loaded = loadZone(timeZone);
-  const clock: OffsetAt = (ms) => (loaded.ok ? 1_000 * loaded.zone.spanAt(ms / 1_000).offset : 0);
   /** A canvas does not know the variables of the page, nor light-dark(). */
   const probe = element.appendChild(document.createElement("i"));
   const colourOf = (name: string): string => {
@@ -74,7 +71,7 @@ function optionsOf(element: HTMLElement, lines: readonly Line[], timeZone: strin
         ...axis,
         incrs: STEPS,
         space: 70,
-        values: (_, marks, _axis, _space, step) => timeLabels(marks, step, clock),
+        values: (_, marks, _axis, _space, step) => timeLabels(marks, step, offsetsOf(timeZone)),
       },
       {
         ...axis,

@@ -1,9 +1,9 @@
 /** Times as people say them, on the clock of any time zone. */
+import type { OffsetAt } from "../../client/time/readable.ts";
 const DAY_MS = 86_400_000;
 const DAYS = ["Sunday", "Monday", "Tuesday", "Wednesday", "Thursday", "Friday", "Saturday"];
 
-/** How far a clock is ahead of UTC at an instant, ms. */
-export type OffsetAt = (ms: number) => number;
+export type { OffsetAt };
 
 /** The clock of the reader. */
 export const here: OffsetAt = (ms) => -60_000 * new Date(ms).getTimezoneOffset();

@@ -1,41 +1,14 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timeZoneOf } from "../../client/time/local.ts";
+import { offsetsOf, readableTime } from "../../client/time/readable.ts";
 import { loadZone } from "../../domain/schedule/zone.ts";
-import { cityOf } from "./clock.ts";
+import { cityOf, here } from "./clock.ts";
 
-const FORMAT = {
-  weekday: "short",
-  day: "numeric",
-  month: "short",
-  hour: "2-digit",
-  minute: "2-digit",
-} as const;
-
-const NEAR_MS = 62 * 86_400_000;
-
-/** It takes long to make one. */
-const formats = new Map<string, Intl.DateTimeFormat>();
-
-/**
- * `Thu 24 Dec, 02:00`, on the clock of the reader or in another time zone. It has the year when that is another one and not near, and seconds when there
- * are some.
- */
+/** On the clock of the reader, or in another time zone. */
 export function timeText(ms: number, timeZone?: string): string {
-  const hasYear =
-    Math.abs(ms - Date.now()) > NEAR_MS && new Date(ms).getFullYear() !== new Date().getFullYear();
-  const hasSeconds = ms % 60_000 >= 1_000;
-  const key = `${timeZone} ${hasYear} ${hasSeconds}`;
-  const format =
-    formats.get(key) ??
-    formatFor(timeZone, {
-      ...FORMAT,
-      ...(hasYear && { year: "numeric" }),
-      ...(hasSeconds && { second: "2-digit" }),
-    });
-  formats.set(key, format);
-  // With a year, there is a comma behind the weekday.
-  return format.format(ms).replace(/^(\w+),/, "$1");
+  if (timeZone === undefined) return readableTime(ms, Date.now(), here);
+  return readableTime(ms, Date.now(), offsetsOf(timeZone)) + (loadZone(timeZone).ok ? "" : " UTC");
 }
 
 /** In the zone of a job, which it names if the reader's clock shows another time. */
@@ -44,19 +17,6 @@ export function zonedTimeText(ms: number, timeZone?: string): string {
   return timeZone === undefined || text === timeText(ms) || text.endsWith("UTC")
     ? text
     : `${text} (${cityOf(timeZone)})`;
-}
-
-function formatFor(timeZone: string | undefined, options: Intl.DateTimeFormatOptions) {
-  try {
-    return new Intl.DateTimeFormat("en-GB", { ...options, timeZone });
-  } catch {
-    // The API server knows more time zones than browsers do.
-    return new Intl.DateTimeFormat("en-GB", {
-      ...options,
-      timeZone: "UTC",
-      timeZoneName: "short",
-    });
-  }
 }
 
 /** UTC for a job whose zone is not valid, or not known yet. */
