@@ -128,6 +128,10 @@ await login.close();
 async function openTab(address: string): Promise<Page> {
   const page = await browser.newPage({ ...screen, storageState });
   page.setDefaultTimeout(PATIENCE_MS);
+  // Playwright looks for an element only every 500 ms by then.
+  await page.addInitScript(`new MutationObserver(() => {
+    if (document.querySelector(".cell.Succeeded")) globalThis.firstMs ??= performance.now();
+  }).observe(document, { subtree: true, childList: true })`);
   await page.goto(address);
   await page.waitForSelector(".cell.Succeeded");
   return page;
@@ -136,7 +140,7 @@ async function openTab(address: string): Promise<Page> {
 /** ms from the start of the navigation until there are rows with runs of the past. */
 async function firstPicture(address: string): Promise<number> {
   const page = await openTab(address);
-  const ms = await page.evaluate("performance.now()");
+  const ms = await page.evaluate("firstMs");
   await page.close();
   return ms as number;
 }

@@ -1,6 +1,6 @@
 /** The frame of the page, and which view it shows. */
 import type { ComponentChildren } from "preact";
-import { useLayoutEffect, useRef } from "preact/hooks";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { messageOf } from "../base/text.ts";
@@ -20,7 +20,8 @@ import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
 import { unknownText } from "./why/explain.ts";
 
-const { timeZone } = Intl.DateTimeFormat().resolvedOptions();
+/** The first use of Intl is slow, so it waits until the menu is opened. */
+const OwnZone = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;
 
 const VIEWS = [
   { path: [], name: "Jobs" },
@@ -57,7 +58,9 @@ export function App({ cluster, context, account }: Props) {
             <dt>Cluster</dt>
             <dd>{context}</dd>
             <dt>Your time zone</dt>
-            <dd>{timeZone}</dd>
+            <dd>
+              <OwnZone />
+            </dd>
             <dt>Namespaces</dt>
             <dd>{cluster.scope ? <Namespaces scope={cluster.scope} /> : "All"}</dd>
           </dl>
@@ -96,14 +99,15 @@ const Logo = () => (
 );
 
 function Menu({ context, children }: { context: string; children: ComponentChildren }) {
+  const [isUsed, setUsed] = useState(false);
   const menu = useRef<HTMLDetailsElement>(null);
   useLayoutEffect(() => (menu.current ? closeOnLeave(menu.current) : undefined), []);
   return (
-    <details class="menu" ref={menu}>
+    <details class="menu" ref={menu} onClick={() => setUsed(true)}>
       <summary aria-label={`Menu: ${context}`}>
         <span>{context}</span>
       </summary>
-      <div>{children}</div>
+      <div>{isUsed && children}</div>
     </details>
   );
 }

@@ -5,7 +5,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 /** A row is as high as its texts need. One that was never drawn counts as a plain one. */
 const LINE_PX = 56;
 /** Beyond the edges of the screen, so that fast scrolling shows no gap. */
-const SPARE_ROWS = 8;
+const SPARE_ROWS = 5;
 
 /** The heights outlive a view, so that the Back button finds each row where it was. */
 const known = { runs: new Map<string, number>(), plans: new Map<string, number>() };
