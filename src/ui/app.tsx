@@ -20,9 +20,6 @@ import { runIn } from "./runs/runs.ts";
 import { useRuns } from "./runs/use-runs.ts";
 import { unknownText } from "./why/explain.ts";
 
-/** The first use of Intl is slow, so it waits until the menu is opened. */
-const OwnZone = (): string => Intl.DateTimeFormat().resolvedOptions().timeZone;
-
 const VIEWS = [
   { path: [], name: "Jobs" },
   { path: ["next"], name: "Upcoming" },
@@ -39,6 +36,9 @@ interface Props {
 export function App({ cluster, context, account }: Props) {
   const [first] = view.value.path;
   const main = useRef<HTMLElement>(null);
+  // The first use of Intl is slow, so it waits for the menu.
+  const [timeZone, setTimeZone] = useState("");
+  const readZone = (): void => setTimeZone(Intl.DateTimeFormat().resolvedOptions().timeZone);
   useScrollMemory(main);
   return (
     <ClusterProvider value={cluster}>
@@ -53,14 +53,12 @@ export function App({ cluster, context, account }: Props) {
             </a>
           ))}
         </nav>
-        <Menu context={context}>
+        <Menu context={context} onToggle={readZone}>
           <dl>
             <dt>Cluster</dt>
             <dd>{context}</dd>
             <dt>Your time zone</dt>
-            <dd>
-              <OwnZone />
-            </dd>
+            <dd>{timeZone}</dd>
             <dt>Namespaces</dt>
             <dd>{cluster.scope ? <Namespaces scope={cluster.scope} /> : "All"}</dd>
           </dl>
@@ -98,16 +96,23 @@ const Logo = () => (
   </svg>
 );
 
-function Menu({ context, children }: { context: string; children: ComponentChildren }) {
-  const [isUsed, setUsed] = useState(false);
+function Menu({
+  context,
+  onToggle,
+  children,
+}: {
+  context: string;
+  onToggle: () => void;
+  children: ComponentChildren;
+}) {
   const menu = useRef<HTMLDetailsElement>(null);
   useLayoutEffect(() => (menu.current ? closeOnLeave(menu.current) : undefined), []);
   return (
-    <details class="menu" ref={menu} onClick={() => setUsed(true)}>
+    <details class="menu" ref={menu} onToggle={onToggle}>
       <summary aria-label={`Menu: ${context}`}>
         <span>{context}</span>
       </summary>
-      <div>{isUsed && children}</div>
+      <div>{children}</div>
     </details>
   );
 }

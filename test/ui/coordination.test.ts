@@ -238,7 +238,7 @@ it("cancels a pipeline on its first job, whose own part is done", async () => {
   await requests.getByRole("button", { name: "Cancel" }).click();
   await page.getByRole("button", { name: "Cancel the retry" }).click();
   expect(await page.locator(".said li").innerText()).toContain("also in the jobs after it");
-  await requests.getByText("Recently ended (1)").waitFor();
+  await requests.getByText("Ended requests (1)").waitFor();
   await until(
     "the last job has cancelled its part",
     () => site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name: "b-sum" }),

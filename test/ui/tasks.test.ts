@@ -207,6 +207,7 @@ it("downloads the proof of last month in 2 taps, as the command prints it", asyn
   expect(csv).toBe(await proofOf("books", "csv"));
   expect(csv).toContain("Repeated,2");
   await page.getByText("neither done once nor closed").waitFor();
+  await page.locator(".uplot canvas").waitFor();
   await expectUsable();
 });
 
@@ -251,11 +252,11 @@ itInAll("leaves out a day that another person closes while the dialog is open", 
   expect(await dialog().innerText()).not.toMatch(/ 9 |succeeded/);
 });
 
-itInAll("closes a stopped run of a job without a schedule, and offers no backfill", async () => {
+itInAll("calls nothing open in a job without a schedule, and offers no backfill", async () => {
   await createSamples(site.admin, [{ key: `${SPACE}/manual`, schedule: "@manual", minutes: 1 }]);
   await tap(job("manual"), button("Run now"), button("Run now", dialog()), button("Close"));
   await tap(button("Stop the run"), button("Stop the run", dialog()), button("Close"));
-  await tap(button(/: 1 open$/), button("Give up"), button("Give up", dialog()), button("Close"));
-  await button(/: 1 skipped$/).waitFor();
+  await tap(button(/: 1 without success$/));
+  await button("Clear").waitFor();
   expect(await button("Backfill").count()).toBe(0);
 });

@@ -1,5 +1,5 @@
-import { useLayoutEffect, useRef } from "preact/hooks";
-import Plot from "uplot";
+import { useLayoutEffect, useRef, useState } from "preact/hooks";
+import type Plot from "uplot";
 import { offsetsOf } from "../../client/time/readable.ts";
 import { STEPS, timeLabels } from "./axis.ts";
 import { zonedTimeText } from "./time.tsx";
@@ -28,14 +28,17 @@ const HEIGHT = 200;
 /** Values over time. */
 export function Chart({ label, data, lines, timeZone }: ChartProps) {
   const place = useRef<HTMLDivElement>(null);
+  const [library, setLibrary] = useState<{ default: typeof Plot }>();
+  // uPlot uses Intl as soon as it is loaded, which would delay the first view of each page.
+  useLayoutEffect(() => void import("uplot").then(setLibrary), []);
   useLayoutEffect(() => {
     const element = place.current;
-    if (element === null) return;
+    if (element === null || library === undefined) return;
     const dark = matchMedia("(prefers-color-scheme: dark)");
     let plot: Plot | undefined;
     const draw = (): void => {
       plot?.destroy();
-      plot = new Plot(optionsOf(element, lines, timeZone), data, element);
+      plot = new library.default(optionsOf(element, lines, timeZone), data, element);
     };
     const observer = new ResizeObserver(() =>
       plot?.setSize({ width: element.clientWidth, height: HEIGHT }),
@@ -48,7 +51,7 @@ export function Chart({ label, data, lines, timeZone }: ChartProps) {
       observer.disconnect();
       plot?.destroy();
     };
-  }, [data, lines, timeZone]);
+  }, [library, data, lines, timeZone]);
   return <div ref={place} role="img" aria-label={label} />;
 }
 

@@ -45,7 +45,7 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
   const [first = sheet, last = first] = [slots[0], slots.at(-1)];
   const hasTimes = !isManual(object.spec);
   const isNotable = ({ standing }: JobPeriod): boolean =>
-    ["open", "doubt", "repeated"].includes(standing);
+    ["open", "doubt", "failed", "repeated"].includes(standing);
   return (
     <div class="choice">
       <div class="title">
@@ -71,14 +71,14 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
         {hasChoice && periods.length === 0 && "No period is recorded or planned."}
       </p>
       <Gaps kept={kept} slots={slots} />
-      {hasTimes && !needsEachTime(object.spec) && ticksWith(periods, "open").length > 0 && (
+      {!needsEachTime(object.spec) && ticksWith(periods, "open").length > 0 && (
         <p class="hint">
           Without Queue or catchUp.policy All, these are no longer reported as a problem after a
           later success.
         </p>
       )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>
-        {mayChange(client, object.metadata.namespace) && (
+        {hasTimes && mayChange(client, object.metadata.namespace) && (
           <Buttons {...{ kept, periods, hasChoice }} />
         )}
         {periods.some(({ row }) => row) && (
@@ -151,8 +151,7 @@ function Buttons({
     hasChoice && periods.length === 1
       ? ticksWith(periods, "open", "doubt")
       : ticksWith(periods, "open");
-  const hasTimes = !isManual(object.spec);
-  const retry = hasTimes && open.length > 0 && (
+  const retry = open.length > 0 && (
     <RetryButton
       object={object}
       ticks={open}
@@ -179,8 +178,7 @@ function Buttons({
         "Unskip",
         ticksWith(coming, "skipped").filter((tick) => skipsOf(kept).includes(tick)),
       )}
-      {hasTimes &&
-        from !== undefined &&
+      {from !== undefined &&
         to !== undefined &&
         askButton(
           from === to ? "Backfill" : "Backfill the range",

@@ -39,7 +39,7 @@ export function PeriodList({ kept, periods, choose }: Props) {
     );
     const last = runs.at(-1);
     const hasCause =
-      ["open", "doubt", "dropped", "waiting"].includes(standing) ||
+      ["open", "doubt", "failed", "dropped", "waiting"].includes(standing) ||
       row?.line?.reason === Reason.UpstreamSkipped;
     const cause = last && hasCause ? causeOf({ object, run: last, now }) : undefined;
     return (

@@ -4,7 +4,9 @@ import type { Records } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import type { Sheet } from "./sheet.ts";
 
@@ -12,6 +14,7 @@ import type { Sheet } from "./sheet.ts";
 export const STANDINGS = {
   open: { word: "open", mark: "Failed" },
   doubt: { word: "in doubt", mark: "Missed" },
+  failed: { word: "without success", mark: "Failed" },
   active: { word: "running", mark: "Running" },
   waiting: { word: "waiting", mark: "Waiting" },
   repeated: { word: "done more than once", mark: "Repeated" },
@@ -85,6 +88,8 @@ export function periodsOfSheet(
         isSure,
         standing: heldAs(tick, isSkipped) ?? "planned",
       });
+  // A job that runs only on request owes no period, so nothing is open.
+  const isOwed = !isManual(records.object.spec);
   const requests = openBackfills(records, now);
   const begin = Math.min(recordsBegin(records), ...requests.map(({ next }) => next));
   for (const row of periodRows(records, { from: Math.max(from, begin), to }, now)) {
@@ -96,7 +101,12 @@ export function periodsOfSheet(
         : undefined;
     // A state of a newer release counts as doubt.
     const standing = isRequested ? "waiting" : (held ?? OF_STATE[state] ?? "doubt");
-    periods.set(tick, { tick, row, isRequested, standing });
+    periods.set(tick, {
+      tick,
+      row,
+      isRequested,
+      standing: isOwed || !isOpenState(state) ? standing : "failed",
+    });
   }
   return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
 }
