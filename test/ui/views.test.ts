@@ -67,12 +67,12 @@ describe.each(
 it("opens a job at its top, and returns to the same place in the list", async () => {
   await using phone = await pages.open("/", { viewport: PHONE });
   const scrolled = (): Promise<number> => phone.evaluate(() => scrollY);
-  const job = phone.getByRole("link", { name: `${SPACE}/month-end` });
+  const job = phone.getByRole("rowheader").getByRole("link").nth(5);
   await phone.getByRole("gridcell").first().waitFor();
   await phone.evaluate(() => scrollTo(0, 600));
   expect(await scrolled()).toBeGreaterThan(300);
   await job.dispatchEvent("click");
-  await phone.getByRole("heading", { name: "month-end" }).waitFor();
+  await phone.getByRole("region", { name: "State" }).waitFor();
   await until("the top of the job", scrolled, (y) => y === 0);
   await phone.goBack();
   // The operator may change the rows above it meanwhile.
