@@ -462,7 +462,7 @@ test.each([
 
 test("the alert about a run that may have finished leads to the status", async () => {
   const description =
-    "`lockedcron status report -n team` says why, and names the commands that confirm or repeat the run.";
+    "`lockedcron status report -n team` says why, and names the commands that confirm or retry the run.";
   const alert = {
     exp_labels: {
       job_namespace: "team",
