@@ -27,10 +27,10 @@ import { quantile, round } from "./lib/stats.ts";
 import { dueTogether } from "./lib/due.ts";
 
 /**
- * CronJob without its rate limit and with its defaults. Three new replicas, and the same with ten times the runs. One client that
- * only writes a ledger and then the Job, and one that only writes the Job.
+ * CronJob without its rate limit and with its defaults. Three new replicas, and the same with ten times the runs or without
+ * Redis. One client that only writes a ledger and then the Job, and one that only writes the Job.
  */
-const CONTENDERS = ["native", "defaults", "ours", "tenfold", "client", "post"] as const;
+const CONTENDERS = ["native", "defaults", "ours", "tenfold", "no-redis", "client", "post"] as const;
 type Contender = (typeof CONTENDERS)[number];
 
 interface Round {
@@ -99,15 +99,15 @@ async function prepare(
   n: number,
 ): Promise<Due> {
   if (contender === "client") return plainClient(namespace, n);
-  if (contender !== "post") return { at: await dueTogether(s, kind, namespace, n, cron) };
+  if (contender !== "post") return { at: await dueTogether(s, kind, [namespace], n, cron) };
   return { at: Date.now() + 5_000, begin: () => createPlainJobs(s.client, namespace, n) };
 }
 
 async function play(contender: Contender, namespace: string): Promise<Round> {
   const runs = Number(flags.n) * (contender === "tenfold" ? 10 : 1);
-  const kind = contender === "ours" || contender === "tenfold" ? "ours" : "native";
+  const kind = ["ours", "tenfold", "no-redis"].includes(contender) ? "ours" : "native";
   await scaleReplicas(s, 0);
-  await scaleReplicas(s, kind === "ours" ? 3 : 0);
+  await scaleReplicas(s, kind === "ours" ? 3 : 0, contender !== "no-redis");
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const jobs = await watchJobs(s.client, namespace);
   const { at, begin } = await prepare(contender, kind, namespace, runs);

@@ -2,7 +2,7 @@
  * How late a job is that is due each second, while another namespace keeps the operator busy. Between its runs, a plain client
  * creates the same Job. Each neighbour gets a cluster of its own.
  *
- *   node bench/fair.ts [--only none,huge,huge-due,due,broken] [--n COUNT] [--seconds 120] [--lead SECONDS] [--build COMMIT]
+ *   node bench/fair.ts [--only none,huge,huge-due,due,broken,slow] [--n COUNT] [--seconds 120] [--lead SECONDS] [--build COMMIT]
  *
  * `lead` is the time to create the neighbour's objects. They are due together after it. Writes bench/out/fair.json.
  */
@@ -88,7 +88,9 @@ async function play(name: (typeof NAMES)[number]): Promise<{ row: object; detail
   const jobs = await watchJobs(s.client, QUIET, (job) => {
     if (job.owner === QUIET) send(complete(s.client, job.name));
   });
-  const from = await prepare(s, NEIGHBOURS[name]);
+  const neighbour: Neighbour = NEIGHBOURS[name];
+  await using _ = await neighbour.open?.(s);
+  const from = await prepare(s, neighbour);
   await until(from - 2_000);
   const [requests, cpu] = [countRequests(s.cluster), measureCpu(processesOf(s))];
   const ticks = Array.from({ length: seconds }, (_, i) => from + i * 1_000);

@@ -3,7 +3,8 @@
  *
  *   node bench/whole-life.ts [--n 200] [--minutes 1] [--order native,ours,ours,native] [--run-for 500ms] [--profile]
  *
- * In --order, "single" is the operator with one replica. Prints the ratios and writes bench/out/whole-life.json. docs/performance.md has the method.
+ * In --order, "single" is the operator with one replica, and "no-redis" has the lock backend kubernetes.
+ * Prints the ratios and writes bench/out/whole-life.json. docs/performance.md has the method.
  */
 import { parseArgs } from "node:util";
 import { running } from "./lib/cron.ts";
@@ -61,6 +62,14 @@ const result = {
     single_cpu_to_controller_manager: round(
       cpu("single", "replicas") / cpu("native", "controllerManager"),
       2,
+    ),
+  }),
+  ...(order.includes("no-redis") && {
+    no_redis_cpu_to_ours: Object.fromEntries(
+      ["apiServer", "etcd", "replicas"].map((part) => [
+        part,
+        round(cpu("no-redis", part) / cpu("ours", part), 2),
+      ]),
     ),
   }),
   status_writes_for_a_run: round(meanOf(rounds, "ours", statusWrites), 2),

@@ -71,6 +71,10 @@ rules:
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
+  # Runs that are due together start in the order of their PriorityClass. A RoleBinding does not grant this.
+  - apiGroups: [scheduling.k8s.io]
+    resources: [priorityclasses]
+    verbs: [list]
 ---
 # In the operator's namespace: the Leases of the replicas, the pods of replicas that are silent, and the calendars.
 apiVersion: rbac.authorization.k8s.io/v1

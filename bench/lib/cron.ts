@@ -41,12 +41,16 @@ export function running(
   namespace: string,
   schedule: string,
   runFor: string,
+  priorityClassName?: string,
 ): KubeObject & { spec: object } {
   const { template } = JOB_TEMPLATE.spec;
   const metadata = { ...template.metadata, annotations: { [RUN_FOR]: runFor } };
   const jobTemplate = {
     ...JOB_TEMPLATE,
-    spec: { ...JOB_TEMPLATE.spec, template: { ...template, metadata } },
+    spec: {
+      ...JOB_TEMPLATE.spec,
+      template: { metadata, spec: { ...template.spec, priorityClassName } },
+    },
   };
   const object = cron(kind, name, namespace, schedule);
   const policies = { concurrencyPolicy: "Forbid", successfulJobsHistoryLimit: 1 };

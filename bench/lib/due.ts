@@ -11,9 +11,9 @@ const SET_UP_MS = { native: 12, ours: 55 };
 export async function dueTogether(
   s: Setup,
   kind: Kind,
-  namespace: string,
+  namespaces: readonly string[],
   n: number,
-  object: (kind: Kind, name: string, namespace: string, schedule: string) => KubeObject,
+  object: (kind: Kind, name: string, namespace: string, schedule: string, i: number) => KubeObject,
 ): Promise<number> {
   const leadMs = (kind === "ours" ? 15_000 : 5_000) + n * SET_UP_MS[kind];
   // A CronJob knows no seconds.
@@ -22,9 +22,12 @@ export async function dueTogether(
   const second = kind === "ours" ? `${date.getUTCSeconds()} ` : "";
   const hourly = `${second}${date.getUTCMinutes()} * * * *`;
   await inParallel(n, 16, (i) =>
-    s.client.create(KINDS[kind], object(kind, `job-${i}`, namespace, hourly)),
+    s.client.create(
+      KINDS[kind],
+      object(kind, `job-${i}`, namespaces[i % namespaces.length] ?? "", hourly, i),
+    ),
   );
-  if (kind === "ours") await settled(s, namespace);
+  if (kind === "ours") await Promise.all(namespaces.map((one) => settled(s, one)));
   if (Date.now() > at - 2_000) throw new Error("the set-up was too slow: raise SET_UP_MS");
   return at;
 }

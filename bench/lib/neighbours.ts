@@ -1,10 +1,13 @@
 /** The namespaces that bench/fair.ts puts beside a small job. Their Jobs are suspended, so that no pods disturb. */
+import { setTimeout } from "node:timers/promises";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { emptyObject } from "../../src/controller/ledger/object.ts";
-import type { KubeClient, KubeObject } from "../../src/kube/index.ts";
+import { namespaces, type KubeClient, type KubeObject } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { createHugeObjects, wideText } from "../../tools/lab/huge.ts";
+import { startWebhook } from "../../tools/lab/webhook.ts";
 import { creatorFor, cron, KINDS } from "./cron.ts";
+import type { Setup } from "./setup.ts";
 
 export const NEIGHBOUR = "neighbour";
 
@@ -13,6 +16,8 @@ export interface Neighbour {
   /** To create one of them, and for the replicas to read it, ms. Without it, none has a run, and the load begins with the replicas. */
   leadMs?: number;
   create(client: KubeClient, i: number, schedule: string): Promise<unknown>;
+  /** Sets up what its objects need. */
+  open?(s: Setup): Promise<AsyncDisposable>;
 }
 
 /** Of a newer release. */
@@ -33,6 +38,18 @@ async function createBroken(client: KubeClient, i: number, schedule: string): Pr
   await client.create(resources.ledgers, { ...emptyObject(owner), spec: UNREADABLE });
 }
 
+const SLOW = [NEIGHBOUR, ...Array.from({ length: 39 }, (_, i) => `slow-${i}`)];
+
+/** It takes nine seconds for the Job of a run, just within the default time-out of a webhook. */
+async function openSlowWebhook(s: Setup): Promise<AsyncDisposable> {
+  for (const name of SLOW.slice(1)) await s.client.create(namespaces, { metadata: { name } });
+  const webhook = await startWebhook(s, NEIGHBOUR, SLOW.slice(1));
+  webhook.impose("job-", ({ resource, dryRun }) =>
+    resource.resource === "jobs" && !dryRun ? setTimeout(9_000, undefined) : undefined,
+  );
+  return webhook;
+}
+
 export const NEIGHBOURS = {
   none: { count: 0, leadMs: 0, create: () => Promise.resolve() },
   huge: { count: 300, create: (client, i) => createHugeObjects(client, NEIGHBOUR, i) },
@@ -50,4 +67,11 @@ export const NEIGHBOURS = {
     create: (client, i, schedule) => creatorFor(client)(withContainer(i, schedule, {})),
   },
   broken: { count: 10_000, leadMs: 12, create: createBroken },
+  slow: {
+    count: 400,
+    leadMs: 25,
+    open: openSlowWebhook,
+    create: (client, i, schedule) =>
+      creatorFor(client)(cron("ours", `job-${i}`, SLOW[i % SLOW.length] ?? "", schedule)),
+  },
 } satisfies Record<string, Neighbour>;

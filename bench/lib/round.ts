@@ -11,11 +11,16 @@ import { countRequests, type Requests } from "./requests.ts";
 import { processesOf, scaleReplicas, type Setup } from "./setup.ts";
 import { quantile, round } from "./stats.ts";
 
-/** The CronJob controller, and the operator with three replicas and with one. */
-export const CONTENDERS = ["native", "ours", "single"] as const;
+/** The CronJob controller, and the operator with three replicas, with one, and with three that have no Redis. */
+export const CONTENDERS = ["native", "ours", "single", "no-redis"] as const;
 export type Contender = (typeof CONTENDERS)[number];
 
-const REPLICAS: Readonly<Record<Contender, number>> = { native: 0, ours: 3, single: 1 };
+const REPLICAS: Readonly<Record<Contender, number>> = {
+  native: 0,
+  ours: 3,
+  single: 1,
+  "no-redis": 3,
+};
 
 export interface Plan {
   n: number;
@@ -99,14 +104,15 @@ export async function playRound(s: Setup, contender: Contender, plan: Plan): Pro
   return result;
 }
 
-/** The replicas run only in their own rounds. */
+/** Each round has new replicas, or none. */
 async function prepare(
   s: Setup,
   contender: Contender,
   namespace: string,
   { n, object }: Plan,
 ): Promise<void> {
-  await scaleReplicas(s, REPLICAS[contender]);
+  await scaleReplicas(s, 0);
+  await scaleReplicas(s, REPLICAS[contender], contender !== "no-redis");
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const kind = contender === "native" ? "native" : "ours";
   await inParallel(n, 16, (i) =>

@@ -126,11 +126,16 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
 }
 
 /** Starts or stops replicas, until so many run. */
-export async function scaleReplicas({ replicas, start }: Setup, count: number): Promise<void> {
+export async function scaleReplicas(
+  { replicas, start }: Setup,
+  count: number,
+  hasRedis = true,
+): Promise<void> {
   await Promise.all(
     REPLICA_NAMES.map(async (name, i) => {
       if (i >= count) await replicas.get(name)?.stop();
-      else if (replicas.get(name)?.alive() !== true) await start(name);
+      else if (replicas.get(name)?.alive() !== true)
+        await start(name, hasRedis ? {} : { redis: [] });
     }),
   );
 }

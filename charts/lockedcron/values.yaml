@@ -108,6 +108,8 @@ rbac:
   leaseMigration: auto
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
   takeover: true
+  # -- Lets the operator list PriorityClasses, which order the runs that are due together. That needs a ClusterRole. `auto`: unless `watchNamespaces` is set.
+  priorityClasses: auto
 
 # -- Takes over the CronJobs of each namespace with the label `lockedcron.io/takeover: "true"`, and single CronJobs with it. The operator may then create and delete LockedCronJobs, and watch namespaces.
 takeoverByLabel: false

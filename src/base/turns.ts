@@ -4,6 +4,7 @@ export interface Turns<E> {
   add(group: string, entry: E): void;
   delete(group: string, entry: E): void;
   has(group: string): boolean;
+  isEmpty(): boolean;
   /** Takes the first entry of the next group. A group whose first entry may not start keeps its turn. */
   shift(mayStart?: (entry: E) => boolean): E | undefined;
   clear(): void;
@@ -40,6 +41,7 @@ export function createTurns<E>(): Turns<E> {
     },
     delete: remove,
     has: (name) => groups.has(name),
+    isEmpty: () => groups.size === 0,
     shift(mayStart) {
       for (const [name, group] of groups) {
         const { first } = group;

@@ -43,6 +43,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
       changed,
       ownerChanged(key) {
         if (!exists(key)) jobState.jobDeleted(key);
+        scheduler.priorities.ownerChanged(key, watches.owners.cached(key));
         changed(key);
         if (watches.knows(key)) status.edited(key);
         deploys.ownerChanged(key);
@@ -58,7 +59,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     phase,
     settled: (key) => status.ran(key),
   });
-  const { context, sweeper, queue } = scheduler;
+  const { context, sweeper, queue, earlyMarks, priorities } = scheduler;
   const watchdog = createWatchdog(context, {
     timers: options.timers,
     onLost: (key, run, lockKey) => lockLost(context, key, run, lockKey),
@@ -78,7 +79,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
   const deploys = createDeploys(options, context, jobState, scheduler.busy);
   const progress = watchProgress(options.localClock, members, watches, queue);
   const beat = (): void =>
-    [sweeper, scheduler.earlyMarks, status, progress, caches.takeovers].forEach((part) =>
+    [sweeper, earlyMarks, priorities, status, progress, caches.takeovers].forEach((part) =>
       part.beat(),
     );
   const facts = () => jobFacts(context, caches, schedules, status.hasPods, extensions);
@@ -98,6 +99,7 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
       stopPulse = (options.startPulse ?? startPulse)(beat);
       watches.start();
       await Promise.all([members.start(), watches.synced().then(calendars.settled)]);
+      await scheduler.priorities.start();
       signal.throwIfAborted();
       if (phase === "stopping") return;
       phase = "running";

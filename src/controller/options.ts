@@ -50,6 +50,8 @@ export interface ControllerOptions {
   requestBoundMs?: number | undefined;
   hooks: {
     watchHealth(health: WatchHealth): void;
+    /** The PriorityClasses cannot be read. */
+    prioritiesFailed(error: unknown): void;
     membershipHealth(trouble: string | undefined): void;
     membershipTrouble(what: string, error: unknown): void;
     superseded(by: string): void;

@@ -2,6 +2,7 @@
 import type { Key } from "../api/names.ts";
 import { jobOf } from "../domain/job/job.ts";
 import { burstMs, newsStandByMs } from "../domain/replicas/election.ts";
+import { createPriorities, type Priorities } from "./caches/priorities.ts";
 import type { Context } from "./context.ts";
 import { withTemplate } from "./caches/templates.ts";
 import { createHistoryBook } from "./history/book.ts";
@@ -31,6 +32,7 @@ export interface Scheduler {
   queue: WorkQueue;
   reconciler: Reconciler;
   setbacks: Setbacks;
+  priorities: Priorities;
   /** Runs of this namespace are due and have to start first. Without one: the replica still starts. */
   busy(namespace?: string): boolean;
   /** How much longer everything takes, because many runs were due at once, ms. */
@@ -57,6 +59,7 @@ export function createScheduler(
   const { rank } = members;
   const [agenda, chores] = [createAgenda(), createAgenda()];
   const paused = (): boolean => caches.clusterPause() !== undefined;
+  const priorities = createPriorities(options, jobState, () => reorderAll(queue, caches));
   const sweeper = createSweeper(options, {
     agenda,
     chores,
@@ -64,6 +67,7 @@ export function createScheduler(
     rank,
     keys: watches.owners.keys,
     paused,
+    podPriorityOf: priorities.of,
   });
   function add(key: Key, priority: number, waitMs = 0): void {
     if (waitMs === 0) queue.add(key, priority);
@@ -107,14 +111,25 @@ export function createScheduler(
     onSettled: on.settled,
     stopping: () => on.phase() === "stopping",
   });
-  const queue = queueOf(options, watches, reconciler, on.phase);
-  const parts = { context, sweeper, earlyMarks, queue, reconciler, setbacks };
+  const queue = queueOf(options, watches, priorities, reconciler, on.phase);
+  const parts = { context, sweeper, earlyMarks, queue, reconciler, setbacks, priorities };
   return { ...parts, busy, changed, burstMs: burstNowMs };
+}
+
+/**
+ * After an outage, any job may have a run to catch up, and a new replica cannot tell yet which ranks are dead. So the pod priority
+ * goes before the rank.
+ */
+function reorderAll(queue: WorkQueue, { watches, members }: Caches): void {
+  const byRank = [...Map.groupBy(watches.owners.keys(), members.rank)].sort(([a], [b]) => a - b);
+  for (const key of byRank.flatMap(([, keys]) => keys)) queue.add(key, PRIORITY.watch);
+  queue.reorder();
 }
 
 function queueOf(
   options: SharedOptions,
   watches: Pick<Caches["watches"], "knows" | "owners">,
+  priorities: Priorities,
   reconciler: Reconciler,
   phase: SchedulerHooks["phase"],
 ): WorkQueue {
@@ -122,6 +137,7 @@ function queueOf(
     hooks: options.hooks.queue,
     concurrency: options.workers,
     largeSizeOf: (key) => largeSizeOf(watches.owners.cached(key)),
+    podPriorityOf: priorities.of,
     // Before the caches are complete, and after the operator was told to stop, nothing starts.
     isPaused: () => phase() !== "running",
     async reconcile(key) {

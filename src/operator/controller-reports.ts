@@ -5,6 +5,7 @@ import type { ControllerOptions } from "../controller/options.ts";
 import { isFence } from "../domain/replicas/replica.ts";
 import { messageOf } from "../base/text.ts";
 import type { WatchHealth } from "../controller/caches/watches.ts";
+import { hasReason } from "../kube/errors.ts";
 import type { Logger } from "../telemetry/index.ts";
 import type { Telemetry } from "./lock-backend.ts";
 import { WAY_OUT, type Troubles } from "./troubles.ts";
@@ -63,6 +64,7 @@ export function createHooks(
         error,
         next: "suspend or delete the Job by hand",
       }),
+    prioritiesFailed: createPriorityTrouble(log),
     statusFailed: createReportTrouble("status not written", log),
     takeoverFailed: createReportTrouble("cannot read or take over CronJobs", log),
     historyFailed: createReportTrouble("history not written", log),
@@ -70,6 +72,20 @@ export function createHooks(
       logTrouble(key, error, "the history may keep failed runs without their logs"),
     calendarFailed: (calendar, reason, next) =>
       log.warn("calendar not read", { event: "CalendarTrouble", calendar, reason, next }),
+  };
+}
+
+/** The classes are read each minute, and an installation may lack that right on purpose. So a reason is not repeated. */
+function createPriorityTrouble(log: Logger): (error: unknown) => void {
+  let last = "";
+  return (error) => {
+    const reason = messageOf(error);
+    if (reason === last) return;
+    last = reason;
+    const next = hasReason(error, "Forbidden")
+      ? "all runs start, but not in the order of their PriorityClass. Set the chart's value rbac.priorityClasses=true, or grant list on priorityclasses"
+      : "all runs start, in the order of the classes that were read before";
+    log.warn("PriorityClasses not read", { event: "PriorityTrouble", reason, next });
   };
 }
 

@@ -94,3 +94,24 @@ it("each pod that must end gets podAnnotations, except those that ask for a side
     expect(Object.keys(metadata.annotations).join()).not.toMatch(/agent-inject|apparmor/);
   }
 });
+
+const CLASSES: [unknown, string[], boolean][] = [
+  [true, ["shop"], true],
+  ["auto", ["shop"], false],
+  ["auto", [], true],
+  // As after an upgrade with --reuse-values.
+  [null, [], true],
+  [false, [], false],
+];
+
+it.each(variants(CLASSES, (_, i) => i === 0))(
+  "with rbac.priorityClasses %s and watchNamespaces %j, the right to list them is %s",
+  async (priorityClasses, watchNamespaces, isGranted) => {
+    const values = { rbac: { priorityClasses }, watchNamespaces, crds: { install: false } };
+    const granted = objectsIn(await render(await openHelm(), values))
+      .filter(({ kind, metadata }) => kind === "ClusterRole" && metadata.name.endsWith("-operator"))
+      .flatMap(({ rules }) => rules.flatMap(({ resources }: { resources: string[] }) => resources));
+    expect(granted.includes("priorityclasses")).toBe(isGranted);
+    expect(granted.includes("jobs")).toBe(watchNamespaces.length === 0);
+  },
+);

@@ -19,7 +19,7 @@ import {
   startWebhook,
   type Policy,
   type Webhook,
-} from "../harness/webhook.ts";
+} from "../../tools/lab/webhook.ts";
 import { until } from "../../tools/until.ts";
 import { MINUTE } from "../../tools/lab/minutes.ts";
 

@@ -66,6 +66,7 @@ function aController(server = {}) {
       membershipTrouble: ignore,
       superseded: ignore,
       queue: {},
+      prioritiesFailed: () => undefined,
       onLostFailed: ignore,
       statusFailed: ignore,
       historyFailed: ignore,

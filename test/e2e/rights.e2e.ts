@@ -35,7 +35,9 @@ beforeAll(async () => {
   ]);
   rights = [
     ...rightsIn("served", "ClusterRole lockedcron-operator").map((right) =>
-      right.names.length === 0 ? right : { ...right, where: "cluster" as const },
+      right.names.length === 0 && right.resource !== "priorityclasses"
+        ? right
+        : { ...right, where: "cluster" as const },
     ),
     ...rightsIn("own", "Role lockedcron"),
   ];

@@ -67,7 +67,11 @@ function lockedCronJob(name: string, namespace: string, schedule: string): Locke
         spec: {
           activeDeadlineSeconds: 1,
           template: {
-            spec: { restartPolicy: "Never", containers: [{ name: "run", image: "busybox:1.36" }] },
+            spec: {
+              restartPolicy: "Never",
+              priorityClassName: "system-cluster-critical",
+              containers: [{ name: "run", image: "busybox:1.36" }],
+            },
           },
         },
       },

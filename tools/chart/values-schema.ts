@@ -183,6 +183,7 @@ export const valuesSchema: Schema = {
       operate: auto,
       leaseMigration: auto,
       takeover: flag,
+      priorityClasses: auto,
     }),
     takeoverByLabel: flag,
     admissionPolicy: object({ enabled: { enum: ["auto", true, false] } }),

@@ -1,6 +1,7 @@
 {{- $full := include "lockedcron.fullname" . -}}
 {{- $o := dict "root" . "component" "operator" "name" $full -}}
 {{- $subject := dict "kind" "ServiceAccount" "name" (include "lockedcron.serviceAccount" .) "namespace" .Release.Namespace -}}
+{{- $classes := toString .Values.rbac.priorityClasses -}}
 {{- if .Values.serviceAccount.create }}
 apiVersion: v1
 kind: ServiceAccount
@@ -85,7 +86,8 @@ subjects:
   - {{ toJson $subject }}
 {{- end }}
 {{- end }}
-{{- else }}
+{{- end }}
+{{- if or (not .Values.watchNamespaces) (eq $classes "true") }}
 {{- $everywhere := merge (dict "cluster" true "name" (printf "%s-operator" $full)) $o }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
@@ -93,6 +95,7 @@ kind: ClusterRole
 metadata:
   {{- include "lockedcron.metadata" $everywhere | nindent 2 }}
 rules:
+  {{- if not .Values.watchNamespaces }}
   {{- include "lockedcron.rules" . | nindent 2 }}
   {{- if not .Values.clusterId }}
   # The uid of kube-system tells clusters apart that share their Redis nodes.
@@ -100,6 +103,13 @@ rules:
     resources: [namespaces]
     resourceNames: [kube-system]
     verbs: [get]
+  {{- end }}
+  {{- end }}
+  {{- if ne $classes "false" }}
+  # Runs that are due together start in the order of their PriorityClass.
+  - apiGroups: [scheduling.k8s.io]
+    resources: [priorityclasses]
+    verbs: [list]
   {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1

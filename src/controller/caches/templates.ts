@@ -1,6 +1,7 @@
 /** How a replica keeps Job templates (docs/design/operator.md#memory): a small one as text, of a large one only its size and a few facts. */
 import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
+import { valueAt } from "../../base/is-record.ts";
 import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/template.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
 import type { Provided, Provider } from "../../domain/job/provider.ts";
@@ -10,12 +11,15 @@ import type { KubeClient } from "../../kube/verbs.ts";
 
 /** Characters of JSON. A longer template is read from the API server for each Job. */
 const MAX_KEPT_TEMPLATE = 16_384;
+/** No PriorityClass has a longer name. */
+const MAX_CLASS_NAME = 253;
 
 /** Stands for a template that is not kept. `hash` is that of its whole spec. */
 interface Omitted {
   length: number;
   hash: number;
   facts: TemplateFacts | undefined;
+  priorityClass: string | undefined;
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");
@@ -47,7 +51,8 @@ export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, .
   const text = JSON.stringify(jobTemplate) as string | undefined;
   if (text === undefined || text.length <= MAX_KEPT_TEMPLATE) return holding(spec as S, text);
   const facts = jobTemplate && templateFactsOf(jobTemplate);
-  return holding(spec as S, { length: text.length, hash: hashOf(spec, text), facts });
+  const [hash, priorityClass] = [hashOf(spec, text), priorityClassIn(jobTemplate)];
+  return holding(spec as S, { length: text.length, hash, facts, priorityClass });
 }
 
 /** Characters of JSON, also of a template that is not kept. */
@@ -59,6 +64,20 @@ export function keptTemplateFacts(spec: LockedCronJob["spec"]): TemplateFacts | 
   if (typeof kept === "object") return kept.facts;
   const { jobTemplate } = spec;
   return jobTemplate && templateFactsOf(jobTemplate);
+}
+
+/** Also of a template that is not kept. One that names no class is not parsed. */
+export function priorityClassOf(spec: LockedCronJob["spec"]): string | undefined {
+  const kept = templateIn(spec);
+  if (typeof kept === "object") return kept.priorityClass;
+  return kept?.includes("priorityClassName") ? priorityClassIn(spec.jobTemplate) : undefined;
+}
+
+function priorityClassIn(template: JobTemplate | undefined): string | undefined {
+  const name = valueAt(template, "spec.template.spec.priorityClassName");
+  return typeof name === "string" && name !== "" && name.length <= MAX_CLASS_NAME
+    ? name
+    : undefined;
 }
 
 /** @param source a spec that is kept already. Its template is not parsed */

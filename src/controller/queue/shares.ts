@@ -2,22 +2,22 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import type { Clock, Timers } from "../../base/clock.ts";
 import { createPacing } from "./pacing.ts";
-import type { Flow, PriorityQueue } from "./priority-queue.ts";
+import type { Flow, KeyTraits, PriorityQueue } from "./priority-queue.ts";
+import { createSlowNamespaces } from "./slow-namespaces.ts";
 
 export interface Shares {
-  mayStart(flow: Flow): boolean;
+  /** Tells which flows may start now; undefined: none. */
+  whoMayStart(): ((flow: Flow) => boolean) | undefined;
   /** @returns what to call at the end of the reconcile */
   began(key: Key): () => void;
   stop(): void;
 }
 
-export interface ShareOptions {
-  /** How many keys are reconciled at the same time, at least 1. */
+export interface ShareOptions extends KeyTraits {
+  /** How many keys are reconciled at the same time, at least 1. Beside slow namespaces there can be more. */
   concurrency: number;
   /** While this returns true, no key of the namespace starts. Without one: no key at all. */
   isPaused?: (namespace?: string) => boolean;
-  /** The size of the key's objects if they are large, and else 0. */
-  largeSizeOf?: ((key: Key) => number) | undefined;
 }
 
 /**
@@ -30,6 +30,8 @@ const MOST_WORKERS = 0.75;
  * those: their requests would wait behind its own in the API server.
  */
 const SHARED = { share: 0.25, least: 4 };
+/** This share of the workers is there for namespaces that are not slow, however many the slow ones hold. */
+const BESIDE_SLOW = 0.5;
 /** A namespace counts as having work for so long after the start of a reconcile, ms. */
 const RECENT_MS = 2_000;
 
@@ -41,6 +43,7 @@ export function createShares(
   onFree: () => void,
 ): Shares {
   const pacing = createPacing(time.correctedClock, time.timers, onFree);
+  const slow = createSlowNamespaces(time.correctedClock, time.timers, onFree);
   const workers = new Map<string, number>();
   const shared = Math.max(SHARED.least, SHARED.share * concurrency);
   let free = concurrency;
@@ -59,20 +62,35 @@ export function createShares(
     free -= change;
   }
 
+  /** How many more workers the namespaces may have that are not slow. */
+  function freeBesideSlow(): number {
+    let left = Math.floor(BESIDE_SLOW * concurrency);
+    workers.forEach((own, namespace) => void (left -= slow.has(namespace) ? 0 : own));
+    return Math.max(free, left);
+  }
+
+  function mayStart({ namespace, isLarge }: Flow, room: number): boolean {
+    const own = workers.get(namespace) ?? 0;
+    if (own >= MOST_WORKERS * (room + own)) return false;
+    if (own >= shared && othersWork(namespace)) return false;
+    return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
+  }
+
   return {
-    mayStart({ namespace, isLarge }) {
-      const own = workers.get(namespace) ?? 0;
-      if (own >= MOST_WORKERS * (free + own)) return false;
-      if (own >= shared && othersWork(namespace)) return false;
-      return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
+    whoMayStart() {
+      const room = freeBesideSlow();
+      if (room <= 0 || isPaused?.() === true) return undefined;
+      return (flow) => mayStart(flow, slow.has(flow.namespace) ? free : room);
     },
     began(key) {
       const [{ namespace }, size = 0] = [splitKey(key), largeSizeOf?.(key)];
       const ended = size > 0 ? pacing.began(namespace, size) : undefined;
+      const settled = slow.began(namespace);
       count(namespace, 1);
       const other = latest.filter((one) => one.namespace !== namespace).slice(0, 1);
       latest = [{ namespace, at: time.correctedClock.monotonic() }, ...other];
       return () => {
+        settled();
         count(namespace, -1);
         ended?.(waiting.has({ namespace, isLarge: true }));
       };

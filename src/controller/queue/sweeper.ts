@@ -6,7 +6,7 @@ import { isClockWrong } from "../../domain/decide/index.ts";
 import { burstMs, standByMs } from "../../domain/replicas/election.ts";
 import type { CorrectedClock, LocalClock } from "../clocks.ts";
 import type { Agenda } from "./agenda.ts";
-import { fairly } from "./priority-queue.ts";
+import { fairly, type KeyTraits } from "./priority-queue.ts";
 import { burstOf, type Burst } from "./burst.ts";
 
 /** Runs that are due first, then the rest of each launch, then what watches report, and last the work of other replicas. */
@@ -83,7 +83,7 @@ interface SweeperOptions {
   rankDelayMs: number;
 }
 
-interface SweeperParts {
+interface SweeperParts extends Pick<KeyTraits, "podPriorityOf"> {
   /** When runs are due. */
   agenda: Pick<Agenda, "due">;
   /** When there is other work, such as a deadline that ends. */
@@ -115,7 +115,7 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
     // A few runs that become due during a burst do not end it.
     if (keys.length >= burst.size || !isWithin(1))
       burst = { ...due, at: options.localClock.monotonic() };
-    addDue([...fairly(keys)], due);
+    addDue([...fairly(keys, parts.podPriorityOf)], due);
   }
 
   /** The first keys start while the others are still added. */

@@ -1,7 +1,7 @@
 import type { Timers } from "../../base/clock.ts";
-import { backoffMs } from "../../base/backoff.ts";
 import { notify } from "../../base/notify.ts";
 import type { CorrectedClock } from "../clocks.ts";
+import { createBackoff } from "./backoff.ts";
 import { createPriorityQueue } from "./priority-queue.ts";
 import { createWakeups } from "./wakeups.ts";
 import { createShares, type ShareOptions } from "./shares.ts";
@@ -24,6 +24,8 @@ export interface WorkQueue {
   stalledMs(): number;
   /** `isPaused` may have changed. */
   resume(): void;
+  /** `podPriorityOf` has changed. */
+  reorder(): void;
   /** Takes and starts nothing more, and waits for what runs. @returns the keys that still run after `timeoutMs` */
   drain(timeoutMs: number): Promise<string[]>;
 }
@@ -63,16 +65,15 @@ export interface WorkQueueOptions extends ShareOptions {
  * keep all answers waiting.
  */
 const KEYS_PER_TURN = 50;
-const BACKOFF = { baseMs: 100, maxMs: 60_000 };
 const STUCK_AFTER_MS = 60_000;
 
 export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue {
   const { correctedClock: clock, timers } = time;
   const { hooks = {} } = o;
-  const waiting = createPriorityQueue((key) => (o.largeSizeOf?.(key) ?? 0) > 0);
+  const waiting = createPriorityQueue(clock, o);
   /** With the highest priority that was added for the key while it runs. */
   const running = new Map<string, number | undefined>();
-  const retryMs = createBackoff(time);
+  const backoff = createBackoff(time, o, add);
   const stalls = createStalls(time, o, () => waiting.size() > 0);
   const wakeups = createWakeups({ clock, timers, wake: add });
   const startMore = createSoon(start);
@@ -83,10 +84,8 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
   function add(key: string, priority = 0): void {
     if (draining) return;
     hooks.onAdd?.();
-    if (running.has(key)) {
-      running.set(key, Math.max(priority, running.get(key) ?? -Infinity));
-      return;
-    }
+    if (running.has(key))
+      return void running.set(key, Math.max(priority, running.get(key) ?? -Infinity));
     stalls.queued();
     waiting.push(key, priority);
     startMore();
@@ -95,8 +94,8 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
   /** @returns how many have started */
   function start(): number {
     for (let started = 0; ; started++) {
-      const hasRoom = running.size < o.concurrency && !draining && waiting.size() > 0;
-      const next = hasRoom && o.isPaused?.() !== true ? waiting.shift(shares.mayStart) : undefined;
+      const mayStart = !draining && waiting.size() > 0 ? shares.whoMayStart() : undefined;
+      const next = mayStart && waiting.shift(mayStart);
       if (next === undefined) return started;
       void run(next.key, next.priority);
     }
@@ -111,9 +110,10 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
     const added = running.get(key);
     running.delete(key);
     leave();
-    const backoff = retryMs(key, outcome);
+    const retryMs = outcome.kind === "retry" ? backoff.failed(key, priority) : undefined;
+    if (retryMs === undefined) backoff.succeeded(key);
     const next = outcome.kind === "again" ? outcome : undefined;
-    const againMs = next === undefined ? backoff : next.at - clock.now();
+    const againMs = next === undefined ? retryMs : next.at - clock.now();
     if (againMs !== undefined && !draining) {
       wakeups.after(key, againMs, next?.priority ?? priority);
     }
@@ -131,6 +131,7 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
       [false, true].some((isLarge) => waiting.has({ namespace, isLarge }, atLeast)),
     stalledMs: stalls.longestMs,
     resume: startMore,
+    reorder: waiting.reorder,
     async drain(timeoutMs) {
       draining = true;
       wakeups.stop();
@@ -161,21 +162,6 @@ function createSoon(start: () => number): () => void {
     if (startedInTurn < KEYS_PER_TURN) return queueMicrotask(run);
     startedInTurn = 0;
     setImmediate(run);
-  };
-}
-
-/** How long a key waits after a failure; undefined after a success. Exponential, with a random half. */
-function createBackoff({ random }: QueueTime) {
-  const failures = new Map<string, number>();
-  return (key: string, { kind }: Outcome): number | undefined => {
-    if (kind !== "retry") {
-      failures.delete(key);
-      return undefined;
-    }
-    const count = (failures.get(key) ?? 0) + 1;
-    failures.set(key, count);
-    const full = backoffMs(count, BACKOFF.baseMs, BACKOFF.maxMs);
-    return full / 2 + (full / 2) * random();
   };
 }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import { resources } from "../../../src/kube/kinds.ts";
-import { DENIAL, deniesLedgers } from "../../harness/webhook.ts";
+import { DENIAL, deniesLedgers } from "../../../tools/lab/webhook.ts";
 import { NEVER } from "../world.ts";
 import { endPod, EVERY_2S, jobsOf, LASTS, readyOf, site, soon, world } from "./site.ts";
 

@@ -5,7 +5,7 @@ import { healthOf } from "../../../src/domain/status/condition-of.ts";
 import { LEAP_SIGNAL } from "../../../tools/lab/faults.ts";
 import { PACE, paceBy } from "../../harness/pace.ts";
 import type { Replica } from "../../../tools/lab/replica.ts";
-import { startWebhook, type Webhook } from "../../harness/webhook.ts";
+import { startWebhook, type Webhook } from "../../../tools/lab/webhook.ts";
 import { until } from "../../../tools/until.ts";
 import { useWorld, type Lab } from "../world.ts";
 

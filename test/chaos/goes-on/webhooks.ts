@@ -1,7 +1,7 @@
 /** A webhook for Jobs is down, or makes each update of a Job invalid. */
 import { describe, expect, it } from "vitest";
 import { EventReason, Reason } from "../../../src/api/reasons.ts";
-import { addsToleration, downForJobs } from "../../harness/webhook.ts";
+import { addsToleration, downForJobs } from "../../../tools/lab/webhook.ts";
 import { hasLaunchFinalizer, type SpecChange } from "../world.ts";
 import { deleteJob, EVERY_2S, jobsOf, LASTS, missOf, podsOf, readyOf, site, soon } from "./site.ts";
 

@@ -42,3 +42,6 @@ export function held() {
 }
 
 export const immediately: Reconcile = () => Promise.resolve(done());
+
+export const keysOf = (prefix: string, length: number) =>
+  Array.from({ length }, (_, i) => `${prefix}-${i}`);

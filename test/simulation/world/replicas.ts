@@ -185,6 +185,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
       observe: ignoring<Observer>({ step }),
       hooks: {
         watchHealth: ignore,
+        prioritiesFailed: (error) => failed("", error),
         membershipHealth: ignore,
         membershipTrouble: failed,
         superseded: () =>

@@ -1,4 +1,4 @@
-/** A real admission webhook on loopback, for the Jobs and ledgers of one namespace. */
+/** A real admission webhook on loopback, for the Jobs and ledgers of some namespaces. */
 import { once } from "node:events";
 import { createServer } from "node:https";
 import type { AddressInfo } from "node:net";
@@ -7,14 +7,15 @@ import { json } from "node:stream/consumers";
 import { setTimeout } from "node:timers/promises";
 import { GROUP } from "../../src/api/names.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
-import { openCertificates } from "../../tools/cluster/certs.ts";
-import { until } from "../../tools/until.ts";
+import { openCertificates } from "../cluster/certs.ts";
+import { until } from "../until.ts";
 
 export interface Admission {
   uid: string;
   operation: "CREATE" | "UPDATE";
   resource: { resource: "jobs" | "ledgers" };
   name?: string;
+  dryRun: boolean;
   object: { spec: { template?: { spec: { tolerations?: object[] } } } };
 }
 
@@ -49,6 +50,7 @@ const CONFIGURATIONS = "/apis/admissionregistration.k8s.io/v1/mutatingwebhookcon
 export async function startWebhook(
   { cluster, client }: { cluster: { dir: string }; client: KubeClient },
   namespace: string,
+  others: readonly string[] = [],
 ): Promise<Webhook> {
   const certificates = await openCertificates(join(cluster.dir, `webhook-${namespace}`));
   const pair = await certificates.issue("server", { user: "webhook", hosts: ["127.0.0.1"] });
@@ -80,7 +82,11 @@ export async function startWebhook(
     sideEffects: "None",
     failurePolicy: "Fail",
     timeoutSeconds: 30,
-    namespaceSelector: { matchLabels: { "kubernetes.io/metadata.name": namespace } },
+    namespaceSelector: {
+      matchExpressions: [
+        { key: "kubernetes.io/metadata.name", operator: "In", values: [namespace, ...others] },
+      ],
+    },
     rules: [
       { apiGroups: ["batch"], apiVersions: ["v1"], resources: ["jobs"], operations },
       { apiGroups: [GROUP], apiVersions: ["*"], resources: ["ledgers"], operations },
