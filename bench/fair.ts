@@ -2,7 +2,7 @@
  * How late a job is that is due each second, while another namespace keeps the operator busy. Between its runs, a plain client
  * creates the same Job. Each neighbour gets a cluster of its own.
  *
- *   node bench/fair.ts [--only none,huge,huge-due,due,broken,slow] [--n COUNT] [--seconds 120] [--lead SECONDS] [--build COMMIT]
+ *   node bench/fair.ts [--only none,huge,huge-due,due,broken,slow,many-slow] [--n COUNT] [--seconds 120] [--lead SECONDS] [--build COMMIT]
  *
  * `lead` is the time to create the neighbour's objects. They are due together after it. Writes bench/out/fair.json.
  */

@@ -2,6 +2,7 @@
 import { randomBytes } from "node:crypto";
 import { systemClock, systemTimers } from "./base/clock.ts";
 import type { Config } from "./config.ts";
+import { OPTIONS } from "./config/options.ts";
 import { createClocks } from "./controller/clocks.ts";
 import { createController } from "./controller/controller.ts";
 import type { Controller } from "./controller/options.ts";
@@ -201,6 +202,8 @@ function createClient({ config, metrics, wrapClient }: OperatorOptions, skew: Sk
     config: () => loadKubeConfig({ file: config.kubeconfig, context: config.context }),
     userAgent: "lockedcron",
     timeoutMs: config.kubeTimeoutMs,
+    // Workers that hang must leave connections to the others.
+    maxInFlight: 2 * Math.max(config.workers, OPTIONS.workers.fallback),
     onCall: ({ verb, resource, result, ms }) =>
       metrics.kubeRequest({ verb, resource, code: result, seconds: ms / 1000 }),
     onServerTime: skew.observe,

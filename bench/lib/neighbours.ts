@@ -38,16 +38,26 @@ async function createBroken(client: KubeClient, i: number, schedule: string): Pr
   await client.create(resources.ledgers, { ...emptyObject(owner), spec: UNREADABLE });
 }
 
-const SLOW = [NEIGHBOUR, ...Array.from({ length: 39 }, (_, i) => `slow-${i}`)];
+/** Just within the default time-out of a webhook. */
+const WEBHOOK_MS = 9_000;
 
-/** It takes nine seconds for the Job of a run, just within the default time-out of a webhook. */
-async function openSlowWebhook(s: Setup): Promise<AsyncDisposable> {
-  for (const name of SLOW.slice(1)) await s.client.create(namespaces, { metadata: { name } });
-  const webhook = await startWebhook(s, NEIGHBOUR, SLOW.slice(1));
-  webhook.impose("job-", ({ resource, dryRun }) =>
-    resource.resource === "jobs" && !dryRun ? setTimeout(9_000, undefined) : undefined,
-  );
-  return webhook;
+/** So many namespaces behind a webhook that is slow to admit their Jobs. */
+function slowNamespaces(length: number): Neighbour {
+  const others = Array.from({ length: length - 1 }, (_, i) => `slow-${i}`);
+  return {
+    count: 600,
+    leadMs: 12,
+    async open(s) {
+      for (const name of others) await s.client.create(namespaces, { metadata: { name } });
+      const webhook = await startWebhook(s, NEIGHBOUR, others);
+      webhook.impose("job-", ({ resource, dryRun }) =>
+        resource.resource === "jobs" && !dryRun ? setTimeout(WEBHOOK_MS, undefined) : undefined,
+      );
+      return webhook;
+    },
+    create: (client, i, schedule) =>
+      creatorFor(client)(cron("ours", `job-${i}`, others[i % length] ?? NEIGHBOUR, schedule)),
+  };
 }
 
 export const NEIGHBOURS = {
@@ -67,11 +77,6 @@ export const NEIGHBOURS = {
     create: (client, i, schedule) => creatorFor(client)(withContainer(i, schedule, {})),
   },
   broken: { count: 10_000, leadMs: 12, create: createBroken },
-  slow: {
-    count: 400,
-    leadMs: 25,
-    open: openSlowWebhook,
-    create: (client, i, schedule) =>
-      creatorFor(client)(cron("ours", `job-${i}`, SLOW[i % SLOW.length] ?? "", schedule)),
-  },
+  slow: slowNamespaces(10),
+  "many-slow": slowNamespaces(40),
 } satisfies Record<string, Neighbour>;

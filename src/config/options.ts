@@ -150,7 +150,7 @@ export const OPTIONS = {
     min: 1,
     max: 1_024,
     fallback: 16,
-    help: "How many LockedCronJobs a replica works on at the same time. A namespace gets three quarters of them, or a quarter while others have work.",
+    help: "How many LockedCronJobs a replica works on at the same time. A namespace gets three quarters of them, or a quarter while others have work. While slow namespaces hold them, half as many spare workers serve the other namespaces.",
   }),
   keepFailedLogs: integer({
     min: 0,

@@ -108,6 +108,7 @@ export function createScheduler(
     rank,
     dueAtOnce: sweeper.dueAtOnce,
     followUp: (key) => queue.add(key, PRIORITY.followUp),
+    onCreated: (key) => queue.admitted(key),
     onSettled: on.settled,
     stopping: () => on.phase() === "stopping",
   });

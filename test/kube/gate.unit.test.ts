@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 
 import { type CallPriority, createGate } from "../../src/kube/transport/gate.ts";
-import { manualTime } from "../controller/manual-time.ts";
 
 function fill(max: number, calls: CallPriority[]) {
   const gate = createGate(max);
@@ -73,23 +72,4 @@ describe("gate", () => {
   it("has a place for each priority even when it is tiny", () => {
     expect(fill(1, ["low"]).started).toEqual([0]);
   });
-});
-
-it("up to 512 slow writes give their places away, and their ends free no second one", async () => {
-  const time = manualTime();
-  const gate = createGate(1);
-  const writes = [];
-  for (
-    let next = gate.enter("high");
-    !next.ready && writes.length < 600;
-    next = gate.enter("high")
-  ) {
-    writes.push(next);
-    next.writes(time.timers);
-    await time.pass(500);
-  }
-  expect(writes).toHaveLength(513);
-  for (const { leave } of writes) leave();
-  expect(gate.isOverfull()).toBe(false);
-  expect(gate.enter("high").ready).toBeDefined();
 });

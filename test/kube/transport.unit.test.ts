@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import { createKubeClient } from "../../src/kube/connect.ts";
 import type { CallReport, KubeClient } from "../../src/kube/verbs.ts";
 import { manualTime } from "../controller/manual-time.ts";
-import { PATIENCE_MS, until } from "../../tools/until.ts";
+import { PATIENCE_MS } from "../../tools/until.ts";
 import { type FakeApi, refuse, startFakeApi } from "./fake-api.ts";
 import { configMaps, failureOf } from "./support.ts";
 
@@ -216,11 +216,7 @@ it("reports of low priority leave places for launches, though the server answers
     response.end(JSON.stringify(map));
     posted.resolve();
   });
-  await using client = createKubeClient({
-    config: () => api.config(),
-    maxInFlight: 8,
-    timers: manualTime().timers,
-  });
+  await using client = createKubeClient({ config: () => api.config(), maxInFlight: 8 });
   const abort = new AbortController();
   const reports = Array.from({ length: 20 }, () =>
     failureOf(
@@ -239,19 +235,6 @@ it("reports of low priority leave places for launches, though the server answers
   const failures = await Promise.all(reports);
   expect(failures.filter(({ outcome }) => outcome === "unknown")).toHaveLength(2);
   expect(failures.filter(({ outcome }) => outcome === "rejected")).toHaveLength(18);
-});
-
-it("writes that hang in all places and connections hold back no further call", async () => {
-  await using api = await startFakeApi((request, response) => {
-    if (request.method === "GET") response.end(JSON.stringify(map));
-  });
-  const { timers, pass } = manualTime();
-  await using client = createKubeClient({ config: () => api.config(), maxInFlight: 2, timers });
-  for (let i = 0; i < 2; i++) void failureOf(client.create(configMaps, map, { priority: "high" }));
-  await until("both have arrived", () => api.requests.length === 2);
-  const read = client.get(configMaps, key);
-  await pass(500);
-  expect(await read).toMatchObject(map);
 });
 
 it("calls beyond the places wait for one, and all are made", async () => {

@@ -47,6 +47,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/endurance.test.ts": "tools/demo/main.ts",
   "test/chaos/fleet-metrics.test.ts": "test/telemetry/metrics.test.ts",
   "test/chaos/goes-on.test.ts": "test/simulation/simulation.sim.test.ts",
+  "test/chaos/priority.test.ts": "test/simulation/priority.sim.test.ts",
   "test/chaos/surroundings.test.ts": "tools/demo/main.ts",
   "test/chart/addresses.test.ts": "test/house/addresses.test.ts",
   "test/chart/installations.test.ts": "test/chart/alerts.test.ts",

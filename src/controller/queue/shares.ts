@@ -6,15 +6,18 @@ import type { Flow, KeyTraits, PriorityQueue } from "./priority-queue.ts";
 import { createSlowNamespaces } from "./slow-namespaces.ts";
 
 export interface Shares {
-  /** Tells which flows may start now; undefined: none. */
-  whoMayStart(): ((flow: Flow) => boolean) | undefined;
+  hasWorker(): boolean;
+  /** Whether this flow may have that worker. */
+  mayStart(flow: Flow): boolean;
   /** @returns what to call at the end of the reconcile */
   began(key: Key): () => void;
+  /** The API server has admitted a Job of this key. Unless that was slow, its namespace is not slow any more. */
+  admitted(key: Key): void;
   stop(): void;
 }
 
 export interface ShareOptions extends KeyTraits {
-  /** How many keys are reconciled at the same time, at least 1. Beside slow namespaces there can be more. */
+  /** How many keys are reconciled at the same time, at least 1. Beside slow namespaces there can be half as many again. */
   concurrency: number;
   /** While this returns true, no key of the namespace starts. Without one: no key at all. */
   isPaused?: (namespace?: string) => boolean;
@@ -30,8 +33,11 @@ const MOST_WORKERS = 0.75;
  * those: their requests would wait behind its own in the API server.
  */
 const SHARED = { share: 0.25, least: 4 };
-/** This share of the workers is there for namespaces that are not slow, however many the slow ones hold. */
-const BESIDE_SLOW = 0.5;
+/**
+ * The spare workers, as a share of the others. A namespace that is not slow gets one. There are only few, because it may hang as well,
+ * and each request that hangs holds one of the API server's seats, which all service accounts share.
+ */
+const SPARE = 0.5;
 /** A namespace counts as having work for so long after the start of a reconcile, ms. */
 const RECENT_MS = 2_000;
 
@@ -62,26 +68,23 @@ export function createShares(
     free -= change;
   }
 
-  /** How many more workers the namespaces may have that are not slow. */
-  function freeBesideSlow(): number {
-    let left = Math.floor(BESIDE_SLOW * concurrency);
-    workers.forEach((own, namespace) => void (left -= slow.has(namespace) ? 0 : own));
-    return Math.max(free, left);
-  }
-
-  function mayStart({ namespace, isLarge }: Flow, room: number): boolean {
-    const own = workers.get(namespace) ?? 0;
-    if (own >= MOST_WORKERS * (room + own)) return false;
-    if (own >= shared && othersWork(namespace)) return false;
-    return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
+  /** Spare workers are used only while slow namespaces have most of the others. */
+  function hasSpare(): boolean {
+    let ofSlow = 0;
+    for (const [namespace, own] of workers) if (slow.has(namespace)) ofSlow += own;
+    return ofSlow >= MOST_WORKERS * concurrency && free + Math.floor(SPARE * concurrency) > 0;
   }
 
   return {
-    whoMayStart() {
-      const room = freeBesideSlow();
-      if (room <= 0 || isPaused?.() === true) return undefined;
-      return (flow) => mayStart(flow, slow.has(flow.namespace) ? free : room);
+    hasWorker: () => (free > 0 || hasSpare()) && isPaused?.() !== true,
+    mayStart({ namespace, isLarge }) {
+      const own = workers.get(namespace) ?? 0;
+      const mayUseSpare = own === 0 && !slow.has(namespace);
+      if (own >= MOST_WORKERS * (free + own) && !mayUseSpare) return false;
+      if (own >= shared && othersWork(namespace)) return false;
+      return !(isLarge && pacing.isWaiting(namespace)) && isPaused?.(namespace) !== true;
     },
+    admitted: (key) => slow.forget(splitKey(key).namespace),
     began(key) {
       const [{ namespace }, size = 0] = [splitKey(key), largeSizeOf?.(key)];
       const ended = size > 0 ? pacing.began(namespace, size) : undefined;

@@ -1,17 +1,20 @@
 /** Finds the namespaces whose reconciles hang, as behind a webhook that does not answer. */
 import type { Clock, Timers } from "../../base/clock.ts";
-import { SLOW_WRITE_MS } from "../../kube/transport/gate.ts";
 
 export interface SlowNamespaces {
   has(namespace: string): boolean;
   /** @returns what to call at the end of the reconcile */
   began(namespace: string): () => void;
+  /** Its earlier reconciles no longer count. */
+  forget(namespace: string): void;
 }
 
+/** A namespace is slow while one of its reconciles has run for so long, ms. */
+const SLOW_MS = 500;
 /** After so long a reconcile, the next ones of its namespace are expected to hang, too, ms. */
 const HANG_MS = 4_000;
-/** For how long they are, ms. */
-const REMEMBER_MS = 60_000;
+/** For how long they are. That covers the next hourly runs, ms. */
+const REMEMBER_MS = 7_200_000;
 
 /** @param onSlow a reconcile has become slow */
 export function createSlowNamespaces(
@@ -42,9 +45,13 @@ export function createSlowNamespaces(
 
   return {
     has,
+    forget(namespace) {
+      const own = known.get(namespace);
+      if (own !== undefined) own.until = -Infinity;
+    },
     began(namespace) {
       const at = clock.monotonic();
-      let end = timers.after(SLOW_WRITE_MS, () => void (end = becameSlow(namespace, at)));
+      let end = timers.after(SLOW_MS, () => void (end = becameSlow(namespace, at)));
       return () => end();
     },
   };

@@ -4,7 +4,7 @@ import type { CorrectedClock } from "../clocks.ts";
 import { createBackoff } from "./backoff.ts";
 import { createPriorityQueue } from "./priority-queue.ts";
 import { createWakeups } from "./wakeups.ts";
-import { createShares, type ShareOptions } from "./shares.ts";
+import { createShares, type ShareOptions, type Shares } from "./shares.ts";
 
 /**
  * The work queue between watches and reconcile. It holds keys, never objects: however many events arrive for a key, one
@@ -12,7 +12,7 @@ import { createShares, type ShareOptions } from "./shares.ts";
  * reconcile afterwards. Higher priorities go first. Within a priority the namespaces take turns, so that none has to wait for
  * all keys of another one.
  */
-export interface WorkQueue {
+export interface WorkQueue extends Pick<Shares, "admitted"> {
   add(key: string, priority?: number): void;
   /** Of several such calls for a key the earliest is kept, and a later one if it is more urgent. */
   addAfter(key: string, ms: number, priority?: number): void;
@@ -94,8 +94,8 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
   /** @returns how many have started */
   function start(): number {
     for (let started = 0; ; started++) {
-      const mayStart = !draining && waiting.size() > 0 ? shares.whoMayStart() : undefined;
-      const next = mayStart && waiting.shift(mayStart);
+      const hasRoom = !draining && waiting.size() > 0 && shares.hasWorker();
+      const next = hasRoom ? waiting.shift(shares.mayStart) : undefined;
       if (next === undefined) return started;
       void run(next.key, next.priority);
     }
@@ -114,9 +114,7 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
     if (retryMs === undefined) backoff.succeeded(key);
     const next = outcome.kind === "again" ? outcome : undefined;
     const againMs = next === undefined ? retryMs : next.at - clock.now();
-    if (againMs !== undefined && !draining) {
-      wakeups.after(key, againMs, next?.priority ?? priority);
-    }
+    if (againMs !== undefined && !draining) wakeups.after(key, againMs, next?.priority ?? priority);
     if (added !== undefined && !draining) waiting.push(key, added);
     notify(hooks.onOutcome, key, outcome, runMs);
     if (running.size === 0) whenIdle?.();
@@ -131,6 +129,7 @@ export function createWorkQueue(time: QueueTime, o: WorkQueueOptions): WorkQueue
       [false, true].some((isLarge) => waiting.has({ namespace, isLarge }, atLeast)),
     stalledMs: stalls.longestMs,
     resume: startMore,
+    admitted: shares.admitted,
     reorder: waiting.reorder,
     async drain(timeoutMs) {
       draining = true;

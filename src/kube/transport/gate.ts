@@ -4,19 +4,10 @@
  *
  * A call that creates a Job must never wait behind reports. So calls of low priority leave three quarters of the places free,
  * and calls of normal priority leave a quarter.
- *
- * A write can hang in a webhook that concerns only its namespace. So a slow write gives its place to the next call.
  */
-import type { Timers } from "../../base/clock.ts";
-
 export type CallPriority = "high" | "normal" | "low";
 
 const ORDER: readonly CallPriority[] = ["high", "normal", "low"];
-
-/** A write without an answer after this time is slow, ms. */
-export const SLOW_WRITE_MS = 500;
-/** So many slow writes may go on without a place. */
-const MAX_SLOW_WRITES = 512;
 
 export function createGate(maxInFlight: number) {
   const limit = {
@@ -30,8 +21,6 @@ export function createGate(maxInFlight: number) {
     normal: new Set<() => void>(),
     low: new Set<() => void>(),
   };
-
-  let slowWrites = 0;
 
   function hasRoom(priority: CallPriority): boolean {
     const { high, normal, low } = running;
@@ -54,9 +43,6 @@ export function createGate(maxInFlight: number) {
   }
 
   return {
-    /** With the slow writes, more calls run than there are places. */
-    isOverfull: (): boolean =>
-      running.high + running.normal + running.low + slowWrites > maxInFlight,
     /**
      * `ready` resolves when the call may start. It is undefined when that is now. `leave` must follow, once: it frees the
      * place, or ends the wait.
@@ -66,25 +52,11 @@ export function createGate(maxInFlight: number) {
       const line = waiting[priority];
       line.add(resolve);
       admit();
-      let isSlow = false;
-      let cancel: (() => void) | undefined;
       return {
         ready: line.has(resolve) ? promise : undefined,
-        /** The call has its place, and sends a write. */
-        writes(timers: Timers): void {
-          cancel = timers.after(SLOW_WRITE_MS, () => {
-            isSlow = slowWrites < MAX_SLOW_WRITES;
-            if (!isSlow) return;
-            slowWrites++;
-            running[priority]--;
-            admit();
-          });
-        },
         leave(): void {
-          cancel?.();
           const gaveUp = line.delete(resolve);
-          if (isSlow) slowWrites--;
-          else if (!gaveUp) running[priority]--;
+          if (!gaveUp) running[priority]--;
           admit();
         },
       };

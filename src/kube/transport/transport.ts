@@ -101,13 +101,12 @@ export function createTransport(options: TransportOptions): Transport {
   async function attempt(request: TransportRequest, deadline: number): Promise<unknown> {
     const place = gate.enter(request.priority ?? "normal");
     try {
-      if (place.ready) await before(place.ready, "other requests to end", request, deadline);
+      if (place.ready !== undefined) {
+        await before(place.ready, "other requests to end", request, deadline);
+      }
       const user = await login(request, deadline);
-      // Slow writes keep their connections, so the pool of calls may have none left.
-      const isAlone = request.isAlone === true || gate.isOverfull();
-      const lane = connections.lane(user, isAlone ? "logs" : "calls");
+      const lane = connections.lane(user, request.isAlone === true ? "logs" : "calls");
       const what = exchangeOf(request, user, options.userAgent, deadline);
-      if (request.method !== "GET") place.writes(options.timers);
       const answer = await send(lane, what, options, connections);
       if (answer.status === 401) credentials.refused(user);
       return parse(answer);

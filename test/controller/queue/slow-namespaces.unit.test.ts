@@ -1,4 +1,4 @@
-import { describe, expect, it } from "vitest";
+import { expect, it } from "vitest";
 import { done } from "../../../src/controller/queue/workqueue.ts";
 import { manualTime, settle } from "../manual-time.ts";
 import { keysOf, setUp } from "./harness.ts";
@@ -15,35 +15,60 @@ function beside(count: number) {
     return done();
   }
   const all = setUp(reconcile, { concurrency: 16 }, time);
-  for (const namespace of keysOf("slow", count))
-    for (const key of keysOf(`${namespace}/job`, 50)) all.queue.add(key, 100);
-  return { ...all, hanging };
+  function addAll(jobs: number) {
+    for (const namespace of keysOf("slow", count))
+      for (const key of keysOf(`${namespace}/job`, jobs)) all.queue.add(key, 100);
+    return settle();
+  }
+  return { ...all, hanging, addAll };
 }
 
-describe.each([
+it.each([
   [3, 0],
   [5, 500],
-  [16, 500],
-  [100, 5_500],
-])("beside %i slow namespaces", (count, lateMs) => {
-  it(`a run that is due when they all begin to hang waits ${lateMs} ms`, async () => {
-    const { queue, started, time } = beside(count);
-    await settle();
-    queue.add("calm/billing", 100);
-    await time.pass(lateMs);
-    expect(started).toContain("calm/billing");
-  });
+  [23, 500],
+  [40, 20_000],
+])("when %i namespaces begin to hang, the run of another waits %i ms", async (count, lateMs) => {
+  const { queue, started, time, addAll } = beside(count);
+  await addAll(50);
+  queue.add("calm/billing", 100);
+  await time.pass(lateMs);
+  expect(started).toContain("calm/billing");
+});
 
-  it("later work of any priority starts at once, and they go on within the workers", async () => {
-    const { queue, started, time, hanging } = beside(count);
-    await time.pass(6_000);
-    for (const key of keysOf("calm/job", 100)) {
-      await time.pass(250);
+it("no more than 24 requests hang, however many namespaces are slow", async () => {
+  const { time, hanging, addAll } = beside(100);
+  await addAll(5);
+  await time.pass(9_000);
+  expect(hanging.size).toBe(24);
+});
+
+async function anHourLater(count: number) {
+  const all = beside(count);
+  await all.addAll(1);
+  await all.time.pass(3_600_000);
+  await all.addAll(50);
+  return all;
+}
+
+it.each([16, 100])(
+  "%i namespaces that hung an hour ago get no spare worker, and other work starts at once",
+  async (count) => {
+    const { queue, started, time, hanging } = await anHourLater(count);
+    for (const key of keysOf("calm/job", 30)) {
       queue.add(key);
       await settle();
-      expect(started).toContain(key);
+      expect([started.at(-1), hanging.size]).toEqual([key, 16]);
+      await time.pass(1_000);
     }
-    expect(hanging.size).toBeGreaterThanOrEqual(12);
-    expect(hanging.size).toBeLessThanOrEqual(16);
-  });
+  },
+);
+
+it("a namespace is no longer slow when one of its Jobs is admitted", async () => {
+  const { queue, hanging } = await anHourLater(100);
+  expect(hanging).not.toContain("slow-99/job-0");
+  queue.admitted("slow-99/job-0");
+  queue.resume();
+  await settle();
+  expect(hanging).toContain("slow-99/job-0");
 });
