@@ -16,7 +16,11 @@ export default async function setup(): Promise<() => Promise<void>> {
   if (process.env[BUNDLE_VARIABLE] !== undefined) return async () => {};
   const dir = await mkdtemp(join(tmpdir(), "lockedcron-bundle-"));
   await bundleReplicas(dir);
-  return () => rm(dir, { recursive: true });
+  return () => {
+    // A benchmark sets up once for each round.
+    delete process.env[BUNDLE_VARIABLE];
+    return rm(dir, { recursive: true });
+  };
 }
 
 if (import.meta.main) await bundleReplicas(process.argv[2]!);
