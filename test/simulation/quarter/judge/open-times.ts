@@ -77,6 +77,12 @@ function isOutdated(moment: Moment, since: number, how: "must" | "may"): boolean
   });
 }
 
+const isSkippedBefore = (moment: Moment): boolean =>
+  allBehind(moment).some(
+    ({ books, job, time }) =>
+      closingsOf(books, job.name, time, ["skip"]).length > 0 || isPassedOn(books, job, time),
+  );
+
 function faultOf(moment: Moment, state = "absent"): string | undefined {
   const { books, requests, job, time, at } = moment;
   const last = runsUntil(moment).at(-1);
@@ -102,20 +108,15 @@ function faultOf(moment: Moment, state = "absent"): string | undefined {
     (last === undefined || (last.outcome === "failed" && last.try <= job.tries))
   )
     return undefined;
+  // A job skips the time with the job before it, also in a backfill. Without a run, it has no result that could be outdated.
+  if (state === "Skipped" && last === undefined && isSkippedBefore(moment)) return undefined;
   if (doneAt !== undefined)
     return isOutdated(moment, doneAt, "must") ? "an outdated time is not open" : undefined;
   if (last !== undefined) return "a time without success is not open";
   const isEditedAway = originOf(books, job).timetables.some(
     (table) => table.since > time && !hasTime(table, time),
   );
-  const isSkipped = allBehind(moment).some(
-    (one) =>
-      closingsOf(books, one.job.name, one.time, ["skip"]).length > 0 ||
-      isPassedOn(books, one.job, one.time),
-  );
-  return isDue && !isEditedAway && !(state === "Skipped" && isSkipped)
-    ? "a missed time is not open"
-    : undefined;
+  return isDue && !isEditedAway ? "a missed time is not open" : undefined;
 }
 
 /** A run would do a part of its period twice, or would lack a result of an earlier job. That job has its own verdict. */
