@@ -142,11 +142,12 @@ describe.concurrent("migrate", () => {
     await edit("paused", { spec: { suspend: true, lock: { mutexes: ["db"] } } });
     const flags = ["-l", "app.kubernetes.io/instance=paused", "--back"];
     expect(cellsOf((await migrate(...flags, "--dry-run")).out)[0]?.at(-1)).toBe(
-      "suspend the CronJob, delete the LockedCronJob; loses spec.lock",
+      "suspend the CronJob, delete the LockedCronJob with its history; loses spec.lock",
     );
+    expect((await migrate("paused", "--back", "--dry-run")).out).toContain("with its history");
     expect(await migrate(...flags)).toMatchObject({
       code: 0,
-      out: expect.stringMatching(/spec\.lock: .*remove it there/s),
+      out: expect.stringMatching(/spec\.lock: .*with its history.*remove it there/s),
     });
     expect((await site.admin.get(cronJobs, keyOf("paused"))).spec.suspend).toBe(true);
     expect(await locked("paused")).toBeUndefined();

@@ -143,8 +143,8 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
 }
 
 const remove = (move: Move, uid: string, ...notes: string[]): Step => ({
-  text: `Delete LockedCronJob ${move.name}.`,
-  effect: "delete the LockedCronJob",
+  text: `Delete LockedCronJob ${move.name} with its history.`,
+  effect: "delete the LockedCronJob with its history",
   notes: [...notes, REMOVE_FROM_GIT],
   check: () => may(move, ["delete"], lockedCronJobs),
   act: () => undefinedIfGone(move.client.delete(lockedCronJobs, move, { preconditions: { uid } })),
