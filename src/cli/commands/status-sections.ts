@@ -35,6 +35,7 @@ export function actionRows(
     const line = commandOf(object, action);
     const refusal = refusals?.get(line)?.replaceAll("\n", " ");
     if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
+    if (action.verb === "logs") return [["No log:", refusal]];
     // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
     return action.name === undefined ? [["No retry of it:", refusal]] : [];
   });

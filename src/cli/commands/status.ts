@@ -56,6 +56,7 @@ import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { headlineOf } from "../../client/view/headline.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
+import { whyLogIsLost } from "./log-advice.ts";
 import { refusalOfRetry } from "./retry-advice.ts";
 import { describeShort } from "./status-short.ts";
 import {
@@ -124,7 +125,9 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     for (const action of actions)
       refusals.set(
         commandOf(current, action),
-        await refusalOfRetry({ ...cluster, name }, action, io.now()),
+        action.verb === "logs"
+          ? await whyLogIsLost(cluster, current, ofPods, action)
+          : await refusalOfRetry({ ...cluster, name }, action, io.now()),
       );
     return refusals;
   };

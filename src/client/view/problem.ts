@@ -103,8 +103,9 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const words = ["get", "pods", "-A", "-l", "app.kubernetes.io/component=operator"];
   const actions = [{ purpose: "see whether the operator works", verb: "kubectl", words }];
   const unseen = healthOf(object) === undefined ? "NotSeen" : undefined;
+  const scope = unseen ? ". If the operator runs, its watchNamespaces may lack this namespace" : "";
   if (since === undefined && presence === "unanswered")
-    return { reason: unseen ?? "Unanswered", effect, text: NO_ANSWER, actions };
+    return { reason: unseen ?? "Unanswered", effect, text: NO_ANSWER + scope, actions };
   // Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller.
   const { name = "", fallback } = object.spec.cronJobRef ?? {};
   const rule = fallback && ownRuleOf(object, { ledger: undefined, isClusterPaused: false, now });
@@ -115,7 +116,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const cronJob = ["get", "cronjob", name, "-n", object.metadata.namespace];
   if (instead !== "") actions.push({ purpose: "see those runs", verb: "kubectl", words: cronJob });
   if (since === undefined) {
-    const text = `${NO_REPLICA}${instead || `, so no run starts${here(object)}`}`;
+    const text = `${NO_REPLICA}${instead || `, so no run starts${here(object)}`}${scope}`;
     return { reason: unseen ?? "NoOperator", effect, text, actions };
   }
   const tick = Date.parse(since);

@@ -7,6 +7,7 @@ import { needsLookup, runNamed } from "../../../client/time/run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
+import { API_EVICTION } from "../../../domain/job/pods.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
 import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
@@ -251,7 +252,12 @@ function whyNoRun(object: LockedCronJob): string {
 }
 
 /** No pod has a log. */
-async function recordedEnd(cluster: Cluster, { logs }: Known, run: Run, io: Io): Promise<ExitCode> {
+async function recordedEnd(
+  cluster: Cluster,
+  { logs, past }: Known,
+  run: Run,
+  io: Io,
+): Promise<ExitCode> {
   const { job, endedAt } = run;
   const since =
     endedAt === undefined
@@ -265,6 +271,7 @@ async function recordedEnd(cluster: Cluster, { logs }: Known, run: Run, io: Io):
     await io.out(`${log.text}\n`);
     return 0;
   }
-  for (const line of whyNotKept({ ...run, logs })) io.error(`${line}\n`);
+  const isEvicted = past.some((one) => one.job === job && one.exitReason === API_EVICTION);
+  for (const line of whyNotKept({ ...run, logs, isEvicted })) io.error(`${line}\n`);
   return 1;
 }
