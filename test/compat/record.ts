@@ -102,7 +102,11 @@ async function ledgerOf(name: string): Promise<string> {
 }
 
 function podOf(name: string): Promise<Pod> {
-  const own = { namespace: NAMESPACE, labelSelector: `lockedcron.io/name=${name}` };
+  const own = {
+    namespace: NAMESPACE,
+    labelSelector: `lockedcron.io/name=${name}`,
+    fieldSelector: "status.phase!=Failed",
+  };
   return until("a pod", async () => (await client.list(resources.pods, own)).items[0]);
 }
 
@@ -163,7 +167,7 @@ function stageOf(name: string): Stage {
       await until(
         `${scene} has ${text}`,
         () => ledgerOf(scene),
-        (seen) => seen.includes(text),
+        (seen) => (typeof text === "string" ? seen.includes(text) : text.test(seen)),
       );
     },
     failPod: () => failPod(name),

@@ -26,7 +26,7 @@ export interface Stage {
   /** Sets the annotation `lockedcron.io/NAME`. */
   ask(name: string, value: string | object): Promise<void>;
   /** Waits until the JSON of its ledger, or that of another scene, has this text. */
-  ledgerHas(text: string, scene?: string): Promise<void>;
+  ledgerHas(text: string | RegExp, scene?: string): Promise<void>;
   failPod(): Promise<void>;
   /** Deletes its pod by force, so that no node reports the end. */
   losePod(): Promise<void>;
@@ -66,7 +66,8 @@ async function trigger(s: Stage, id: string, until: string): Promise<void> {
 }
 
 async function backfilled(s: Stage, last: string): Promise<void> {
-  await s.ledgerHas(`"cursor":${Date.parse(last)}`);
+  // Since 0.3.0, the cursor of a finished backfill is at the end of its range.
+  await s.ledgerHas(new RegExp(`"(cursor|last)":${Date.parse(last)}`));
   await s.ledgerHas('"runs":[]');
 }
 
@@ -377,15 +378,30 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     needs: "openTimes",
     async play(s) {
       await s.create(
-        { schedule: "@yearly", concurrencyPolicy: "Queue" },
-        { activeDeadlineSeconds: 1 },
+        { schedule: "@yearly", timeZone: "UTC", concurrencyPolicy: "Queue" },
+        { backoffLimit: 0 },
       );
       await s.ledgerHas('"anchor"');
       await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.failPod();
+      await s.failPod();
       await s.ledgerHas('"consecutiveFailures":2');
       await s.command("confirm", "--run=2024-01-01T00:00:00Z", "--note=by hand");
       await s.command("skip", "--next");
       await s.ledgerHas('"skips"');
+    },
+  },
+  // The line of several missed times has their interval, which came with the same release as openTimes.
+  interval: {
+    needs: "openTimes",
+    async play(s) {
+      await s.create({ schedule: "@every 3s", suspend: true });
+      await s.ledgerHas('"anchor"');
+      await sleep(TWO_TIMES_MS);
+      await s.edit({ suspend: false });
+      await s.ledgerHas(STARTED);
+      await s.edit({ suspend: true });
+      await s.ledgerHas(',3"');
     },
   },
   restored: {
@@ -431,6 +447,20 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       });
       await s.ledgerHas('"cursor"');
       await s.ledgerHas('"is":"over"');
+    },
+  },
+  // The last trigger still waits when the first run releases the job.
+  "fleet-unserved": {
+    needs: "openTimes",
+    async play(s) {
+      await s.create({ fleet: {}, suspend: true }, { backoffLimit: 0 });
+      await trigger(s, "a", STARTED);
+      await s.ask("trigger.b", "b");
+      await s.ask("trigger.c", "c");
+      await s.failPod();
+      await s.ledgerHas('"id":"b"');
+      await s.ledgerHas(STARTED);
+      await s.ledgerHas('"unserved"');
     },
   },
 };

@@ -67,6 +67,8 @@ it("a claim that d0ec88d has made ahead of its time keeps its ledger", () => {
 describe.each(recordings())("what $release has stored", (stored) => {
   const names = namesIn(stored);
   const ledgerOf = (name: string): Ledger => open(stored, name).ledger;
+  // The end of a backfill is stored since the release that queues requests.
+  const storesEnds = names.includes("requests");
 
   it.each(names)("%s: a write loses nothing of the ledger", (name) => {
     const { ledger, text } = open(stored, name);
@@ -113,29 +115,30 @@ describe.each(recordings())("what $release has stored", (stored) => {
       decideAccepted(aSnapshot({ ...opened, ledger: present(version) }));
     const first = stepOn(ledger);
     const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
-    expect(first.do === "endBackfill").toBe(hasFinishedBackfill);
+    expect(first.do === "endBackfill").toBe(hasFinishedBackfill && !storesEnds);
     const decision = first.do === "endBackfill" ? stepOn(withEnd(ledger, first)) : first;
     expect(decision.do).toBe(ledger.runs[0]?.waiting === undefined ? "nothing" : "lockMutexes");
   });
 
-  it("a finished backfill ends before an edit during the upgrade counts", () => {
-    const { ledger, owner: before, ...opened } = open(stored, "backfill");
-    const owner = { ...before, spec: { ...before.spec, timeZone: "America/New_York" } };
-    const timesOf = (text: string) => {
-      const parsed = parseSpec(specOfText(text)!, "");
-      if (!parsed.ok) throw new Error(parsed.message);
-      return parsed.schedule;
-    };
-    const edited = timesOf(specText(owner.spec));
-    const schedule = { ok: true, schedule: edited } as const;
-    const step = decide({
-      ...aSnapshot({ ...opened, owner, schedule, ledger: present(ledger) }),
-      scheduleOf: timesOf,
+  if (!storesEnds)
+    it("a finished backfill ends before an edit during the upgrade counts", () => {
+      const { ledger, owner: before, ...opened } = open(stored, "backfill");
+      const owner = { ...before, spec: { ...before.spec, timeZone: "America/New_York" } };
+      const timesOf = (text: string) => {
+        const parsed = parseSpec(specOfText(text)!, "");
+        if (!parsed.ok) throw new Error(parsed.message);
+        return parsed.schedule;
+      };
+      const edited = timesOf(specText(owner.spec));
+      const schedule = { ok: true, schedule: edited } as const;
+      const step = decide({
+        ...aSnapshot({ ...opened, owner, schedule, ledger: present(ledger) }),
+        scheduleOf: timesOf,
+      });
+      if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);
+      expect(pendingBackfills(owner, ledger, edited)).toHaveLength(1);
+      expect(pendingBackfills(owner, withEnd(ledger, step), edited)).toEqual([]);
     });
-    if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);
-    expect(pendingBackfills(owner, ledger, edited)).toHaveLength(1);
-    expect(pendingBackfills(owner, withEnd(ledger, step), edited)).toEqual([]);
-  });
 
   it.each(["active", "holder", "kept", "replaced", "in-doubt"])(
     "%s: the Job belongs to its run",
@@ -277,7 +280,8 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
         token,
         lastLaunched,
         triggers,
-        backfill,
+        // A register has only the cursor.
+        backfill: { ...backfill, state: "Open" },
         lastCluster: "east",
       });
     });
