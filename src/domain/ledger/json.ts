@@ -238,6 +238,7 @@ const REQUEST = openObject<RunRequest>()({
   onlyOpen: v.optional(flag),
   unfinished: v.optional(flag),
   token: v.optional(number),
+  acceptedToken: v.optional(number),
   decided: v.optional(number),
   claimed: v.optional(texts),
   upstream: v.optional(

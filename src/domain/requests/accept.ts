@@ -164,6 +164,7 @@ function accepted(facts: AcceptFacts, asked: AskedBackfill, unchanged: Ledger): 
     asked,
     asked.downstream ? undefined : cursorOf(ledger, asked.id),
   );
+  const token = tokenBefore(ledger, asked);
   const request: RunRequest = {
     ...newRequest(owner, asked, now),
     ...fixed(
@@ -173,7 +174,8 @@ function accepted(facts: AcceptFacts, asked: AskedBackfill, unchanged: Ledger): 
       facts.scheduleText,
     ),
     ...(!asked.onlyOpen && decidedFor(edited, schedule, asked.to)),
-    ...present({ token: tokenBefore(ledger, asked), requested }),
+    ...(token === undefined ? { acceptedToken: ledger.token } : { token }),
+    ...present({ requested }),
   };
   const refusal = whyRefused(facts, asked, request);
   if (refusal !== undefined) return withRefused(unchanged, request, refusal);

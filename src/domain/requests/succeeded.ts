@@ -31,6 +31,10 @@ export const spans = (
   time: number,
 ): boolean => previous < time && time < tick;
 
+/** A run with a higher token has begun after the request. */
+const tokenOf = (request: RunRequest | undefined): number =>
+  request?.token ?? request?.acceptedToken ?? Infinity;
+
 const mayBeDone = (run: PastRun): boolean =>
   run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
 
@@ -64,11 +68,17 @@ export function successCheck(
  */
 export function whyServed(
   { owner, ledger, past }: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[] },
-  { token: since = Infinity, claimed = [], kind, source, onlyOpen, unfinished }: RunRequest,
+  request: RunRequest,
   tick: number,
 ): string | undefined {
-  const isNew = ({ job = "", token = 0 }: Partial<PastRun>): boolean =>
-    token > since && !claimed.includes(job);
+  const { claimed = [], from, kind, source, onlyOpen, unfinished } = request;
+  const since = tokenOf(request);
+  // A backfill by kubectl repeats newer runs too, except the one that it has waited for.
+  const counts = (run: Pick<PastRun, "tick" | "previous">): boolean =>
+    request.token !== undefined ||
+    past.some((one) => one.tick >= from && passesPeriodOn(one) && spans(run, one.tick));
+  const isNew = ({ job = "", token = 0, ...run }: Partial<PastRun>): boolean =>
+    token > since && !claimed.includes(job) && counts({ ...run, tick });
   const runs = linesOfTimes(
     owner,
     past.filter((run) => run.tick === tick),
@@ -134,11 +144,13 @@ export function needsHistory(
   request: RunRequest,
   tick: number,
 ): boolean {
-  const { token = Infinity, total, skipped = 0 } = request;
+  const { total, skipped = 0 } = request;
   if (request.onlyOpen && !request.unfinished) return false;
   const own = total - skipped - remainingOf(ledger, request);
   return (
-    ledger.token > token + own || request.kind === "Retry" || isEditedAway(request, schedule, tick)
+    ledger.token > tokenOf(request) + own ||
+    request.kind === "Retry" ||
+    isEditedAway(request, schedule, tick)
   );
 }
 
@@ -188,7 +200,12 @@ export function awaitedWork(
   const since = request?.kind === "Retry" || request?.downstream ? 0 : (request?.token ?? Infinity);
   const same = activeRuns(ledger).find((run) => isSameWork(run, { tick }) && run.token > since);
   // `whyServed` would not skip the time of these requests, so they have no reason to wait.
-  if (same !== undefined || since === Infinity || request?.source === "Upstream") return same;
+  if (
+    same !== undefined ||
+    Math.min(since, tokenOf(request)) === Infinity ||
+    request?.source === "Upstream"
+  )
+    return same;
   const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((one) => spans(one, tick));
   return later && mayBeSkipped(ledger, tick) ? later : undefined;
 }

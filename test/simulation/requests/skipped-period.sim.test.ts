@@ -66,3 +66,40 @@ it("a backfill with Allow waits for the first try too, because a second one may 
     await w.wait(120);
     expect(w.periods("load")).toEqual([BOTH, BOTH]);
   }));
+
+const annotate = (w: World, to: number, policy = "Forbid") =>
+  w.annotate("load", {
+    "lockedcron.io/backfill": JSON.stringify({ id: "a", from: at(1), to: at(to), policy }),
+  });
+
+it.each([
+  [1, "Forbid"],
+  [2, "Forbid"],
+  [1, "Allow"],
+])("a backfill by kubectl up to minute %i with %s does not repeat the try either", (to, policy) =>
+  withWaitingTry(async (w) => {
+    annotate(w, to, policy);
+    await w.wait(120);
+    expect(w.periods("load")).toEqual([BOTH, BOTH]);
+    expect(w.requests("load")).toMatchObject([{ state: "Done", skipped: to }]);
+    await w.ask("history load --periods --check");
+  }),
+);
+
+it("a backfill by kubectl runs each period if the last try fails", () =>
+  withWaitingTry(async (w) => {
+    annotate(w, 2);
+    w.pods("load", { fails: true, seconds: 20 });
+    await w.until("12:03:40");
+    w.pods("load", {});
+    await w.wait();
+    expect(w.periods("load")).toEqual([BOTH, BOTH, "11:02 12:01", "12:01 12:02"]);
+  }));
+
+it("a backfill by kubectl repeats a try that had succeeded before it", () =>
+  withWaitingTry(async (w) => {
+    await w.wait(120);
+    annotate(w, 2);
+    await w.wait();
+    expect(w.periods("load")).toEqual([BOTH, BOTH, "11:02 12:01", "12:01 12:02"]);
+  }));
