@@ -3,7 +3,7 @@ import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isSkippedByPerson } from "../history/past-run.ts";
-import type { Due } from "../ledger/backlog.ts";
+import { isOnlyRequested, type Due } from "../ledger/backlog.ts";
 import { periodAt, periodsIn } from "../ledger/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
 import { namesAfter, originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
@@ -141,9 +141,21 @@ function timesOfPeriod(
           ),
   );
   const all = upstream.needsAll
-    ? timesBetween(job, from, to).filter((time) => !isWaived(upstream, time, now))
+    ? requiredTimes(upstream, from, to, now).filter((time) => !isWaived(upstream, time, now))
     : [];
   return [...new Set([...repeated, ...all])].toSorted((a, b) => a - b);
+}
+
+/** A job does not inherit a time that only a backfill of its origin has had. So such a time counts only if the job was backfilled too. */
+function requiredTimes(upstream: Upstream, from: number, to: number, now: number): number[] {
+  const { origin, lines } = upstream;
+  if (origin === undefined) return timesBetween(upstream, from, to);
+  const isOwn = (time: number): boolean =>
+    !isOnlyRequested(origin.inherited, time) ||
+    lines.has(time) ||
+    resultAt(upstream, time, now).is === "pending";
+  const known = origin.known.filter((time) => from < time && time <= to && isOwn(time));
+  return timesBetween({ ...origin, known }, from, to);
 }
 
 /** A person has skipped the time, in this job or in one before it. So `require: All` does not wait for it. */

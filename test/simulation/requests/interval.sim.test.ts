@@ -83,3 +83,29 @@ it.each([
       expect(w.periods(name).slice(3)).toEqual(next.map((time) => `12:04 ${time}`));
   }),
 );
+
+const SUM = {
+  schedule: "1,6 * * * *",
+  notBefore: "2027-01-14T12:02:00Z",
+  after: [{ name: "bill", require: "All" }],
+};
+
+it.each([
+  ["does not need a time off the rhythm that only the origin has had", undefined, ["12:06"]],
+  ["waits for an active backfill off the rhythm", { seconds: 600 }, []],
+  ["waits after a failed backfill off the rhythm", { fails: true }, []],
+])("require: All %s", (_, pods, times) =>
+  withJobs(
+    { ...PIPELINE, bill: { ...PIPELINE.bill, concurrencyPolicy: "Allow" }, sum: SUM },
+    async (w) => {
+      await w.until("12:05:20");
+      w.pods("bill", pods ?? {});
+      await w.ask(`${BACKFILL.replace("12:03", "12:05")}${pods ? " --downstream" : ""}`);
+      await w.wait(20);
+      w.pods("bill", {});
+      await w.until("12:06:30");
+      expect(w.times("bill")).toContain("12:06");
+      expect(w.times("sum")).toEqual(times);
+    },
+  ),
+);
