@@ -1,12 +1,16 @@
 /**
  * What a change gains for the whole life of a run. Each build has three replicas and the same jobs, in its own namespace of one cluster.
  *
- *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2]
+ *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2] [--profile]
  *
  * A build is a commit, "." for the working tree, or the folder of a bundle. Up to three builds take turns, and the result has the
  * bytes that the API server and the replicas allocate. With --together, their runs are due at once, so that whatever slows the
  * machine slows all alike, and the result has the replicas' CPU time. Writes bench/out/compare.json.
+ *
+ * Builds that take turns also get the requests of all clients for each run. --profile writes the replicas' sampled allocations to
+ * bench/out/build-*.heapprofile, which Chrome and VS Code open. The files with odd numbers have the turns.
  */
+import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import type { KubeObject } from "../src/kube/index.ts";
 import type { Replica } from "../tools/lab/replica.ts";
@@ -14,8 +18,8 @@ import { programOf } from "./lib/builds.ts";
 import { cpuSeconds } from "./lib/cpu.ts";
 import { KINDS, running } from "./lib/cron.ts";
 import { inParallel, until, watchJobs } from "./lib/jobs.ts";
-import { say, writeResult } from "./lib/out.ts";
-import { allocatedBytes } from "./lib/requests.ts";
+import { OUT, say, writeResult } from "./lib/out.ts";
+import { workOfApiServer } from "./lib/requests.ts";
 import { REPLICA_NAMES, setUp, withoutRateLimit } from "./lib/setup.ts";
 import { round, sum } from "./lib/stats.ts";
 
@@ -25,6 +29,7 @@ const { values: flags } = parseArgs({
     together: { type: "boolean", default: false },
     n: { type: "string", default: "60" },
     times: { type: "string", default: "2" },
+    profile: { type: "boolean", default: false },
   },
 });
 const names = flags.builds.split(",");
@@ -37,6 +42,8 @@ const TURN_MS = flags.together ? 0 : PERIOD_MS / names.length;
 const AHEAD_MS = 1_500;
 /** To create a job, its ledger and its first status. */
 const SET_UP_MS = 100;
+/** Requests that each build sends less often for a run are left out. */
+const RARE = 0.05;
 const PROBE = new URL("lib/allocations-probe.ts", import.meta.url).href;
 
 await using s = await setUp({ mode: "simulated", replicas: 0 });
@@ -47,9 +54,14 @@ async function install(build: string, namespace: string): Promise<Replica[]> {
   await s.cluster.kubectl(["create", "namespace", namespace]);
   const binding = ["--clusterrole=cluster-admin", "--serviceaccount=lockedcron-system:lockedcron"];
   await s.cluster.kubectl(["create", "rolebinding", "operator", ...binding, "-n", namespace]);
-  const env = { NODE_OPTIONS: `${s.nodeOptions} --import=${PROBE}` };
-  const how = { program, namespace, env, flags: [`--watch-namespaces=${namespace}`] };
-  return Promise.all(REPLICA_NAMES.map((name) => s.start(`${namespace}-${name}`, how)));
+  const start = (name: string): Promise<Replica> => {
+    const env = {
+      NODE_OPTIONS: `${s.nodeOptions} --import=${PROBE}`,
+      ...(flags.profile && { HEAP_PROFILES: fileURLToPath(new URL(name, OUT)) }),
+    };
+    return s.start(name, { program, namespace, env, flags: [`--watch-namespaces=${namespace}`] });
+  };
+  return Promise.all(REPLICA_NAMES.map((name) => start(`${namespace}-${name}`)));
 }
 
 async function allocatedBy(replica: Replica): Promise<number> {
@@ -59,24 +71,34 @@ async function allocatedBy(replica: Replica): Promise<number> {
   return Number(allocated);
 }
 
-/** By how much a counter rises for each run, in the `ms` from each of these scheduled times on. */
-async function perRun(
-  ticks: number[],
-  ms: number,
-  counter: () => Promise<number> | number,
-): Promise<number> {
-  const at = (time: number): Promise<number> => until(time - AHEAD_MS).then(counter);
-  const rises = await Promise.all(
-    ticks.map(async (tick) => -(await at(tick)) + (await at(tick + ms))),
-  );
-  return sum(rises) / n / times;
+type Figures = Record<string, number>;
+
+async function countersOf(replicas: Replica[]): Promise<Figures> {
+  const replicas_cpu_ms = sum(replicas.map(({ pid }) => cpuSeconds(pid))) * 1_000;
+  const [bytes, server] = await Promise.all([
+    Promise.all(replicas.map(allocatedBy)),
+    flags.together ? undefined : workOfApiServer(s.cluster),
+  ]);
+  const replicas_kb = sum(bytes) / 1_000;
+  return server === undefined
+    ? { replicas_kb, replicas_cpu_ms }
+    : { replicas_kb, api_server_kb: server.allocatedBytes / 1_000, ...server.requests };
 }
 
-async function costsOf(
-  replicas: Replica[],
-  namespace: string,
-  first: number,
-): Promise<Record<string, number>> {
+/** By how much the counters rise for each run, in the `ms` from each of these scheduled times on. */
+async function perRun(replicas: Replica[], ticks: number[], ms: number): Promise<Figures> {
+  const at = (time: number): Promise<Figures> =>
+    until(time - AHEAD_MS).then(() => countersOf(replicas));
+  const turns = await Promise.all(ticks.map((tick) => Promise.all([at(tick), at(tick + ms)])));
+  const rises: Figures = {};
+  for (const [before, after] of turns) {
+    for (const [name, value] of Object.entries(after))
+      rises[name] = (rises[name] ?? 0) + (value - (before[name] ?? 0)) / n / times;
+  }
+  return rises;
+}
+
+async function costsOf(replicas: Replica[], namespace: string, first: number): Promise<Figures> {
   const schedule = `${(first % PERIOD_MS) / 1_000}-59/${PERIOD_MS / 1_000} * * * * *`;
   await inParallel(n, 8, (i) => {
     const object = running("ours", `job-${i}`, namespace, schedule, "500ms");
@@ -86,17 +108,11 @@ async function costsOf(
   const jobs = await watchJobs(s.client, namespace);
   // The first run of a job deletes no old Job.
   const ticks = Array.from({ length: times }, (_, i) => first + (i + 1) * PERIOD_MS);
-  const ms = TURN_MS || PERIOD_MS;
-  const [replicas_kb, other] = await Promise.all([
-    perRun(ticks, ms, async () => sum(await Promise.all(replicas.map(allocatedBy))) / 1_000),
-    flags.together
-      ? perRun(ticks, ms, () => sum(replicas.map(({ pid }) => cpuSeconds(pid))) * 1_000)
-      : perRun(ticks, ms, async () => (await allocatedBytes(s.cluster)) / 1_000),
-  ]);
+  const figures = await perRun(replicas, ticks, TURN_MS || PERIOD_MS);
   await jobs.stop();
   const runs = jobs.seen.filter(({ tick }) => ticks.includes(tick)).length;
   if (runs !== n * times) throw new Error(`${runs} of ${n * times} runs have started: lower --n`);
-  return { replicas_kb, [flags.together ? "replicas_cpu_ms" : "api_server_kb"]: other };
+  return figures;
 }
 
 const builds: Replica[][] = [];
@@ -106,10 +122,13 @@ say(`measured from ${new Date(begin + PERIOD_MS).toISOString()}`);
 const costs = await Promise.all(
   builds.map((replicas, i) => costsOf(replicas, `build-${i}`, begin + i * TURN_MS)),
 );
-const result = costs.flatMap((figures, i) =>
-  Object.entries(figures).map(([figure, value]) => ({
+const shown = [...new Set(costs.flatMap((figures) => Object.keys(figures)))].filter((figure) =>
+  costs.some((figures) => (figures[figure] ?? 0) >= RARE),
+);
+const result = shown.flatMap((figure) =>
+  costs.map(({ [figure]: value = 0 }, i) => ({
     build: names[i],
-    [figure]: round(value),
+    [figure]: round(value, 2),
     to_first: round(value / (costs[0]?.[figure] ?? Number.NaN), 3),
   })),
 );

@@ -7,9 +7,9 @@ export type Requests = Record<string, number>;
 const metricsOf = async (cluster: ControlPlaneCluster): Promise<string[]> =>
   (await cluster.kubectl(["get", "--raw", "/metrics"])).split("\n");
 
-async function served(cluster: ControlPlaneCluster): Promise<Requests> {
+function served(lines: readonly string[]): Requests {
   const counts: Requests = {};
-  for (const line of await metricsOf(cluster)) {
+  for (const line of lines) {
     if (!line.startsWith("apiserver_request_total{")) continue;
     const label = (name: string): string =>
       new RegExp(`[{,]${name}="([^"]*)"`).exec(line)?.[1] ?? "";
@@ -26,10 +26,10 @@ async function served(cluster: ControlPlaneCluster): Promise<Requests> {
 export async function countRequests(
   cluster: ControlPlaneCluster,
 ): Promise<() => Promise<Requests>> {
-  const before = await served(cluster);
+  const before = served(await metricsOf(cluster));
   return async () =>
     Object.fromEntries(
-      Object.entries(await served(cluster))
+      Object.entries(served(await metricsOf(cluster)))
         .map(([kind, count]) => [kind, count - (before[kind] ?? 0)] as const)
         .filter(([, count]) => count > 0),
     );
@@ -42,9 +42,16 @@ function sumOf(lines: readonly string[], start: RegExp): number {
   return sum(values.map(Number));
 }
 
-/** By the API server since its start. Unlike its CPU time, this does not depend on the load of the machine. */
-export const allocatedBytes = async (cluster: ControlPlaneCluster): Promise<number> =>
-  sumOf(await metricsOf(cluster), /^go_memstats_alloc_bytes_total /);
+/** Since its start. Unlike its CPU time, the bytes do not depend on the load of the machine. */
+export async function workOfApiServer(
+  cluster: ControlPlaneCluster,
+): Promise<{ allocatedBytes: number; requests: Requests }> {
+  const lines = await metricsOf(cluster);
+  return {
+    allocatedBytes: sumOf(lines, /^go_memstats_alloc_bytes_total /),
+    requests: served(lines),
+  };
+}
 
 /** The mean time that a request of a service account has spent in the queues of API Priority and Fairness, ms. */
 export async function meanQueueMs(cluster: ControlPlaneCluster): Promise<number> {
