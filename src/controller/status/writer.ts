@@ -272,8 +272,9 @@ async function write(
   { metadata: { name, namespace, uid } }: LockedCronJob,
   status: object,
 ): Promise<LockedCronJob["metadata"] | undefined> {
-  // The uid makes sure that a new LockedCronJob of the same name does not get it.
-  const body = { metadata: { uid }, status };
+  // The uid makes sure that a new LockedCronJob of the same name does not get it. For a subresource, the API server keeps the
+  // stored managedFields whatever a patch says, and null saves it from decoding them once more.
+  const body = { metadata: { uid, managedFields: null }, status };
   const patching = client.patch(
     resources.lockedCronJobs,
     { namespace, name },
