@@ -6,8 +6,7 @@ export type Present<T> = { [K in keyof T as undefined extends T[K] ? never : K]:
 export function present<T extends object>(fields: T): Present<T> {
   // A loop, because each event of a watch comes here several times.
   const kept: Partial<T> = {};
-  for (const name of Object.keys(fields) as (keyof T)[])
-    if (fields[name] !== undefined) kept[name] = fields[name];
+  for (const name in fields) if (fields[name] !== undefined) kept[name] = fields[name];
   return kept as T & Present<T>;
 }
 

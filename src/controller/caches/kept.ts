@@ -157,20 +157,24 @@ function keptQueue({ annotations = {} }: ObjectMeta, maxLength: number): Record<
   return kept;
 }
 
+function keptAnnotations(annotations: Record<string, string> = {}): Record<string, string> {
+  const kept: Record<string, string> = {};
+  for (const name in annotations) {
+    if (!KNOWN_ANNOTATIONS.has(name)) continue;
+    const most = JOB_LISTS.includes(name) ? MAX_KEPT_JOBS : MAX_KEPT_TEXT;
+    kept[name] = clipped(annotations[name] ?? "", most);
+  }
+  return kept;
+}
+
 export function keptMetadata(metadata: ObjectMeta): ObjectMeta {
-  const { generation, deletionTimestamp, annotations = {}, finalizers, ownerReferences } = metadata;
-  const ours = Object.entries(annotations)
-    .filter(([name]) => KNOWN_ANNOTATIONS.has(name))
-    .map(([name, text]): [string, string] => [
-      name,
-      clipped(text, JOB_LISTS.includes(name) ? MAX_KEPT_JOBS : MAX_KEPT_TEXT),
-    ]);
+  const { generation, deletionTimestamp, annotations, finalizers, ownerReferences } = metadata;
   return {
     ...identityOf(metadata),
     ...present({
       generation,
       deletionTimestamp,
-      annotations: Object.fromEntries(ours),
+      annotations: keptAnnotations(annotations),
       finalizers:
         finalizers &&
         [LAUNCH_FINALIZER, ...CASCADE_FINALIZERS].filter((name) => finalizers.includes(name)),

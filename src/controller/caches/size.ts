@@ -34,8 +34,11 @@ const SYNTAX = 4;
 function lengthOf(root: object): number {
   const open = [root];
   let length = 0;
-  for (const object of open) {
-    for (const [name, value] of Object.entries<unknown>(object as Record<string, unknown>)) {
+  for (let object = open.pop(); object !== undefined; object = open.pop()) {
+    // Object.entries would allocate several times the object's size, at each write of a status.
+    for (const name in object) {
+      if (!Object.hasOwn(object, name)) continue;
+      const value = (object as Record<string, unknown>)[name];
       length += name.length + SYNTAX + (typeof value === "string" ? value.length : 0);
       if (typeof value === "object" && value !== null) open.push(value);
     }

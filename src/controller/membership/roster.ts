@@ -41,17 +41,19 @@ export interface Roster {
 const isAlive = ({ deleted, process, changedAt, durationMs }: Member, now: number): boolean =>
   !deleted && !isFence(process) && now - changedAt < durationMs;
 
-/** The other replicas that are alive. Each event of a watch asks for them, so the clock is read once. */
-function othersIn(
-  members: Iterable<Member>,
+/** This replica, and the others that are alive. Each event of a watch asks for them, so it reads the clock once and makes one list. */
+function liveIn(
+  members: ReadonlyMap<string, Member>,
   o: { localClock: Pick<Clock, "monotonic">; replica: string },
   namespace: string | undefined,
 ): string[] {
   const now = o.localClock.monotonic();
-  return [...members]
-    .filter((member) => member.replica !== o.replica && isAlive(member, now))
-    .filter(({ namespaces }) => namespace === undefined || runsIn(namespaces, namespace))
-    .map(({ replica }) => replica);
+  const live = [o.replica];
+  for (const member of members.values()) {
+    if (member.replica === o.replica || !isAlive(member, now)) continue;
+    if (namespace === undefined || runsIn(member.namespaces, namespace)) live.push(member.replica);
+  }
+  return live;
 }
 
 export function createRoster(o: {
@@ -77,7 +79,7 @@ export function createRoster(o: {
     isAlive: (member) => isAlive(member, o.localClock.monotonic()),
     get: (name) => members.get(name),
     all: () => members,
-    live: (namespace) => [o.replica, ...othersIn(members.values(), o, namespace)],
+    live: (namespace) => liveIn(members, o, namespace),
     deadForMs(process) {
       const since = deadSince.get(process);
       return since === undefined ? undefined : o.localClock.monotonic() - since;

@@ -105,9 +105,11 @@ function patchOf(
   fields: Fields,
 ): Record<string, unknown> | undefined {
   const patch: Record<string, unknown> = {};
-  for (const [field, inner] of Object.entries(fields)) {
-    const [a, b] = [old[field], wanted[field]];
-    if (inner !== true && isRecord(a) && isRecord(b)) {
+  for (const field in fields) {
+    const a = old[field];
+    const b = wanted[field];
+    const inner = fields[field];
+    if (typeof inner === "object" && isRecord(a) && isRecord(b)) {
       const change = patchOf(a, b, inner);
       if (change !== undefined) patch[field] = change;
     } else if (!isDeepStrictEqual(a, b)) {

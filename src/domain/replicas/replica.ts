@@ -39,7 +39,7 @@ export function runsIn(namespaces: readonly string[], namespace: string): boolea
 export const FENCED = "fenced-";
 
 export function isFence(process: string): boolean {
-  return process.slice(process.lastIndexOf("/") + 1).startsWith(FENCED);
+  return process.startsWith(FENCED, process.lastIndexOf("/") + 1);
 }
 
 /** Whether a replica still renews its Lease, by our clock. A replica that stopped normally has none. */

@@ -145,8 +145,11 @@ export function specText(spec: ScheduleSpec): string {
     const { name: _, ...rest } = one;
     return rest;
   });
-  const fields = FIELDS.map((field) => [field, field === "schedules" ? schedules : spec[field]]);
-  return JSON.stringify(Object.fromEntries(fields));
+  const fields: Record<string, unknown> = {};
+  for (const field of FIELDS) {
+    if (spec[field] !== undefined) fields[field] = field === "schedules" ? schedules : spec[field];
+  }
+  return JSON.stringify(fields);
 }
 
 /** The spec from a text of `specText`; undefined for another text. */

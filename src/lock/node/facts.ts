@@ -3,13 +3,9 @@ import { NodeError, type NodeFailure } from "./reasons.ts";
 
 /** Reads the default sections of INFO. @throws NodeError when the server cannot vote */
 export function parseInfo(info: string): NodeFacts {
-  const fields = new Map<string, string>();
-  for (const line of info.split(/\r?\n/)) {
-    const colon = line.indexOf(":");
-    if (colon > 0) fields.set(line.slice(0, colon), line.slice(colon + 1));
-  }
-  const text = (name: string) => fields.get(name) ?? "";
-  const number = (name: string) => Number(fields.get(name) ?? 0);
+  // INFO has some hundred lines, of which few are needed.
+  const text = (name: string) => new RegExp(`^${name}:(.*)`, "m").exec(info)?.[1] ?? "";
+  const number = (name: string) => Number(text(name));
 
   if (text("run_id") === "") {
     throw new NodeError("PROTOCOL", "INFO has no run_id: this is not a Redis server");
