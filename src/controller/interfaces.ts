@@ -101,6 +101,8 @@ export interface PodEnds {
   removedExitOf(job: JobRef): Evidence | undefined;
   /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
   expect(job: JobRef): Promise<void>;
+  /** Whether one live list shows that no pod of a complete Job runs, and that none was interrupted. If not, ask `of`. */
+  showSuccess(job: JobView): Promise<boolean>;
   /** Of a Job without live pods; undefined while the end of a pod is being looked for. A success has no `work`. */
   of(job: JobRef & Partial<Pick<JobView, "outcome">>): Promise<Evidence | undefined>;
 }

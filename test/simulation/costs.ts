@@ -21,9 +21,16 @@ const SLOW: Step = { do: "lateRequests", at: 59_000, forMs: 10_000, delayMs: 200
 /** Without an election, each replica that tries a run writes its ledger. */
 const NO_REDIS: Step = { do: "redisAway", at: 59_000, forMs: 10_000 };
 
+/** With Queue, a success needs the ends of its pods. */
+const queued = ({ jobs, ...rest }: Plan): Plan => ({
+  ...rest,
+  jobs: jobs.map((job) => ({ ...job, rules: { ...job.rules, policy: "Queue", catchUp: "All" } })),
+});
+
 export const COST_ROWS: Record<string, Plan> = {
   "short-runs": plan(1, 6_000),
   "long-runs": plan(1, 25_000),
+  "queued-runs": queued(plan(1, 6_000)),
   burst: plan(150, 1_000, [SLOW, NO_REDIS], BURST_ENDS_MS),
   "burst-crash": plan(
     150,

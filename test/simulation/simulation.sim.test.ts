@@ -78,6 +78,28 @@ describe("what runs cost with three replicas", () => {
     expect(await costsOf(row)).toMatchObject({ runs: 6, "update lockedcronjobs": writes });
   });
 
+  // The first number of a sum is for the new job. A list counts as "get".
+  it.each(["short-runs", "queued-runs"])("six %s need only these requests", async (row) => {
+    const costs = Object.entries(await costsOf(row));
+    const periodic = /^watch | (leases|cronjobs)$/;
+    expect(Object.fromEntries(costs.filter(([name]) => !periodic.test(name)))).toEqual({
+      runs: 6,
+      "get lockedcronjobs": 2,
+      "update lockedcronjobs": 2 + 6,
+      "get ledgers": 1,
+      "create ledgers": 1,
+      "update ledgers": 1 + 6 * 3,
+      "get jobs": 1,
+      "create jobs": 1 + 6,
+      "update jobs": 6,
+      "delete jobs": 3,
+      "get pods": 1 + 6,
+      "get histories": 2,
+      "create histories": 1,
+      "update histories": 1,
+    });
+  });
+
   it("no pod is watched without spec.retry", async () => {
     const watches = Object.keys(await costsOf("short-runs")).join();
     expect(watches).toContain("watch jobs");

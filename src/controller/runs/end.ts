@@ -210,6 +210,13 @@ const hasLivePods = (
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
 
+/** The usual end of a Job whose pods are checked, with one request. A list by the Job's uid would miss restored pods. */
+const podsShowSuccess = async ({ jobs }: Needs<"jobs">, run: Run, job: JobView): Promise<boolean> =>
+  job.outcome === "Complete" &&
+  job.checksPods === true &&
+  run.formerOwner === undefined &&
+  jobs.podEnds.showSuccess(job);
+
 /** The Job has failed before it had a pod. It has to go, because this cluster may get the same time again. */
 export const neverBegan: Step<"finish", Ends> = async (
   context,
@@ -309,11 +316,14 @@ export async function finish(
   input: StepInput,
   { run, job }: { run: Run; job: JobView },
 ): Promise<StepResult> {
-  if (await hasLivePods(context, job.namespace, run, job.uid)) {
+  const hasSucceeded = await podsShowSuccess(context, run, job);
+  if (!hasSucceeded && (await hasLivePods(context, job.namespace, run, job.uid))) {
     return againIn(context, podsPollMs(input), "pods of the finished Job are still running");
   }
   const at = job.finishedAt ?? context.correctedClock.now();
-  const ended = await judge(context, run, job, at);
+  const ended: [How, Evidence] | undefined = hasSucceeded
+    ? [howItEnded(run, job, at), {}]
+    : await judge(context, run, job, at);
   if (ended === undefined) return awaitPodEnds(context);
   const [{ outcome, why, ...told }] = ended;
   const evidence = withRemovedPods(context, input, { run, job }, ...ended);

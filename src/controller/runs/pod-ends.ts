@@ -7,6 +7,7 @@ import type { DetailedPod } from "../../api/pod.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { messageOf } from "../../base/text.ts";
+import type { JobView } from "../../domain/job/job.ts";
 import {
   doubtOfSuccess,
   endOfPod,
@@ -45,6 +46,8 @@ type Options = Pick<
 
 interface SeenPod extends KubeObject {
   jobUid: string | undefined;
+  /** By its phase, as for LIVE_PODS. */
+  hasEnded: boolean;
   report: PodReport;
   exit: TimedExit | undefined;
 }
@@ -58,6 +61,7 @@ const REPLAY_PAUSE_MS = 1_000;
 const seenOf = (pod: DetailedPod): SeenPod => ({
   ...keptOfPod(pod),
   jobUid: pod.metadata.labels?.[JOB_UID_LABEL],
+  hasEnded: pod.status?.phase === "Succeeded" || pod.status?.phase === "Failed",
   report: reportOf(pod),
   exit: pod.status?.phase === "Failed" ? firstExitOf(keptOfListedPod(pod)) : undefined,
 });
@@ -88,12 +92,7 @@ export function createPodEnds(
   }
 
   async function read(job: JobRef): Promise<SeenPod[]> {
-    const { items } = await client.list(resources.pods, {
-      ...podsOfJob(job),
-      atMost: MOST_PODS,
-      map: seenOf,
-    });
-    for (const pod of items) pods.add(pod as SeenPod);
+    for (const pod of await listPods(client, job)) pods.add(pod);
     return pods.of(job);
   }
 
@@ -117,6 +116,12 @@ export function createPodEnds(
       reflector.start();
     },
     expect: async (job) => void (await read(job)),
+    async showSuccess(job) {
+      const listed = await listPods(client, job);
+      for (const pod of listed) pods.add(pod);
+      const haveEnded = listed.length < MOST_PODS && listed.every(({ hasEnded }) => hasEnded);
+      return haveEnded && haveFinished(client, job, pods.of(job));
+    },
     removedExitOf(ref) {
       const seen = pods.of(ref);
       const pod = seen.find(({ report }) => report.hasSucceeded);
@@ -145,6 +150,25 @@ export function createPodEnds(
       await Promise.all(Array.from(watches.values(), (one) => one[Symbol.asyncDispose]()));
     },
   };
+}
+
+async function listPods(client: KubeClient, job: JobRef): Promise<SeenPod[]> {
+  const selection = { ...podsOfJob(job), atMost: MOST_PODS, map: seenOf };
+  return (await client.list(resources.pods, selection)).items as SeenPod[];
+}
+
+/** Each success that the Job counts has a pod that has finished by itself. No end that the Job stores could change that. */
+async function haveFinished(
+  client: KubeClient,
+  job: JobView,
+  seen: readonly SeenPod[],
+): Promise<boolean> {
+  const finished = seen
+    .map(({ report }) => report)
+    .filter(({ hasSucceeded, work }) => hasSucceeded && work === "Finished");
+  if (finished.length < (job.succeededPods ?? Infinity)) return false;
+  const evicted = await readEvicted(client, job, finished);
+  return finished.every(({ uid }) => !evicted.includes(uid));
 }
 
 async function readJob(
@@ -178,7 +202,17 @@ async function readEvicted(
  * shows whether a deletion came before its end.
  */
 function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[] } {
-  const pods = createRecent<SeenPod>(MOST_PODS);
+  const pods = createRecent<SeenPod>(MOST_PODS, unlist);
+  const byJob = new Map<string, Set<SeenPod>>();
+  const jobKeyOf = ({ metadata, jobUid = "" }: SeenPod): string =>
+    keyOf(metadata.namespace, jobUid);
+
+  function unlist(pod: SeenPod): void {
+    const ofJob = byJob.get(jobKeyOf(pod));
+    ofJob?.delete(pod);
+    if (ofJob?.size === 0) byJob.delete(jobKeyOf(pod));
+  }
+
   return {
     add(pod) {
       const { uid, resourceVersion } = pod.metadata;
@@ -186,12 +220,12 @@ function createSeenPods(): { add(pod: SeenPod): void; of(job: JobRef): SeenPod[]
       const isOld =
         known !== undefined && !isNewer(resourceVersion, known.metadata.resourceVersion);
       const [older, newer] = isOld ? [pod, known] : [known, pod];
-      pods.set(uid, older?.report.hasSucceeded === true ? older : newer);
+      const kept = older?.report.hasSucceeded === true ? older : newer;
+      if (known !== undefined) unlist(known);
+      pods.set(uid, kept);
+      byJob.set(jobKeyOf(kept), (byJob.get(jobKeyOf(kept)) ?? new Set<SeenPod>()).add(kept));
     },
-    of: ({ namespace, uid }) =>
-      [...pods.values()].filter(
-        (pod) => pod.jobUid === uid && pod.metadata.namespace === namespace,
-      ),
+    of: ({ namespace, uid }) => [...(byJob.get(keyOf(namespace, uid)) ?? [])],
   };
 }
 

@@ -72,6 +72,8 @@ export interface JobView {
   pendingBackfill?: string;
   /** Its run has succeeded only if the ends of its pods agree with `Complete`. */
   checksPods?: true;
+  /** Only with `checksPods`. */
+  succeededPods?: number;
   outcome: "Complete" | "Failed" | undefined;
   /** Why it failed, as the Job controller says. */
   failure?: string;
@@ -169,6 +171,7 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
   const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
   const suspended = !isOver && spec?.["suspend"] === true;
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
+  const checksPods = flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true");
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
@@ -180,7 +183,8 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     podless: flag(isPodless(job)),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
-    checksPods: flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true"),
+    checksPods,
+    succeededPods: checksPods && status.succeeded,
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
     pendingBackfill: short(metadata.annotations?.[PENDING_BACKFILL_ANNOTATION]),
   });

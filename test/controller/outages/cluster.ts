@@ -130,7 +130,12 @@ export function createTestCluster(o: {
         hasLivePods: () => Promise.resolve(false),
         hasLivePodsNamed: () => Promise.resolve(false),
         livePods: () => Promise.resolve([]),
-        podEnds: { of: async () => ({}), removedExitOf: () => ({}), expect: async () => {} },
+        podEnds: {
+          of: async () => ({}),
+          showSuccess: async () => false,
+          removedExitOf: () => ({}),
+          expect: async () => {},
+        },
       },
       locks: {
         tryAcquire: () => Promise.resolve({ outcome: "won", isValid: () => true }),

@@ -21,7 +21,12 @@ it.each([
       hasLivePods: async () => false,
       exitOf: async () => undefined,
       cached: () => [job],
-      podEnds: { removedExitOf: () => found, expect: async () => {}, of: async () => ({}) },
+      podEnds: {
+        showSuccess: async () => false,
+        removedExitOf: () => found,
+        expect: async () => {},
+        of: async () => ({}),
+      },
     },
     history: { addFailed: () => undefined },
   });

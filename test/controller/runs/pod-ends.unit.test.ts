@@ -3,6 +3,7 @@ import { createPodEnds } from "../../../src/controller/runs/pod-ends.ts";
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { replay } from "../../../src/kube/index.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import { aJobView } from "../../../tools/samples/objects.ts";
 import { until } from "../../../tools/until.ts";
 
 const REF = { namespace: "team", name: "bill-1", uid: "job" };
@@ -23,11 +24,13 @@ const podOf = (uid: string, exitCode: number, namespace = "team") => ({
 const aJob = () => ({ metadata: { ...REF, annotations: {} }, status: { failed: 1 } });
 
 /** Its watch reports the deletion of these pods, and the API server refuses each replay. */
-function replicaOf(job: ReturnType<typeof aJob>, deleted: object[] = []) {
+function replicaOf(job: ReturnType<typeof aJob>, deleted: object[] = [], listed: object[] = []) {
   let now = 0;
   const client = {
     get: async () => job,
-    list: async () => ({ items: [] }),
+    list: async (_type: unknown, { map }: { map(pod: object): object }) => ({
+      items: listed.map(map),
+    }),
     patch: vi.fn(async (_type, _key, { body }) =>
       Object.assign(job.metadata.annotations, body.metadata.annotations),
     ),
@@ -74,6 +77,32 @@ it.each([
   await until("the Job has it", () => client.patch.mock.calls.length > 0);
   const found = await until("the search is over", () => ends.of({ ...REF, outcome: "Complete" }));
   expect(found?.work).toBe(work);
+});
+
+const SUCCEEDED = { phase: "Succeeded" };
+
+it.each([
+  ["a finished pod after a failed one", [{ phase: "Failed" }, SUCCEEDED], 1, true],
+  ["a pod that still runs", [{ phase: "Running" }, SUCCEEDED], 1, false],
+  ["an interrupted pod", [{ ...SUCCEEDED, reason: "Evicted" }], 1, false],
+  ["fewer pods than the Job counts", [SUCCEEDED], 2, false],
+])("whether a list with %s shows a success", async (_, statuses, succeededPods, shows) => {
+  const pods = statuses.map((status, i) => ({ ...podOf(`pod-${i}`, 0), status }));
+  const { ends } = replicaOf(aJob(), [], pods);
+  expect(await ends.showSuccess(aJobView({ ...REF, succeededPods }))).toBe(shows);
+});
+
+it("a pod that is listed twice counts once", async () => {
+  const { ends } = replicaOf(aJob(), [], [{ ...podOf("a", 0), status: SUCCEEDED }]);
+  await ends.expect(REF);
+  expect(await ends.showSuccess(aJobView({ ...REF, succeededPods: 2 }))).toBe(false);
+});
+
+it("a replica forgets the oldest of too many pods", async () => {
+  const others = Array.from({ length: 5_000 }, (_, i) => podOf(`pod-${i}`, 1, "other"));
+  const { ends } = replicaOf(aJob(), [], [{ ...podOf("a", 0), status: SUCCEEDED }, ...others]);
+  await ends.expect(REF);
+  expect(ends.removedExitOf(REF)).toBeUndefined();
 });
 
 it("a pod of another namespace proves nothing, and the search ends with its error", async () => {
