@@ -1,7 +1,7 @@
 /**
  * What a change gains for the whole life of a run. Each build has three replicas and the same jobs, in its own namespace of one cluster.
  *
- *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2] [--profile]
+ *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2] [--run-for 500ms] [--profile]
  *
  * A build is a commit, "." for the working tree, or the folder of a bundle. Up to three builds take turns, and the result has the
  * bytes that the API server and the replicas allocate. With --together, their runs are due at once, so that whatever slows the
@@ -9,6 +9,9 @@
  *
  * Builds that take turns also get the requests of all clients for each run. --profile writes the replicas' sampled allocations to
  * bench/out/build-*.heapprofile, which Chrome and VS Code open. The files with odd numbers have the turns.
+ *
+ * The Job controller writes the status of a short Job three or four times, by chance, which moves the bytes by a few percent. With
+ * --run-for 6s, it sends four writes.
  */
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -29,6 +32,7 @@ const { values: flags } = parseArgs({
     together: { type: "boolean", default: false },
     n: { type: "string", default: "60" },
     times: { type: "string", default: "2" },
+    "run-for": { type: "string", default: "500ms" },
     profile: { type: "boolean", default: false },
   },
 });
@@ -101,7 +105,7 @@ async function perRun(replicas: Replica[], ticks: number[], ms: number): Promise
 async function costsOf(replicas: Replica[], namespace: string, first: number): Promise<Figures> {
   const schedule = `${(first % PERIOD_MS) / 1_000}-59/${PERIOD_MS / 1_000} * * * * *`;
   await inParallel(n, 8, (i) => {
-    const object = running("ours", `job-${i}`, namespace, schedule, "500ms");
+    const object = running("ours", `job-${i}`, namespace, schedule, flags["run-for"]);
     const spec = { ...object.spec, notBefore: new Date(first - 1_000).toISOString() };
     return s.client.create(KINDS.ours, { ...object, spec } as KubeObject);
   });
