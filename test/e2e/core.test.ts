@@ -49,6 +49,15 @@ test("after helm install the first LockedCronJobs run", async () => {
   expect(await ticking.faults()).toEqual([]);
 });
 
+test("the writes of the status keep the field managers of the spec", async () => {
+  const get = ["get", "lcj/often", "--namespace", WORK, "--show-managed-fields", "--output=json"];
+  const { metadata } = JSON.parse(await site.cluster.kubectl(get));
+  expect(metadata.managedFields).toMatchObject([
+    { manager: expect.stringMatching(/^kubectl/), fieldsV1: { "f:spec": { "f:schedule": {} } } },
+    { subresource: "status" },
+  ]);
+});
+
 test("lockedcron logs follows a failed run, and the end of its log outlives its pods", async () => {
   const kubectl = (...args: string[]) => site.cluster.kubectl(["--namespace", WORK, ...args]);
   const script = '"sh","-c","echo started; sleep 5; echo no disk; exit 3"';
