@@ -41,7 +41,7 @@ watchNamespaces: []
 clusterId: ""
 
 lock:
-  # -- How the replicas agree which of them starts a run. `redis` holds an election first. `kubernetes` needs no Redis, see docs/guarantees.md#what-redis-adds.
+  # -- How the replicas agree which of them starts a run. `redis` holds an election first. `kubernetes` needs no Redis and is faster in a burst, but see docs/guarantees.md#what-redis-adds.
   backend: redis
   # -- Start of all keys in Redis.
   prefix: lockedcron
