@@ -40,7 +40,7 @@ export interface ReconcilerOptions {
   /** Looks at a key again as soon as no run is due. */
   followUp(key: Key): void;
   /** The Job of a run was created. */
-  onCreated?(key: Key): void;
+  onCreated(key: Key): void;
   /** There is nothing more to do now: the status may have changed. */
   onSettled(key: Key): void;
   /** The replica is stopping: it finishes the launches that it has begun, and begins none. */
@@ -106,7 +106,7 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
         return retry(result.error);
       }
       if (result.next === "followUp" && !stopping) {
-        if (decision.do !== "prune") options.onCreated?.(key);
+        if (decision.do !== "prune") options.onCreated(key);
         keepNextRun(options, key, decision);
         options.followUp(key);
         return done();

@@ -60,6 +60,7 @@ function aReconciler(
     attempts: { sending: () => undefined, answered: () => undefined, fateOf: () => "past" },
     events: { event: (_, _type, reason) => void told.push(reason) },
   });
+  const admitted: string[] = [];
   const { reconcile } = createReconciler({
     context,
     schedules: createScheduleCache(calendarOf),
@@ -75,9 +76,10 @@ function aReconciler(
     },
     chores: createAgenda(),
     followUp: () => undefined,
+    onCreated: (key) => void admitted.push(key),
     onSettled: () => undefined,
   });
-  return { reconcile, created, asked, told, agenda, context };
+  return { reconcile, admitted, created, asked, told, agenda, context };
 }
 
 /** Their Jobs were deleted, and pods of theirs are left on a node that nobody reaches. */
@@ -92,6 +94,15 @@ it("runs that have to wait for their pods hold up no tick that may run beside th
   await reconcile(KEY);
   expect(asked).toEqual(lingering.map((run) => run.jobUID));
   expect(created).toEqual([`report-${NOON / 60_000}`]);
+});
+
+it.each([
+  [NOON - HOUR, [KEY]],
+  [NOON, []],
+])("only a new Job tells the queue that its namespace admits Jobs (%#)", async (lastTick, keys) => {
+  const { reconcile, admitted } = aReconciler(aLockedCronJob(), aLedger({ lastTick }));
+  await reconcile(KEY);
+  expect(admitted).toEqual(keys);
 });
 
 it("the next run of a job that was just launched is on time, even if the rest of its launch has to wait", async () => {

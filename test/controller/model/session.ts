@@ -207,6 +207,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
     agenda: { set: () => undefined, delete: () => undefined },
     chores: { set: () => undefined, delete: () => undefined },
     followUp: () => undefined,
+    onCreated: () => undefined,
     onSettled: () => undefined,
   });
 

@@ -166,6 +166,7 @@ export function createTestCluster(o: {
     agenda: { set: (_, when) => (wakeAt = when), delete: () => (wakeAt = Infinity) },
     chores: { set: (_, when) => (choreAt = when), delete: () => (choreAt = Infinity) },
     followUp: () => (wakeAt = now()),
+    onCreated: () => undefined,
     onSettled: () => undefined,
   });
 
