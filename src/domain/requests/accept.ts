@@ -51,7 +51,12 @@ export function periodsOfAsked(
   const { past = [], ledger } = facts;
   if (isOfList(asked)) return periodsToRetry(facts.owner, ledger, asked);
   const listed = asked.retry && openAt(ledger.openTimes, asked.to);
-  if (listed && cursor === undefined) return periodsOf([listed]);
+  if (listed && cursor === undefined) {
+    // The list gets the period of a run that is being stopped only at its end.
+    const { previous } =
+      ledger.runs.findLast((run) => run.tick === asked.to && run.jobUID && !run.ended) ?? {};
+    return previous === undefined ? periodsOf([listed]) : [{ tick: asked.to, previous }];
+  }
   const schedule = timesOfAsked(asked, facts.schedule);
   const times = listTimes(schedule, schedule.next(cursor ?? asked.from - 1), {
     to: asked.to,
