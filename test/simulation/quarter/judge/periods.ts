@@ -38,8 +38,17 @@ function faultOf(books: Books, run: Run, request: Request | undefined): string |
       periodStarts(books, job, run.time, run.createdAt).includes(run.previous)
       ? undefined
       : "the period of a skipped time is lost";
-  if (leader !== undefined)
-    return differsFrom(leader) ? "a follower has another period than the job before it" : undefined;
+  if (leader !== undefined) {
+    // A follower that is behind starts a skipped time that was backfilled meanwhile. Its scheduled periods must not overlap.
+    const started = runsOf(books, run.name).findLast(
+      ({ cause, time }) =>
+        cause === "schedule" && skipped.includes(time) && leader.previous < time && time < run.time,
+    );
+    const previous = started && run.cause === "schedule" ? started.time : leader.previous;
+    return Object.is(run.previous, previous)
+      ? undefined
+      : "a follower has another period than the job before it";
+  }
   if (request === undefined) return undefined;
   const isWhole = periodStarts(books, job, run.time, run.createdAt).includes(run.previous);
   return isWhole ? undefined : "a requested run has no whole period";
