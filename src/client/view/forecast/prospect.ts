@@ -89,7 +89,10 @@ function turnOf(job: KnownJob, tick: number): Start {
   for (let steps = 0; older < tick && steps < MOST_STEPS; steps++) {
     const { is, givesUpAt, ...run } = scheduledProspect(job, older);
     isUnsure ||= run.isUnsure === true;
-    if (givesUpAt === undefined) break;
+    if (givesUpAt === undefined) {
+      if (is !== "starts" || run.at <= own.at) break;
+      return latest<Start>(own, { at: run.at, waitsFor: run.waitsFor, isUnsure });
+    }
     if (givesUpAt > own.at) return { ...own, at: givesUpAt, isUnsure: true };
     if (is !== "starts") break;
     older = schedule.next(older) ?? tick;
