@@ -18,7 +18,7 @@ it("the run that the views announce is the one that starts, at that time", async
 /** Each has a mix of calendars, limits and requests that is rare among the plans. */
 const RARE = [
   357, 382, 550, 596, 699, 825, 974, 1049, 1262, 2003, 2496, 2682, 2790, 80015, 80082, 80156, 81181,
-  81229, 81287, 81364, 81439, 81445, 81807, 81916, 83011, 85047,
+  81229, 81287, 81364, 81439, 81445, 81807, 81916, 83011, 85047, 85062,
 ];
 
 if (!IS_QUICK) {

@@ -9,7 +9,12 @@ import { parseTime } from "../../../base/text.ts";
 import { timesFrom } from "../../../domain/after/graph.ts";
 import { neededUpTo, needsPeriods } from "../../../domain/after/needs.ts";
 import { DEFAULT_WAIT_SECONDS } from "../../../domain/after/upstream.ts";
-import { backlogRuleOf, catchUpOf, lastStartOf } from "../../../domain/gates/lateness.ts";
+import {
+  backlogRuleOf,
+  catchUpOf,
+  lastStartOf,
+  ON_TIME_MS,
+} from "../../../domain/gates/lateness.ts";
 import { kindOfMiss } from "../../../domain/history/misses.ts";
 import { endOf, isSkippedByPerson } from "../../../domain/history/past-run.ts";
 import { dueAfter, listTimes } from "../../../domain/ledger/backlog.ts";
@@ -124,7 +129,8 @@ function decide(job: KnownJob, tick: number): Prospect {
     isLost ? (lost ?? start).at : Infinity,
     ...before.flatMap((one) => one.givesUpAt ?? []),
   );
-  if (end === Infinity) return { ...start, is: "starts" };
+  if (end === Infinity)
+    return { ...start, is: "starts", ...(mayMissDeadline(job, start) && { isUnsure: true }) };
   const expiry = expiryOf(job, tick);
   const [at, isLate] = [Math.max(own.at, Math.min(end, expiry)), expiry <= Math.max(end, own.at)];
   if (isLost) return { ...start, is: "failed", at, isLate, givesUpAt: at };
@@ -135,6 +141,15 @@ function decide(job: KnownJob, tick: number): Prospect {
 
 const deadlineOf = ({ object, schedule }: KnownJob, tick: number): number =>
   lastStartOf({ owner: object, schedule: { ok: true, schedule } }, { tick });
+
+/** A delay leaves the runs ahead of this one less than a minute, and nothing tells how long they take. */
+const mayMissDeadline = (
+  job: KnownJob,
+  { tick, at, runsAhead = 0 }: Omit<Prospect, "is">,
+): boolean =>
+  runsAhead > 0 &&
+  at > Math.max(job.now, job.schedule.dueAt(tick)) &&
+  deadlineOf(job, tick) - at < ON_TIME_MS;
 
 /** The inverse of expiredUpTo. */
 function expiryOf(job: KnownJob, tick: number): number {
