@@ -32,6 +32,7 @@ const INSTALLATIONS: readonly Values[] = [
   },
   {
     "rbac.aggregate": false,
+    "rbac.priorityClasses": false,
     "redis.enabled": false,
     "externalRedis.nodes": [{ masterName: "a", sentinels: ["rediss://a:26379"] }],
     "externalRedis.existingSecret": "a",

@@ -7,6 +7,7 @@ import type { Cluster } from "../../tools/cluster/cluster.ts";
 import { until } from "../../tools/until.ts";
 import { cronJobs, lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { atOnce, job } from "./case.ts";
+import { isAboutDates } from "./pair.ts";
 import { jobs } from "./stage.ts";
 import { give, MINUTE, WAITING } from "../../tools/lab/minutes.ts";
 
@@ -160,7 +161,9 @@ export async function toldOf(
   // The native controller has its own trouble with a status that it writes while somebody suspends it.
   const isItsOwn = ({ reason, involvedObject: { kind } }: Told): boolean =>
     kind === "CronJob" && ["UnexpectedJob", "MissingJob"].includes(reason);
-  const events = (items as unknown as Told[]).filter((event) => !isItsOwn(event));
+  const events = (items as unknown as Told[]).filter(
+    (event) => !isItsOwn(event) && !isAboutDates(event),
+  );
   return {
     owners: owned.map(({ owner }) => owner.kind),
     reasons: [...new Set(events.map(({ reason }) => reason))],

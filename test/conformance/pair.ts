@@ -159,12 +159,18 @@ export async function watchSide(
   };
 }
 
+/** The cases get their ticks by edits of a daily schedule. Whether that gives a date two runs or none depends on the hour of the test. */
+export const isAboutDates = ({ reason }: { reason: string }): boolean =>
+  ["DateRepeated", "DateDropped"].includes(reason);
+
 export function outcomeOf(seen: Seen, name: string): Outcome {
   const status = seen.objects.find((o) => o.metadata.name === name)?.status ?? {};
   const told = seen.events.filter(
     ({ involvedObject: of }) => of.name === name && (of.kind === KIND || of.kind === "CronJob"),
   );
-  const lines = told.map(({ type, reason, message }) => `${type} ${reason} ${message}`);
+  const lines = told
+    .filter((event) => !isAboutDates(event))
+    .map(({ type, reason, message }) => `${type} ${reason} ${message}`);
   return {
     jobs: seen.jobs
       .filter((job) => job.metadata.ownerReferences?.some((owner) => owner.name === name))

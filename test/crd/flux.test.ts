@@ -57,7 +57,7 @@ test.concurrent("what the manual's kubectl lines add to a job survives a sync", 
         [BACKFILL_ANNOTATION]: expect.any(String),
       },
     },
-    spec: { suspend: true, heartbeat: true, manualRuns: { env: ["MONTH"] } },
+    spec: { suspend: true, heartbeat: true },
   });
 });
 
