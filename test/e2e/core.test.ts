@@ -63,6 +63,8 @@ test("lockedcron logs follows a failed run, and the end of its log outlives its 
   const script = '"sh","-c","echo started; sleep 5; echo no disk; exit 3"';
   const broken = workload("broken", WAITING)
     .replace(/"echo","[^"]+"/, script)
+    // The operator uses its right to list PriorityClasses only when a job names one.
+    .replace('"restartPolicy"', '"priorityClassName":"system-cluster-critical","restartPolicy"')
     .replace('"template"', '"backoffLimit":0,"template"');
   await site.cluster.kubectl(["apply", "--filename=-"], { stdin: broken });
   const lockedcron = (...argv: string[]) =>
