@@ -15,8 +15,8 @@ export function createHooks(
   troubles: Troubles,
 ): ControllerOptions["hooks"] {
   const { log, metrics, health } = o;
-  let membershipTrouble = "";
   const logTrouble = createReportTrouble("log of a failed run not read", log);
+  const priorityTrouble = createLastingTrouble("PriorityTrouble", log);
   return {
     watchHealth: (watchHealth) => onWatchHealth(o, troubles, watchHealth),
     membershipHealth(trouble) {
@@ -28,13 +28,7 @@ export function createHooks(
         next: "the other replicas start the runs until it works again",
       });
     },
-    membershipTrouble(what, error) {
-      const reason = messageOf(error);
-      // It is tried every few seconds: log it again only when something else is wrong.
-      if (membershipTrouble === `${what} ${reason}`) return;
-      membershipTrouble = `${what} ${reason}`;
-      log.warn(what, { event: "MembershipTrouble", reason });
-    },
+    membershipTrouble: createLastingTrouble("MembershipTrouble", log),
     rewound: () =>
       log.warn("the API server has older objects than before: etcd was restored", {
         event: "Rewound",
@@ -64,7 +58,14 @@ export function createHooks(
         error,
         next: "suspend or delete the Job by hand",
       }),
-    prioritiesFailed: createPriorityTrouble(log),
+    prioritiesFailed: (error) =>
+      priorityTrouble(
+        "PriorityClasses not read",
+        error,
+        hasReason(error, "Forbidden")
+          ? "all runs start, but not in the order of their PriorityClass. Set the chart's value rbac.priorityClasses=true, or grant list on priorityclasses"
+          : "all runs start, in the order of the classes that were read before",
+      ),
     statusFailed: createReportTrouble("status not written", log),
     takeoverFailed: createReportTrouble("cannot read or take over CronJobs", log),
     historyFailed: createReportTrouble("history not written", log),
@@ -75,17 +76,21 @@ export function createHooks(
   };
 }
 
-/** The classes are read each minute, and an installation may lack that right on purpose. So a reason is not repeated. */
-function createPriorityTrouble(log: Logger): (error: unknown) => void {
-  let last = "";
-  return (error) => {
-    const reason = messageOf(error);
-    if (reason === last) return;
-    last = reason;
-    const next = hasReason(error, "Forbidden")
-      ? "all runs start, but not in the order of their PriorityClass. Set the chart's value rbac.priorityClasses=true, or grant list on priorityclasses"
-      : "all runs start, in the order of the classes that were read before";
-    log.warn("PriorityClasses not read", { event: "PriorityTrouble", reason, next });
+/** A request that is repeated at least each minute has worked in between if it has not failed for this long, ms. */
+const RECOVERED_MS = 180_000;
+
+/** Logs the failure of a periodic request when it begins or its reason changes, and not while it lasts. */
+export function createLastingTrouble(
+  event: string,
+  log: Logger,
+  clock: Pick<Clock, "monotonic"> = systemClock,
+): (what: string, error: unknown, next?: string) => void {
+  let last = { what: "", reason: "", at: -Infinity };
+  return (what, error, next) => {
+    const [reason, at] = [messageOf(error), clock.monotonic()];
+    const lasts = what === last.what && reason === last.reason && at - last.at < RECOVERED_MS;
+    last = { what, reason, at };
+    if (!lasts) log.warn(what, { event, reason, ...(next !== undefined && { next }) });
   };
 }
 

@@ -1,7 +1,10 @@
 import { expect, it } from "vitest";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import { KubeError } from "../../src/kube/errors.ts";
-import { createReportTrouble } from "../../src/operator/controller-reports.ts";
+import {
+  createLastingTrouble,
+  createReportTrouble,
+} from "../../src/operator/controller-reports.ts";
 import { createObserver, eventsAtLevel } from "../../src/operator/run-reports.ts";
 import { LOG_LEVELS, type Logger, type Metrics } from "../../src/telemetry/index.ts";
 import { aLockedCronJob } from "../../tools/samples/objects.ts";
@@ -67,4 +70,13 @@ it("statuses that are not written are told once in ten seconds, with how many we
     { event: "ReportTrouble", key: "team/0", error: "away", next: "retrying" },
     { event: "ReportTrouble", key: "team/10000", error: "away", others: 2, next: "retrying" },
   ]);
+});
+
+it("a lasting failure is logged once, and again when its reason changes or it returns", () => {
+  const logged: number[] = [];
+  let minute = 0;
+  const log = { warn: () => logged.push(minute) } as unknown as Logger;
+  const report = createLastingTrouble("PriorityTrouble", log, { monotonic: () => minute * 60_000 });
+  for (minute of [0, 1, 2, 3, 4, 5, 6, 10, 11]) report("not read", minute < 5 ? "away" : "refused");
+  expect(logged).toEqual([0, 5, 10]);
 });
