@@ -2,8 +2,8 @@
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { readKept } from "../../client/records.ts";
 import type { Action } from "../../client/view/actions.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
-import { API_EVICTION, podsOfJob } from "../../domain/job/pods.ts";
+import { runsOfLines, wasEvicted } from "../../domain/history/past-run.ts";
+import { podsOfJob } from "../../domain/job/pods.ts";
 import { historyIn } from "../../kube/history.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 
@@ -18,7 +18,7 @@ export async function whyLogIsLost(
   // The status must also work for people who may not read the History.
   const kept = await readKept(client, object, historyIn).catch(() => undefined);
   if (kept?.logs.some((log) => log.job === job && log.container !== "")) return undefined;
-  return runsOfLines(kept?.runs).some((run) => run.job === job && run.exitReason === API_EVICTION)
+  return wasEvicted(runsOfLines(kept?.runs), job)
     ? "it was deleted with the evicted pod."
     : undefined;
 }

@@ -7,9 +7,8 @@ import { needsLookup, runNamed } from "../../../client/time/run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
 import type { FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
-import { API_EVICTION } from "../../../domain/job/pods.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
-import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
+import { runsOfLines, wasEvicted, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
 import { isRun, type Seen } from "../../../client/view/runs.ts";
 import { pendingRuns } from "../../../client/view/awaited.ts";
@@ -271,7 +270,7 @@ async function recordedEnd(
     await io.out(`${log.text}\n`);
     return 0;
   }
-  const isEvicted = past.some((one) => one.job === job && one.exitReason === API_EVICTION);
+  const isEvicted = wasEvicted(past, job);
   for (const line of whyNotKept({ ...run, logs, isEvicted })) io.error(`${line}\n`);
   return 1;
 }
