@@ -53,7 +53,7 @@ interface SeenPod extends KubeObject {
 }
 
 /** Of all namespaces together. A forgotten pod still exists, or its Job has its end. */
-const MOST_PODS = 5_000;
+export const MOST_PODS = 5_000;
 /** The end of a run waits for so many replays, and so also for a late watch and for the other replicas. */
 const REPLAYS = 3;
 const REPLAY_PAUSE_MS = 1_000;
