@@ -69,7 +69,7 @@ it("shows a change of the cluster without being loaded again", async () => {
   const { metadata } = await site.admin.create(resources.lockedCronJobs, objectOfSample(added));
   await rowOf(page, "added").getByRole("gridcell", { name: "Planned" }).waitFor();
   await site.command("suspend", "added", "--namespace", SPACE);
-  await rowOf(page, "added").getByText("Suspended").waitFor();
+  await rowOf(page, "added").getByText("Suspended", { exact: true }).waitFor();
   await site.admin.delete(resources.lockedCronJobs, metadata);
   await rowOf(page, "added").waitFor({ state: "detached" });
   expect(await rowOf(page, "nightly").count()).toBe(1);
