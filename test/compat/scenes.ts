@@ -52,6 +52,9 @@ export function manifestOf(name: string, spec = {}, job = {}, container = {}): M
 const SHORT = { completions: 0, parallelism: 0 };
 const OFTEN = "*/5 * * * * *";
 const TWO_TIMES_MS = 11_000;
+/** Enough for a command beside all other scenes. The queue of `carried` overflows after 100 s. */
+const SKIP_AHEAD_MS = 50_000;
+const EACH_YEAR = { schedule: "@yearly", timeZone: "UTC", concurrencyPolicy: "Queue" };
 const DAY = 86_400;
 const DB = { mutexes: ["db"], waitSeconds: 3_600 };
 const POOL = { semaphores: [{ name: "pool", slots: 2 }] };
@@ -377,10 +380,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "open-times": {
     needs: "openTimes",
     async play(s) {
-      await s.create(
-        { schedule: "@yearly", timeZone: "UTC", concurrencyPolicy: "Queue" },
-        { backoffLimit: 0 },
-      );
+      await s.create(EACH_YEAR, { backoffLimit: 0 });
       await s.ledgerHas('"anchor"');
       await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
       await s.failPod();
@@ -402,6 +402,72 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas(STARTED);
       await s.edit({ suspend: true });
       await s.ledgerHas(',3"');
+    },
+  },
+  // Of three failed years, one is given up, one runs again, and one waits for its retry.
+  "retry-all": {
+    needs: "openTimes",
+    async play(s) {
+      await s.create(EACH_YEAR, { backoffLimit: 0 });
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", "--from=2023-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      for (let year = 2023; year <= 2025; year++) await s.failPod();
+      await s.ledgerHas('"consecutiveFailures":3');
+      await s.command("skip", "--run=2023-01-01T00:00:00Z", "--note=written off");
+      await s.command("retry", "--all");
+      await s.ledgerHas(STARTED);
+    },
+  },
+  // The request has more times than are fixed at once.
+  "long-request": {
+    needs: "acceptedTime",
+    async play(s) {
+      await s.create({ schedule: "@hourly", notAfter: "2025-01-01T00:00:00Z" });
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2024-02-29T23:00:00Z");
+      await s.ledgerHas(STARTED);
+    },
+  },
+  // The schedule has reached a skipped time, and no run has got its period yet.
+  "passed-on": {
+    needs: "openTimes",
+    async play(s) {
+      const soon = new Date(Date.now() + SKIP_AHEAD_MS);
+      const schedule = `${soon.getUTCSeconds()} ${soon.getUTCMinutes()} ${soon.getUTCHours()} * * *`;
+      await s.create({ schedule, timeZone: "UTC", concurrencyPolicy: "Queue" });
+      await s.ledgerHas('"anchor"');
+      await s.command("skip", "--next", "--note=stocktaking");
+      await s.ledgerHas('"passedOn"');
+    },
+  },
+  // The edit moves today's run from the evening to a time that is over.
+  "date-dropped": {
+    needs: "openTimes",
+    async play(s) {
+      await s.create({ schedule: "59 23 * * *", concurrencyPolicy: "Queue" });
+      await s.ledgerHas('"anchor"');
+      await s.edit({ schedule: "0 0 * * *" });
+      await s.ledgerHas('"editWarning"');
+    },
+  },
+  // The line of the run names who stopped it.
+  stopped: {
+    needs: "openTimes",
+    async play(s) {
+      await s.create({}, { parallelism: 0 });
+      await trigger(s, "a", STARTED);
+      await s.command("stop");
+      await s.ledgerHas('"runs":[]');
+    },
+  },
+  // Two pods fail inside one Job. Releases after 0.3.0 count them in the line of the run.
+  "pod-failures": {
+    async play(s) {
+      await s.create({}, { backoffLimit: 1 });
+      await trigger(s, "a", STARTED);
+      await s.failPod();
+      await s.failPod();
+      await s.ledgerHas('"lastFailure"');
     },
   },
   restored: {
@@ -446,6 +512,18 @@ export const SCENES: Readonly<Record<string, Scene>> = {
         to: "2026-01-01T00:00:00Z",
       });
       await s.ledgerHas('"cursor"');
+      await s.ledgerHas('"is":"over"');
+    },
+  },
+  // The register of the fleet has an open time.
+  "fleet-open": {
+    needs: "openTimes",
+    async play(s) {
+      await s.create({ ...EACH_YEAR, fleet: {} }, { backoffLimit: 0 });
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", "--from=2025-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.failPod();
+      await s.ledgerHas('"ranges"');
       await s.ledgerHas('"is":"over"');
     },
   },

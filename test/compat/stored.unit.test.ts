@@ -56,7 +56,7 @@ it("the recordings have the ledger in each released version", () => {
   const versions = recordings().flatMap((stored) =>
     namesIn(stored).map((name) => open(stored, name).ledger.version),
   );
-  expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4, 5, 6]));
+  expect(versions).toEqual(expect.arrayContaining([1, 2, 3, 4, 5, 6, 7]));
   expect(Math.max(...versions)).toBeLessThanOrEqual(LEDGER_VERSION);
 });
 

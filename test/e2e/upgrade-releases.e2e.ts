@@ -56,6 +56,8 @@ test.each([
   { release: "bd616cb6", tool: "kubectl", by: byKubectl, rollbackStops: false },
   { release: "e8655f6c", tool: "helm", by: byHelm, rollbackStops: false },
   { release: "e8655f6c", tool: "kubectl", by: byKubectl, rollbackStops: false },
+  { release: "f7d0af7b", tool: "helm", by: byHelm, rollbackStops: false },
+  { release: "f7d0af7b", tool: "kubectl", by: byKubectl, rollbackStops: false },
 ])("from $release by $tool, no run is repeated or lost", async ({ release, by, rollbackStops }) => {
   await using old = await otherRelease(log, release);
   await using site = await openSite({ images: [old.image] });

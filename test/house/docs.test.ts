@@ -62,9 +62,9 @@ it("users meet the commit of each release once, in the changelog", () => {
   const found = files
     .filter(({ path: at }) => /\.md$|^(charts|crds|deploy|examples)\//.test(at))
     .flatMap(({ path: at, text }) =>
-      (text.match(/75173a8|d0ec88d|3fed74e7|bd616cb6|e8655f6c/g) ?? []).map(() => at),
+      (text.match(/75173a8|d0ec88d|3fed74e7|bd616cb6|e8655f6c|f7d0af7b/g) ?? []).map(() => at),
     );
-  expect(found).toEqual(Array.from({ length: 5 }, () => "CHANGELOG.md"));
+  expect(found).toEqual(Array.from({ length: 6 }, () => "CHANGELOG.md"));
 });
 
 it("every alert links to its section of the on-call page", () => {
