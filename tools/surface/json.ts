@@ -59,6 +59,7 @@ const RUN: Required<Notice["run"]> = {
   previous: NOON - 60_000,
   requested: { unverifiedUser: "alice", verifiedUser: "alice" },
   stoppedBy: { unverifiedUser: "bob" },
+  podFailures: 2,
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

@@ -34,6 +34,11 @@ export interface PastRun {
   /** Of a manual run, a confirmation or a skip. */
   requested?: Requested;
   stoppedBy?: Requested;
+  /**
+   * The failed pods of its Job, plus the restarts of the program's containers. If pods were removed unseen, there may have been more,
+   * but 0 is certain. Absent: it is not known, as in each line of 0.3.0 and before.
+   */
+  podFailures?: number;
 }
 
 /** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
@@ -135,6 +140,7 @@ export function lineOf(run: PastRun): string {
     period,
     run.stoppedBy ? cellOf(run.stoppedBy) : "",
     run.intervalSeconds ?? "",
+    run.podFailures ?? "",
   ];
   return [
     rfc3339(tick),
@@ -153,7 +159,7 @@ export function lineOf(run: PastRun): string {
   ].join(",");
 }
 
-/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, and the interval. As the query of a URL, a person has no comma and no line break. */
+/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, and the pod failures. As the query of a URL, a person has no comma and no line break. */
 function cellOf({
   unverifiedUser: user,
   verifiedUser,
@@ -197,6 +203,7 @@ export function runOfLine(line: string): PastRun | undefined {
     period,
     stoppedBy,
     interval,
+    podFailures,
   ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
@@ -215,6 +222,7 @@ export function runOfLine(line: string): PastRun | undefined {
       job: job === "" ? undefined : job,
       count: numberIn(count),
       intervalSeconds: numberIn(interval),
+      podFailures: numberIn(podFailures),
       previous: period ? tick - 1000 * Number(period) : undefined,
       requested: requested ? requestedIn(requested) : undefined,
       stoppedBy: stoppedBy ? requestedIn(stoppedBy) : undefined,

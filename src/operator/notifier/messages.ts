@@ -96,6 +96,7 @@ export function cloudEventOf(url: string, cluster: string, notice: Notice): Lett
     requested: _,
     stoppedBy: __,
     intervalSeconds: ___,
+    podFailures: _podFailures,
     ...facts
   } = run;
   const kind = what.toLowerCase();

@@ -39,6 +39,12 @@ describe("a run that is over", () => {
     expect(runOfLine(lineOf(run))).toEqual(run);
   });
 
+  it.each([0, 3])("has %i pod failures in a cell behind the 16 that 0.3.0 reads", (podFailures) => {
+    const line = lineOf({ ...FAILED, podFailures });
+    expect(runOfLine(line)).toEqual({ ...FAILED, podFailures });
+    expect(runOfLine(line.split(",", 16).join())).toEqual(FAILED);
+  });
+
   it("cannot bring another column or line along in its reason", () => {
     const line = lineOf({ ...FAILED, exitReason: "Error,1\n2026" });
     expect(runOfLine(line)?.exitReason).toBe("Error12026");
