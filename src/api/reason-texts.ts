@@ -91,7 +91,7 @@ export const LATE: Rows = {
     "Look at the status of the job that the message names.",
   ],
   UpstreamSkipped: [
-    "A job in `after` with the same times has left out this one, as its own spec says.",
+    "A job in `after` with the same times has left out this one, because of a person, an edit or its own policy. After a policy, a job that needs each time has `UpstreamFailed` instead.",
     "Nothing.",
   ],
 };

@@ -181,6 +181,7 @@ export const Reason = {
   SkipRequested: "SkipRequested",
   DateRepeated: "DateRepeated",
   DateDropped: "DateDropped",
+  SkipVoid: "SkipVoid",
 
   // Restores, and LockedCronJobs that are created again.
   Restored: "Restored",

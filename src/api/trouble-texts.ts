@@ -198,7 +198,11 @@ export const TROUBLE: Rows = {
   ],
   DateDropped: [
     "After an edit of the schedule, a date, a week or a month gets no run. The next run gets its period.",
-    "If it needs its own run, use the `lockedcron backfill` of the message.",
+    "If it needs its own run, use the `lockedcron backfill` of the message. If the message has none, a backfill would do the period twice.",
+  ],
+  SkipVoid: [
+    "A person has skipped a time that the edited schedule lacks, so the skip leaves no run out.",
+    "If a run must still be left out, skip its new time. Remove the old skip with `lockedcron skip --undo`.",
   ],
   RunsAffected: [
     "At a clock change in the next year, some times do not run, or run twice.",

@@ -52,7 +52,7 @@ export interface Basics {
 export type Needs<Part extends keyof Context> = Basics & Pick<Context, Part>;
 
 /** The parts that it takes to write the ledger, to end a run, to send a POST, and to read a schedule. */
-export type Writes = "ledgers" | "marks" | "history" | "withVerifiedUser";
+export type Writes = "ledgers" | "marks" | "history" | "relations" | "withVerifiedUser";
 export type Ends = Writes | "jobs" | "locks" | "mutexes";
 // oxfmt-ignore
 export type Sends = Writes | "jobs" | "owners" | "members" | "attempts" | "extensions" | "withTemplate" | "declaredAt";

@@ -55,7 +55,7 @@ const CONDITIONS = {
   ],
   ScheduleEditSafe: [
     "Never. The condition is absent.",
-    "The last edit of the schedule gives a date two runs, or none. The message names the cure.",
+    "The last edit of the schedule gives a date two runs or none, or has made a skip void. The message says what to do.",
   ],
   CalendarsHealthy: [
     "No calendar runs out soon. Only there if the job has a calendar.",

@@ -11,7 +11,7 @@ import { knownLedger } from "../../client/view/requests.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
 import type { Readable } from "../../client/records.ts";
-import { nameOf, successesOf } from "../../client/view/stage.ts";
+import { nameOf, repeatNotes, repeatsIn } from "../../client/view/stage.ts";
 import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -48,9 +48,10 @@ function factsToApprove(
   const { object, past } = seen;
   const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
-  const successes = later.reduce((sum, stage) => sum + successesOf(stage), repeats.succeeded);
-  if (past !== undefined && successes + repeats.active === 0 && runs <= LARGE_BACKFILL)
-    return undefined;
+  const mayRepeat =
+    repeats.ofNextRun > 0 ||
+    [repeats, ...later.map(repeatsIn)].some((one) => one.succeeded + one.unknown + one.active > 0);
+  if (past !== undefined && !mayRepeat && runs <= LARGE_BACKFILL) return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
   return [
     `${objectKey(object)}: this runs ${timesText(repeats.periods, first, last)}.`,
@@ -60,7 +61,7 @@ function factsToApprove(
     past === undefined ? WITHOUT_HISTORY : repeatText(repeats),
     ...later.map(
       (stage) =>
-        `Then ${nameOf(stage)} runs ${stage.periods.length} of its times, of which ${successesOf(stage)} succeeded before.`,
+        `Then ${nameOf(stage)} runs ${stage.periods.length} of its times: ${repeatNotes(stage).join("; ") || "none succeeded before"}.`,
     ),
     ...(object.status?.openTimes?.count
       ? [`To retry only what is not done: ${commandFor(object.metadata, "retry", "--all")}`]

@@ -2,12 +2,14 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
+import { whyNoRetry } from "../../client/requests/retry.ts";
 import { jobTime } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
+import { actionsText, type Action } from "../../client/view/actions.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
-import { isAccountedFor, periodRows } from "../../client/view/periods.ts";
+import { isAccountedFor, periodRows, type PeriodRow } from "../../client/view/periods.ts";
 import {
   periodEntry,
   periodsCsv,
@@ -15,6 +17,7 @@ import {
   type PeriodEntry,
 } from "../../client/view/proof.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
+import { isRepeatable, openAt } from "../../domain/open-times/list.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
@@ -24,7 +27,17 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
   const local = (time: string | undefined): string =>
     time === undefined ? "-" : (schedule?.timestamp(Date.parse(time)) ?? time);
   return table([
-    ["SCHEDULED", "PERIOD FROM", "STATE", "SUCCESSES", "REASON", "PERSON", "NOTE"],
+    [
+      "SCHEDULED",
+      "PERIOD FROM",
+      "STATE",
+      "SUCCESSES",
+      "REASON",
+      "PERSON",
+      "NOTE",
+      "STARTED",
+      "POD FAILURES",
+    ],
     ...entries.map(
       ({
         scheduled,
@@ -35,6 +48,8 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
         person = "-",
         verified,
         note = "-",
+        started,
+        podFailures = "-",
       }) => [
         local(scheduled),
         local(periodStart),
@@ -43,6 +58,8 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
         reason,
         verified === false ? `${person} (unverified)` : person,
         note,
+        local(started),
+        String(podFailures),
       ],
     ),
   ]);
@@ -55,18 +72,42 @@ export async function showPeriods(
   io: Io,
 ): Promise<ExitCode> {
   const { object, ledger } = records;
-  const entries = periodRows(records, span, io.now()).map(periodEntry);
+  const rows = periodRows(records, span, io.now());
+  const entries = rows.map(periodEntry);
+  const summary = periodsSummary(object, rows, span, io.now());
   if (values.output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
   else if (values.output === "csv") await io.out(periodsCsv(entries));
-  else
-    await io.out(
-      (entries.length > 0 ? periodsTable(object, entries) : "") + periodsSummary(entries),
-    );
-  if (values.output !== undefined) io.error(periodsSummary(entries));
+  else await io.out((entries.length > 0 ? periodsTable(object, entries) : "") + summary);
+  if (values.output !== undefined) io.error(summary);
   const unknown = unknownIn(ledger, span);
   if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
-  return switches.has("check") && (entries.length === 0 || !entries.every(isAccountedFor)) ? 1 : 0;
+  if (!switches.has("check") || (rows.length > 0 && rows.every(isAccountedFor))) return 0;
+  const advice = actionsText(object, proofActions(records, rows, io.now()));
+  if (advice !== "") io.error(`${advice.trimStart()}\n`);
+  return 1;
+}
+
+/** For the open times, and for the oldest row that needs a person's check. */
+function proofActions(records: Records, rows: readonly PeriodRow[], now: number): Action[] {
+  const isRetried = ({ tick, state }: PeriodRow): boolean => {
+    const listed = openAt(records.ledger.openTimes, tick);
+    return listed?.state === state && isRepeatable(listed);
+  };
+  const left = rows.filter(
+    (row) => !isAccountedFor(row) && row.state !== "Active" && row.state !== "Waiting",
+  );
+  const all = left.some(isRetried)
+    ? [{ purpose: "retry all open times", verb: "retry", words: ["--all"] }]
+    : [];
+  const { tick } = left.find((row) => !isRetried(row)) ?? {};
+  if (tick === undefined) return all;
+  const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
+  return [
+    ...all,
+    ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
+    { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
+  ];
 }

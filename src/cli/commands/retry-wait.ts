@@ -3,6 +3,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import { readSeen } from "../../client/cluster.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
+import { notKnownText } from "../../client/requests/retry-coverage.ts";
 import { actionsText } from "../../client/view/actions.ts";
 import type { Records, Span } from "../../client/view/may-have-run.ts";
 import { giveUpActions, openText } from "../../client/view/open-times.ts";
@@ -55,9 +56,10 @@ async function untilIdle(
 export async function awaitOpenTimes(
   named: Cluster & Named,
   selection: Selection,
+  span: Span,
   io: Io,
 ): Promise<ExitCode> {
-  const { object, ledger } = await untilIdle(named, io, (owner, newest) => {
+  const records = await untilIdle(named, io, (owner, newest) => {
     const open = { ranges: selectedIn(newest, selection) };
     const requested = (newest.requests ?? [])
       .filter(isOpenRequest)
@@ -67,20 +69,24 @@ export async function awaitOpenTimes(
       [...workUnderWay(newest), ...requested].some(({ tick }) => openAt(open, tick))
     );
   });
+  const { ledger } = records;
   const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
-  return tellResult(object, ledger, left, io);
+  return tellResult(records, span, left, io);
 }
 
-async function tellResult(
-  object: LockedCronJob,
-  { openTimes, decisions }: Ledger,
-  left: number,
-  io: Io,
-): Promise<ExitCode> {
+async function tellResult(records: Records, span: Span, left: number, io: Io): Promise<ExitCode> {
+  const {
+    object,
+    ledger: { openTimes, decisions },
+  } = records;
   const { name } = object.metadata;
   if (left > 0)
     io.error(
       `${name}: ${openText(left)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(openTimes, decisions))}\n`,
+    );
+  else if (notKnownText(records, span) !== undefined)
+    await io.out(
+      `${name}: none of these times is open now, but the result of some is not known. ${toListPeriods(object)}\n`,
     );
   else await io.out(`${name}: done. None of these times is open now.\n`);
   return left > 0 ? 1 : 0;
@@ -118,7 +124,10 @@ export async function awaitFollowers(
         (isOfRequest(ledger, tick, newestRequest) || (listed && from <= tick && tick <= to)),
     );
     const { remaining = 0 } = findRequest(ledger, shared.at(-1)?.id ?? "") ?? {};
-    if ((await tellResult(object, ledger, left.length || remaining, io)) !== 0) return 1;
+    if (
+      (await tellResult({ object, ledger, past }, { from, to }, left.length || remaining, io)) !== 0
+    )
+      return 1;
   }
   return 0;
 }

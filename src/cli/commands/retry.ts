@@ -111,7 +111,7 @@ async function retryAll(
     () => recordsOf(named),
     (records) => ({ ...retryAllRequested(records, wanted, io.now()), object: records.object }),
   );
-  const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, io) : 0;
+  const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, span, io) : 0;
   if (code !== 0) return code;
   if (call.switches.has("wait") && wanted.hasDownstream)
     return awaitFollowers(named, wanted.runs ? selection : span, io);

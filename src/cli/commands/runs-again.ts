@@ -22,7 +22,7 @@ import { carryOut } from "../cluster/write.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import type { Approval } from "./backfill-approval.ts";
 import { recordsOf } from "./history.ts";
-import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
+import { isChosenWithoutCalendar, nameOf, repeatNotes } from "../../client/view/stage.ts";
 
 export const PLAN_FLAGS: readonly Flag[] = [
   {
@@ -138,10 +138,9 @@ function planText(stages: readonly Stage[], now: number): string {
       upstream,
     } = stage;
     const times = periods.map(({ tick }) => tick);
-    const repeated = successesOf(stage);
     const ends = [...new Set([...times.slice(0, 1), ...times.slice(-1)])];
     const notes = [
-      repeated > 0 && `${repeated} succeeded before`,
+      ...repeatNotes(stage),
       times.length >= MANY_TIMES && "later ones are not counted",
       isStopped(object, ledger, now) && "runs although it is suspended",
       hasCalendar(object) && "a calendar may exclude some",

@@ -3,15 +3,17 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { hasStarted, passesPeriodOn, type PastRun } from "../../domain/history/past-run.ts";
-import { listTimes } from "../../domain/ledger/backlog.ts";
+import { backlogOf, listTimes } from "../../domain/ledger/backlog.ts";
+import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
-import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
+import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
+import { overlaps, spanOf } from "../../domain/periods/span.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
-import { mayBeSkipped, spans, successCheck } from "../../domain/requests/succeeded.ts";
+import { mayBeSkipped } from "../../domain/requests/succeeded.ts";
 import type { Readable } from "../records.ts";
 import { jobTime, spanIn } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
@@ -110,12 +112,10 @@ export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): bo
 export const WITHOUT_HISTORY =
   "Whether these periods have succeeded before is not known without the history.";
 
-export interface Repeats {
+export interface Repeats extends RepeatCounts {
   periods: number;
-  /** So many of them have succeeded before, also under an older schedule. */
-  succeeded: number;
-  /** So many have a run that may still succeed. */
-  active: number;
+  /** So many of them share hours with the next scheduled run, as after an edit to a shorter interval. */
+  ofNextRun: number;
   /** The scheduled times at both ends, and where the first period begins, ms. */
   first: number;
   last: number;
@@ -123,45 +123,74 @@ export interface Repeats {
 }
 
 /** Of the newest periods, as far as they are counted. */
-export function repeatsOf({ object, ledger, past }: Records, asked: AskedBackfill): Repeats {
-  const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
-  const schedule = timesOfAsked(asked, facts.schedule);
+export function repeatsOf(
+  { object, ledger: stored, past }: Records,
+  asked: AskedBackfill,
+): Repeats {
+  const written = scheduleOf(object);
+  const schedule = timesOfAsked(asked, written);
   const first =
     schedule.lastFire(asked.from - 1, asked.to, MANY_TIMES - 1) ?? schedule.next(asked.from - 1);
-  const periods = adjacentPeriods(listTimes(schedule, first, { to: asked.to }), (tick) =>
-    previousTime(facts, tick),
+  const times = listTimes(schedule, first, { to: asked.to });
+  const ledger = withDroppedTime(
+    stored,
+    times.map((tick) => ({ tick })),
   );
+  const facts = { owner: object, ledger, past, schedule: written };
+  const periods = adjacentPeriods(times, (tick) => previousTime(facts, tick));
   const oldest = schedule.next(asked.from - 1) ?? asked.from;
-  const active = new Set(runsAtWork(ledger).map(({ tick }) => tick));
-  const work = workUnderWay(ledger);
-  // The operator lets a backfill of a skipped time repeat no try that is still to start.
-  const isSkipped = (time: number): boolean =>
-    past.some((run) => run.tick === time && passesPeriodOn(run)) && mayBeSkipped(ledger, time);
-  const isInLaterRun = (time: number): boolean =>
-    work.some((one) => spans(one, time) && ("runId" in one || !isSkipped(time)));
+  const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
+  // The backfill takes the place of a try of the same time. That of a skipped time waits for the try that has its period.
+  const retries = (ledger.retries ?? []).filter((retry) =>
+    periods.some(
+      ({ tick, previous }) =>
+        tick !== retry.tick &&
+        !(skipped.has(tick) && mayBeSkipped(ledger, tick)) &&
+        overlaps(spanOf(retry), spanOf({ tick, previous })),
+    ),
+  );
+  const backlog = backlogOf(ledger, written);
+  const next = backlog.schedule.next(backlog.from);
+  const nextBegin = (next === null ? undefined : previousTime(facts, next)) ?? Infinity;
   return {
+    ...countRepeats({ ...facts, ledger: { ...ledger, retries } }, periods),
     first: oldest,
     begin: previousTime(facts, oldest),
-    active: periods.filter(({ tick }) => active.has(tick) || isInLaterRun(tick)).length,
     last: periods.at(-1)?.tick ?? asked.to,
     periods: periods.length,
-    succeeded: periods.filter(successCheck(object, past)).length,
+    ofNextRun: times.filter((tick) => nextBegin < tick && tick < (next ?? 0) && !skipped.has(tick))
+      .length,
   };
 }
 
 export function repeatText(repeats: Repeats): string {
-  const { periods, active } = repeats;
-  if (active === 0) return successText(repeats);
-  return `${successText(repeats)} A run of ${periods === 1 ? "it" : `${active} of them`} is active now, and may be repeated even if it succeeds.`;
+  const { periods, succeeded, unknown, active, ofNextRun } = repeats;
+  const some = (count: number): string => (periods === 1 ? "it" : `${count} of them`);
+  const which =
+    periods === 1
+      ? "this period has"
+      : `${unknown} of these periods ${unknown === 1 ? "has" : "have"}`;
+  return [
+    (succeeded > 0 || unknown === 0) && successText(repeats),
+    unknown > 0 && `Whether ${which} been done is not known, so check your own data.`,
+    active > 0 &&
+      `A run of ${some(active)} is active now, and may be repeated even if it succeeds.`,
+    ofNextRun > 0 &&
+      `The period of the next scheduled run overlaps ${some(ofNextRun)}, so that work runs again then.`,
+  ]
+    .filter(Boolean)
+    .join(" ");
 }
 
-function successText({ periods, succeeded }: Repeats): string {
+function successText({ periods, succeeded, partly }: Repeats): string {
   if (succeeded === 0)
     return `The history has no success of ${periods === 1 ? "this period" : "these periods"}.`;
-  if (periods === 1) return "This period has succeeded before, and runs again.";
+  if (periods === 1)
+    return `${partly > 0 ? "A part of this" : "This"} period has succeeded before, and runs again.`;
   const verbs =
     succeeded === 1 ? "has succeeded before, and runs" : "have succeeded before, and run";
-  return `${succeeded} of these ${periods}${periods < MANY_TIMES ? "" : " or more"} periods ${verbs} again.`;
+  const part = partly > 0 ? ` Of ${partly}, only a part has succeeded.` : "";
+  return `${succeeded} of these ${periods}${periods < MANY_TIMES ? "" : " or more"} periods ${verbs} again.${part}`;
 }
 
 /** The first scheduled time of the range. */

@@ -4,6 +4,7 @@ import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
+import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
@@ -20,7 +21,8 @@ import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import { movedInNote } from "../time/run.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
-import { periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
+import { isAccountedFor, periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
+import { isLeftToLaterRun } from "../view/periods/row.ts";
 import { knownLedger, lacksQueue } from "../view/requests.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
@@ -36,7 +38,7 @@ export interface Word extends SpanTexts {
 export function resolutionBody(
   { object, ledger }: Records,
   { id, note }: Word,
-  what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted">,
+  what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted" | "previous">,
   now: number,
 ): NonNullable<Change["body"]> {
   if (lacksQueue(object)) throw new Refusal(`${OLDER}, and cannot record this. Upgrade it`);
@@ -65,7 +67,12 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
   if (word.run === undefined) return spanClosed(records, action, word, now);
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run);
-  const [{ state, line }, time] = [periodRowAt(records, tick, now), jobTime(object, tick)];
+  const row = periodRowAt(records, tick, now);
+  const { state, line, previous } = row;
+  const time = jobTime(object, tick);
+  const awaitsLaterRun = state === "Waiting" && isLeftToLaterRun(row);
+  if (awaitsLaterRun && action === "GiveUp" && line && passesPeriodOn(line))
+    return { text: `the time ${time} is skipped already${byText(line.requested)}` };
   if (state === (action === "Confirm" ? "Confirmed" : "Skipped"))
     return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
   if (state === "Active") throw new Refusal(activeText(object, tick));
@@ -75,9 +82,9 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     );
   if (state === "Done" || (state === "Repeated" && action === "GiveUp"))
     throw new Refusal(
-      `the run of ${time} has succeeded, as Job ${line?.job}, so it is not open. ${toListPeriods(object)}`,
+      `the run of ${time} has succeeded${line?.job ? `, as Job ${line.job}` : " under another time"}, so it is not open. ${toListPeriods(object)}`,
     );
-  if (state === "PassedOn" || (line && passesPeriodOn(line)))
+  if (awaitsLaterRun || (isLeftToLaterRun(row) && isAccountedFor(row)))
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
@@ -86,19 +93,21 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     line === undefined && tick < created
       ? `\nCheck the date: that time was not open, because the job exists only since ${jobTime(object, created)}.`
       : "";
+  const period =
+    previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
-    text: TEXTS[action](`the time ${time}`) + early,
-    body: resolutionBody(records, word, { action, ...oneTime(ledger, tick) }, now),
+    text: TEXTS[action](`the time ${time}`) + period + early,
+    body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
   };
 }
 
 export const oneTime = (
   { openTimes }: Ledger,
-  tick: number,
-): Pick<Resolution, "from" | "to" | "isUnlisted"> => ({
+  { tick, previous }: RunPeriod,
+): Pick<Resolution, "from" | "to" | "isUnlisted" | "previous"> => ({
   from: tick,
   to: tick,
-  ...(openAt(openTimes, tick) === undefined && { isUnlisted: true }),
+  ...(openAt(openTimes, tick) === undefined && { isUnlisted: true, ...present({ previous }) }),
 });
 
 export const byText = ({ unverifiedUser: user, note }: Requested = {}): string =>

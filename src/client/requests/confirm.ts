@@ -66,12 +66,7 @@ export function confirmRequested(records: Records, word: Word, now: number): Cha
       text: note === undefined ? text : `${text}\nThe note is not stored for this run.`,
       body: { annotations, isExact: true },
     };
-  const signed = resolutionBody(
-    records,
-    word,
-    { action: "Confirm", ...oneTime(ledger, tick) },
-    now,
-  );
+  const signed = resolutionBody(records, word, { action: "Confirm", ...oneTime(ledger, run) }, now);
   return { text, body: { annotations: { ...annotations, ...signed.annotations }, isExact: true } };
 }
 

@@ -10,7 +10,7 @@ import {
   MAX_LISTED_TIMES,
   openAt,
 } from "../../domain/open-times/list.ts";
-import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
@@ -21,9 +21,11 @@ import { actionsText } from "../view/actions.ts";
 import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { choicesAt, rangesText, requireList, unknownTimesText } from "../view/open-times.ts";
-import { periodRowAt, timeNamed } from "../view/periods.ts";
+import { findPeriodRow, periodRowAt, timeNamed } from "../view/periods.ts";
+import { missingText } from "../view/proof.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
+import { notKnownText, repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
 import type { Retry } from "./retry.ts";
 
 /** They have to fit into one annotation. */
@@ -42,7 +44,8 @@ export interface RetriedAll extends RunsChange {
 }
 
 /** @throws Refusal if the job keeps no list, or if the list says nothing of a named time */
-export function retryAllRequested(records: Records, wanted: RetryAll, now: number): RetriedAll {
+export function retryAllRequested(stored: Records, wanted: RetryAll, now: number): RetriedAll {
+  const records = withCheckedOpenTimes(stored);
   const [{ object, ledger }, { id, runs, hasDownstream, isUnfinished }] = [records, wanted];
   refuseStuck(object);
   const list = requireList(records);
@@ -65,7 +68,8 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
     ...(times ?? [])
       .filter((tick) => !openAt(list, tick))
       .map((tick) => notOpenText(records, tick, now)),
-    ...leftOut(records, selection, periods.length),
+    ...leftOut(records, selection, periods.length, now),
+    times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
   const [first, last] = [periods[0]?.tick, periods.at(-1)?.tick];
@@ -78,12 +82,9 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
         ...notes,
       ].join("\n"),
     };
-  const outcomes = outcomesOf({ owner: object, past: records.past });
-  const repeated = periods.filter(({ tick }) => outcomes.get(tick)?.successes).length;
   const text = [
     `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
-    repeated > 0 &&
-      `${repeated} of them had succeeded, and opened again because a requested repetition did not.`,
+    ...repeatWarning(records, periods),
     ...notes,
     waitsForTurn(object),
   ];
@@ -105,6 +106,8 @@ export function retryAllRequested(records: Records, wanted: RetryAll, now: numbe
 
 function notOpenText(records: Records, tick: number, now: number): string {
   const [{ object }, row] = [records, periodRowAt(records, tick, now)];
+  if (row.state === "Unknown")
+    return `${jobTime(object, tick)} is not open, and whether it is done is not known.`;
   if (!isOpenState(row.state))
     return `${jobTime(object, tick)} is not open. Its state is ${row.state}.`;
   throw new Refusal(
@@ -121,7 +124,8 @@ export function unknownIn(
 }
 
 /** The selected times that the request does not have, and why. */
-function leftOut({ object, ledger }: Records, selection: Selection, requested: number): string[] {
+function leftOut(records: Records, selection: Selection, requested: number, now: number): string[] {
+  const { object, ledger } = records;
   const ranges = selectedIn(ledger, selection);
   const idle = periodsToRetry(object, ledger, { ...selection, unfinished: true });
   const doubts = idle
@@ -131,6 +135,8 @@ function leftOut({ object, ledger }: Records, selection: Selection, requested: n
     countOf(ranges) - countOf(doubts) - requested,
     unknownIn(ledger, selection),
   ];
+  const row = doubts[0] && findPeriodRow(records, doubts[0].first, now);
+  const next = (row && missingText(object, row)) ?? "Check the results.";
   const why =
     requested < MAX_LISTED_TIMES
       ? "a run or a request is under way"
@@ -138,7 +144,7 @@ function leftOut({ object, ledger }: Records, selection: Selection, requested: n
   return [
     rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
     doubts[0] &&
-      `Left out, because the work may be done: ${rangesText(object, doubts)}. Check the results.${actionsText(object, choicesAt(doubts[0]))}`,
+      `Left out, because the work may be done: ${rangesText(object, doubts)}. ${next}${actionsText(object, choicesAt(doubts[0]))}`,
     unknown && unknownTimesText(object, unknown),
   ].filter((text) => typeof text === "string");
 }

@@ -10,7 +10,7 @@ import {
   passesPeriodOn,
   type PastRun,
 } from "../../domain/history/past-run.ts";
-import { isRepeatable } from "../../domain/open-times/list.ts";
+import { isRepeatable, type OpenRange } from "../../domain/open-times/list.ts";
 import {
   isDone,
   isOpenState,
@@ -22,7 +22,9 @@ import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
-import { toListPeriods } from "../view/periods.ts";
+import { isAccountedFor, toListPeriods } from "../view/periods.ts";
+import { isLeftToLaterRun, type PeriodRow } from "../view/periods/row.ts";
+import { missingText } from "../view/proof.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
@@ -109,6 +111,31 @@ export function refuseDone(
     refuse(`${time} is not open any more, although the history${here(object)} lacks its repair`);
 }
 
+export function refuseInDoubt(
+  records: Records,
+  open: Pick<OpenRange, "first" | "job">,
+  row: PeriodRow | undefined,
+): never {
+  const { object } = records;
+  refuseRestored(records, open.first);
+  const next = (row && missingText(object, row)) ?? "Check its results.";
+  throw new Refusal(
+    `a run may have done the work of ${shownJobTime(object, open.first)}. ${next}${actionsText(object, choicesAt(open))}`,
+  );
+}
+
+/** A retry does no instant twice, also if the run that has done it had another scheduled time. */
+export function refuseCovered(records: Records, row: PeriodRow, isChecked: boolean): void {
+  const { object } = records;
+  const { tick, state } = row;
+  const time = shownJobTime(object, tick);
+  if (state === "InDoubt" && !isChecked) refuseInDoubt(records, { first: tick }, row);
+  if (isLeftToLaterRun(row) && (state === "Waiting" || isAccountedFor(row)))
+    throw new Refusal(`the period of ${time} belongs to the next run. ${toListPeriods(object)}`);
+  if (state === "Done" || state === "Repeated" || state === "Confirmed")
+    throw new Refusal(`other runs have done the whole period of ${time}. ${toListPeriods(object)}`);
+}
+
 /** Without the list of open times, the history and the schedule have to show that the time needs a run. */
 export function refuseUnlisted(
   records: Records,
@@ -124,8 +151,7 @@ export function refuseUnlisted(
       `an edit removed ${shownJobTime(object, tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
     );
   }
-  // With `All`, each time has its own work, which no later run does.
-  if (isRemoved && !(catchUpOf(object.spec) === "All" && keepsTime(object, same))) {
+  if (isRemoved && !keepsTime(object, same)) {
     throw new Refusal(
       `${shownJobTime(object, tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );

@@ -18,22 +18,23 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
-import { choicesAt } from "../view/open-times.ts";
-import { outcomeIn } from "../view/periods.ts";
+import { findPeriodRow, outcomeIn } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal, refusalOf } from "../../domain/manual/change.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
-import { actionsText } from "../view/actions.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
+import { repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
 import {
   backfillOfTime,
   isBroken,
   refuseActive,
+  refuseCovered,
   refuseDone,
   refuseDoubt,
+  refuseInDoubt,
   refuseRestored,
   refuseTriggered,
   refuseUnlisted,
@@ -46,7 +47,7 @@ export interface Retry {
   run?: string | undefined;
   /** That run may have finished, and a person has found that it has not. */
   isUnfinished?: boolean;
-  /** `--downstream`: the jobs after it count only the newest run of a time, so a repetition without success may run again. */
+  /** `--downstream`: the jobs after it count only the newest run of a time, so an outdated time may run again. */
   hasDownstream?: boolean;
 }
 
@@ -61,13 +62,14 @@ export interface Retried extends RunsChange {
 
 /** @throws Refusal when the time could run twice by accident, or would not start */
 export function retryRequested(
-  records: Records,
+  stored: Records,
   { id, run: wanted, isUnfinished, hasDownstream }: Retry,
   now: number,
 ): Retried {
+  const records = withCheckedOpenTimes(stored);
   const { object } = records;
   refuseStuck(object);
-  const runs = runsIn(records, parseInstant(wanted ?? ""));
+  const runs = runsIn(records, parseInstant(wanted ?? ""), now);
   if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
   const run =
     wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted, hasDownstream);
@@ -77,9 +79,10 @@ export function retryRequested(
   const isEnding = same.some(({ outcome }) => outcome === "Ending");
   const known = outcomeIn(records, tick);
   const listed = isEnding ? undefined : known?.listed;
+  const row = findPeriodRow(records, tick, now);
   const isChecked =
     isUnfinished === true &&
-    (listed ? !isRepeatable(listed) : mayHaveFinished(run)) &&
+    (listed ? !isRepeatable(listed) : mayHaveFinished(run) || row?.state === "InDoubt") &&
     (!hasStarted(run) || run === same.findLast(hasStarted));
   refuseActive(object, same);
   if (known) refuseDone(object, known, same, hasDownstream === true || isChecked);
@@ -100,12 +103,8 @@ export function retryRequested(
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
-  else if (!isRepeatable(listed) && !isChecked) {
-    refuseRestored(records, tick);
-    throw new Refusal(
-      `a run may have done the work of ${shownJobTime(object, tick)}. Check its results.${actionsText(object, choicesAt(listed))}`,
-    );
-  }
+  else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
+  if (row && !listed) refuseCovered(records, row, isChecked);
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
   const isBeside = object.spec.concurrencyPolicy === "Allow" && !isEnding;
   const from = fromFor(object, tick);
@@ -117,6 +116,7 @@ export function retryRequested(
     ...(waitingTries(records).some((one) => one.tick === tick)
       ? ["It takes the place of the next try of spec.retry."]
       : []),
+    ...repeatWarning(records, row ? [row] : []),
     ...notesOn(object, run, now),
   ];
   const text = [done, ...notes].join("\n");
@@ -125,16 +125,19 @@ export function retryRequested(
     ...(hasDownstream && { downstream: true }),
     ...(listed && { onlyOpen: true, ...(isChecked && { unfinished: true }) }),
   };
-  // A run that is being stopped may still succeed.
-  const ending = records.ledger.runs.filter((one) => one.tick === tick && one.ended !== true);
-  const token = Math.min(records.ledger.token, ...ending.map((one) => one.token - 1));
   const change = queueRequested(
     records,
     { id, from, to: tick, policy, retry: true, ...options },
     now,
-    token,
+    tokenBefore(records, tick),
   );
   return { ...change, id, job, tick, text, notes };
+}
+
+/** A run that is being stopped may still succeed, so it counts as newer than the request. */
+function tokenBefore({ ledger }: Records, tick: number): number {
+  const ending = ledger.runs.filter((one) => one.tick === tick && one.ended !== true);
+  return Math.min(ledger.token, ...ending.map((one) => one.token - 1));
 }
 
 /** The operator may refuse a backfill whose times a client cannot know. */
@@ -144,7 +147,7 @@ const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): bool
     undefined;
 
 /** Oldest first. The named time and the newest open one are among them, also if they have no line of their own. */
-function runsIn(records: Records, time: number | null): Run[] {
+function runsIn(records: Records, time: number | null, now: number): Run[] {
   const open = openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
     const startedAt = records.ledger.decisions.findLast(
       (entry) => entry.decision === "Launched" && entry.tick === tick,
@@ -159,10 +162,16 @@ function runsIn(records: Records, time: number | null): Run[] {
   const lacking = [time ?? newestOpen(records) ?? []]
     .flat()
     .filter((tick) => linesOfTimes(records.object, records.past).every((run) => run.tick !== tick))
-    .flatMap((tick) => outcomeIn(records, tick)?.line ?? []);
+    .flatMap((tick) => outcomeIn(records, tick)?.line ?? missedWithOthers(records, tick, now));
   const runs = [...lacking, ...records.past, ...open];
   const triggered = jobsOfTriggers(records.object.metadata.name, runs);
   return runs.map((run) => ({ ...run, isTriggered: triggered.has(run.job ?? "") }));
+}
+
+/** Times that were missed together have one line, at the last of them. */
+function missedWithOthers(records: Records, tick: number, now: number): Run[] {
+  const { line } = findPeriodRow(records, tick, now) ?? {};
+  return line?.count === undefined ? [] : [{ tick, outcome: line.outcome, reason: line.reason }];
 }
 
 const ENDS: Readonly<Record<Run["outcome"], string>> = {

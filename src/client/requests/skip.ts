@@ -7,13 +7,14 @@ import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { queuedResolutions } from "../../domain/manual/queued-request.ts";
 import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
+import { voidSkips } from "../../domain/open-times/skips.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../view/moved.ts";
 import { periodRowAt, timeNamed } from "../view/periods.ts";
 import { openBackfills } from "../view/requests.ts";
-import { hasHiddenTimes } from "../view/runs.ts";
+import { hasHiddenTimes, writtenTimes } from "../view/runs.ts";
 import { byText, closeRequested, resolutionBody, type Word } from "./close.ts";
 import { scheduleOf } from "./manual-runs.ts";
 import { cancelCommand } from "./queue.ts";
@@ -52,6 +53,11 @@ export function unskipRequested(records: Records, word: Word, now: number): Chan
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
   const time = jobTime(object, tick);
+  if (voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick))
+    return {
+      text: `the void skip of ${time} is removed`,
+      body: resolutionBody(records, word, { action: "Unskip", from: tick, to: tick }, now),
+    };
   if (isUndecided(ledger, tick)) {
     if (isPlanned(records, tick))
       return {

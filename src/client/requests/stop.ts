@@ -5,6 +5,9 @@ import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/manual/queued-request.ts";
+import { coverage } from "../../domain/periods/coverage.ts";
+import { wasDone } from "../../domain/periods/repeats.ts";
+import { spanOf } from "../../domain/periods/span.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -38,7 +41,6 @@ import {
 import { commandFor } from "../reader.ts";
 import type { Annotations } from "./manual-runs.ts";
 import { cancelCommand, requestAnnotation } from "./queue.ts";
-import { successCheck } from "../../domain/requests/succeeded.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 
 export interface Stop {
@@ -83,7 +85,12 @@ export function stopRequested(
     const further =
       tick !== undefined && isInDownstream(seen.object, first, tick) ? ["--downstream"] : [];
     const retry = commandFor(seen.object.metadata, "retry", "--run", first, ...further);
-    const hasSucceeded = tick !== undefined && successCheck(seen.object, seen.past ?? [])({ tick });
+    const run = seen.ledger?.runs.find(({ jobName }) => jobName === first);
+    const hasSucceeded =
+      tick !== undefined &&
+      coverage({ owner: seen.object, past: seen.past ?? [] }, spanOf(run ?? { tick })).some(
+        wasDone,
+      );
     const then = hasSucceeded
       ? "Its time has succeeded before."
       : `If its work is still to do: ${retry}`;

@@ -35,7 +35,7 @@ export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]):
   );
 
 /** For an open time whose work may be done. */
-export const choicesAt = ({ first: tick, job }: OpenRange): Action[] =>
+export const choicesAt = ({ first: tick, job }: Pick<OpenRange, "first" | "job">): Action[] =>
   choicesFor(job ?? "", false).map((action) => ({ ...action, job, tick }));
 
 /**

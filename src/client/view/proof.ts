@@ -1,8 +1,15 @@
 /** The periods of a job as they are exported, by `history --periods` and by the page. */
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
+import { jobTime } from "../time/local.ts";
+import type { Span } from "./may-have-run.ts";
+import { dueUpTo, nextScheduledTime } from "./moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./periods.ts";
+import { isLeftToLaterRun } from "./periods/row.ts";
+import { writtenTimes } from "./runs.ts";
 
 export interface PeriodEntry {
   scheduled: string;
@@ -16,6 +23,12 @@ export interface PeriodEntry {
   /** The API server has checked that name. */
   verified?: boolean;
   note?: string;
+  /** When the pods of that Job could start. */
+  started?: string;
+  /** Failed pods and restarts inside that Job. Each may have done a part of the work. Absent if it is not known. */
+  podFailures?: number;
+  /** What the period lacks, if other runs have done a part of it: ISO 8601 intervals, with spaces between them. */
+  missing?: string;
 }
 
 export const PERIOD_COLUMNS = [
@@ -28,9 +41,19 @@ export const PERIOD_COLUMNS = [
   "person",
   "verified",
   "note",
+  "started",
+  "podFailures",
+  "missing",
 ] as const;
 
-export function periodEntry({ tick, previous, state, successes, line }: PeriodRow): PeriodEntry {
+export function periodEntry({
+  tick,
+  previous,
+  state,
+  successes,
+  line,
+  missing,
+}: PeriodRow): PeriodEntry {
   const {
     unverifiedUser: person,
     verifiedUser,
@@ -46,6 +69,10 @@ export function periodEntry({ tick, previous, state, successes, line }: PeriodRo
     person,
     verified: person === undefined ? undefined : verifiedUser !== undefined,
     note,
+    started:
+      line?.job === undefined || line.startedAt === undefined ? undefined : rfc3339(line.startedAt),
+    podFailures: line?.podFailures,
+    missing: missing?.map(({ from, to }) => `${rfc3339(from)}/${rfc3339(to)}`).join(" "),
   });
 }
 
@@ -60,15 +87,60 @@ export function periodsCsv(entries: readonly PeriodEntry[]): string {
   return [PERIOD_COLUMNS, ...rows].map((row) => `${row.join(",")}\n`).join("");
 }
 
-export function periodsSummary(entries: readonly PeriodEntry[]): string {
-  if (entries.length === 0) return "No scheduled time of this span has come.\n";
-  const counts = [...Map.groupBy(entries, ({ state }) => state)].map(
+/** So many runs, rows or spans are named in one sentence. */
+const MOST_NAMED = 5;
+
+function someOf(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED;
+  return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+export const spansText = (object: LockedCronJob, spans: readonly TimeSpan[]): string =>
+  someOf(spans.map(({ from, to }) => `${jobTime(object, from)} to ${jobTime(object, to)}`));
+
+/** undefined unless other runs have done a part of the period. */
+export const missingText = (
+  object: LockedCronJob,
+  { tick, missing }: PeriodRow,
+): string | undefined =>
+  missing &&
+  `Other runs have done a part of the period of ${jobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
+
+/** The span has an end, and a scheduled time may still come before it. */
+export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): boolean {
+  const next = writtenTimes(object)?.next(dueUpTo(object, now)) ?? Infinity;
+  const told = parseTime(nextScheduledTime(object));
+  return to < Infinity && (told > now ? told : next) <= to;
+}
+
+/** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
+export function periodsSummary(
+  object: LockedCronJob,
+  rows: readonly PeriodRow[],
+  span: Span,
+  now: number,
+): string {
+  if (rows.length === 0) return "No scheduled time of this span has come.\n";
+  const counts = [...Map.groupBy(rows, ({ state }) => state)].map(
     ([state, some]) => `${some.length} ${state}`,
   );
-  const left = entries.filter((entry) => !isAccountedFor(entry)).length;
+  const left = rows.filter((row) => !isAccountedFor(row)).length;
   const verdict =
     left === 0
       ? "Each is done once or closed"
       : `${left} ${left === 1 ? "is" : "are"} neither done once nor closed`;
-  return `${entries.length} ${entries.length === 1 ? "period" : "periods"}: ${counts.join(", ")}. ${verdict}.\n`;
+  const periods = merged(rows.filter(({ previous }) => previous !== undefined).map(spanOf));
+  const restarted = rows
+    .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
+    .map(({ line }) => `${line?.job} (${line?.podFailures})`);
+  const lines = [
+    `${rows.length} ${rows.length === 1 ? "period" : "periods"}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
+    periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
+    ...rows.flatMap((row) => missingText(object, row) ?? []).slice(0, MOST_NAMED),
+    rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
+      "A time that was skipped or dropped by an edit waits until the run that gets its period has succeeded.",
+    restarted.length > 0 &&
+      `Pods have failed or restarted inside these Jobs, so their program may have run more than once: ${someOf([...new Set(restarted)])}.`,
+  ];
+  return lines.filter(Boolean).join("\n") + "\n";
 }

@@ -1,13 +1,24 @@
 /** What the command line and the page tell of one job in the plan of `--downstream`. */
-import { successCheck } from "../../domain/requests/succeeded.ts";
+import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import type { Stage } from "../requests/downstream.ts";
 import { hasHiddenMoves } from "./moved.ts";
+import { periodRecordsOf } from "./periods/row.ts";
 
 export const nameOf = ({ records }: Stage): string => records.object.metadata.name;
 
-/** How many of its times have a success that the new runs repeat. */
-export const successesOf = ({ records: { object, past }, periods }: Stage): number =>
-  periods.filter(successCheck(object, past)).length;
+/** What its new runs would do twice. */
+export const repeatsIn = ({ records, periods }: Stage): RepeatCounts =>
+  countRepeats(periodRecordsOf(records), periods);
+
+/** Such as `2 succeeded before`. Empty if the new runs surely repeat nothing. */
+export function repeatNotes(stage: Stage): string[] {
+  const { succeeded, unknown, active } = repeatsIn(stage);
+  return [
+    succeeded > 0 && `${succeeded} succeeded before`,
+    unknown > 0 && `success of ${unknown} not known`,
+    active > 0 && `${active} active, and may be repeated`,
+  ].filter((note) => note !== false);
+}
 
 /** Which of its times depend on the earlier stages follows from a calendar that only the operator reads. */
 export const isChosenWithoutCalendar = ({ records: { object }, upstream }: Stage): boolean =>

@@ -4,7 +4,7 @@ import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
 import { isBatch, isResolution, newIn, runsOfLines } from "../../domain/history/past-run.ts";
 import { withMissedInterval } from "../../domain/ledger/period.ts";
-import { withOpenTimes } from "../../domain/open-times/record.ts";
+import { needsOlderLines, withOpenTimes } from "../../domain/open-times/record.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
@@ -35,10 +35,15 @@ export async function writeLedger<S extends StepInput>(
   const stop = stopIn(before, wanted);
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
+  // Without the History, a time stays open or in doubt. The end of a run must not wait for it.
+  const past = needsOlderLines(before, named)
+    ? await context.relations?.readPast(input.key, before).catch(() => undefined)
+    : undefined;
   const ledger = withOpenTimes(withMissedInterval(named, before, schedule), {
     owner,
     before,
     schedule,
+    past,
     now: context.correctedClock.now(),
   });
   try {
@@ -99,8 +104,9 @@ export function reportPast(
 export function awaitHistory(
   context: Needs<"history">,
   { key, ledger: { past } }: StepInput,
+  lines = 1,
 ): StepResult | undefined {
-  const beginsBatch = past !== undefined && isBatch(past, { ...past, count: past.count + 1 });
+  const beginsBatch = past !== undefined && isBatch(past, { ...past, count: past.count + lines });
   return beginsBatch && context.history.flush(key)
     ? againIn(context, 50, "the History is behind")
     : undefined;

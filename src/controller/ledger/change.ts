@@ -3,8 +3,9 @@ import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/name
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
+import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import { skipBehind } from "../../domain/gates/skips.ts";
-import { anchorAt, backlogOf, carryOver, hasTime, type Edit } from "../../domain/ledger/backlog.ts";
+import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
 import { withEndIfExhausted, withOpenState } from "../../domain/ledger/backfill-end.ts";
 import { present } from "../../base/present.ts";
 import { remember } from "../../domain/ledger/claim.ts";
@@ -24,6 +25,7 @@ import {
 } from "../../domain/ledger/ledger.ts";
 import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import { withList } from "../../domain/open-times/list.ts";
+import { voidSkips, voidSkipText } from "../../domain/open-times/skips.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -39,7 +41,7 @@ import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
 import { previousTime, withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
-import { endsPeriod, type PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/history/past-run.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -76,7 +78,8 @@ export async function rebase(
       : warned;
   const outcome = catchesUp ? "rebased" : "runs count from now on";
   const done = (): StepResult => {
-    warnOfEdit(context, owner, next, calendar.schedule);
+    const lastTick = Math.max(next.lastTick, dropped?.last ?? 0);
+    warnOfEdit(context, owner, { ...next, lastTick }, calendar.schedule);
     return decideAgain(outcome);
   };
   if (dropped === undefined) return (await writeLedger(context, input, next)).lost ?? done();
@@ -97,18 +100,12 @@ export async function rebase(
   return (await writeMissed(context, input, next, missed, decided)) ?? done();
 }
 
-function warnOfEdit(
-  context: Basics,
-  owner: LockedCronJob,
-  { editWarning, openTimes }: Ledger,
-  edited: Schedule,
-): void {
+function warnOfEdit(context: Basics, owner: LockedCronJob, ledger: Ledger, edited: Schedule): void {
+  const { editWarning } = ledger;
   if (editWarning)
-    warn(context, { owner }, editWarning.reason, editWarningText(owner, editWarning));
-  for (const { tick } of openTimes?.skips ?? []) {
-    const message = `the edited schedule lacks ${rfc3339(tick)}, so its skip leaves no run out`;
-    if (!hasTime(edited, tick)) warn(context, { owner }, EventReason.RequestRefused, message);
-  }
+    warn(context, { owner }, editWarning.reason, editWarningText(owner, ledger, editWarning));
+  for (const skip of voidSkips(ledger, edited))
+    warn(context, { owner }, EventReason.RequestRefused, voidSkipText(owner, skip));
 }
 
 async function editOf(
@@ -271,8 +268,10 @@ export const recordMiss: Step<"miss", Writes | "jobs" | "relations"> = async (
   if (await isUpstreamNewer(context, input, missed.upstream))
     return decideAgain("the other job has changed");
   const skip = skipBehind(input.ledger, missed, context.relations?.upstreamOf(input.key));
+  // A time that a job before this one has given up gets a second line.
+  const lines = missed.reason === Reason.UpstreamSkipped ? 2 : 1;
   return (
-    awaitHistory(context, input) ??
+    awaitHistory(context, input, lines) ??
     (await writeMissed(context, input, input.ledger, { ...missed, skip })) ??
     decideAgain("missed")
   );
@@ -309,7 +308,7 @@ async function writeMissed(
   const { owner, calendar } = input;
   const missed = miss(ledger, decided, count, entry);
   const keepsPeriod =
-    owner !== undefined && calendar?.ok === true && (skip !== undefined || endsPeriod({ reason }));
+    owner !== undefined && calendar?.ok === true && reason !== Reason.ScheduleChanged;
   const previous = keepsPeriod
     ? previousTime({ owner, ledger: missed, schedule: calendar.schedule }, tick)
     : undefined;
@@ -318,7 +317,12 @@ async function writeMissed(
         withList(missed, { lines: ledger.openTimes?.lines ?? ledger.past?.count ?? 0 }),
         present({ previous, ...skip }),
       )
-    : withMissedPeriod(missed, previous);
+    : withInheritedGiveUp(
+        withMissedPeriod(missed, previous),
+        entry,
+        previous,
+        context.relations?.upstreamOf(input.key),
+      );
   const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
   if (reason !== Reason.Backfill && reason !== Reason.SkipRequested)

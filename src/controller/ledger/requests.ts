@@ -1,11 +1,13 @@
 /** Triggers, backfills and tries that start no run: see domain/decide/requests.ts. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
+import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import type { Upstreams } from "../../domain/after/upstream.ts";
 import { addMissedJob, type Entry, type Ledger } from "../../domain/ledger/ledger.ts";
 import { cursorOf, withDropped, withEnd, withRequest } from "../../domain/ledger/requests-done.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName, type Manual } from "../../domain/manual/manual.ts";
+import { openAt, periodsOf } from "../../domain/open-times/list.ts";
 import { newRequest } from "../../domain/requests/accept.ts";
 import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
@@ -125,6 +127,10 @@ function withoutTime(
     ? cancelRetry(before, name, retry, { ...entry, reason: Reason.RetryCancelled })
     : before;
   const missed = addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+  // An outdated time has a result, which only a person can accept or give up.
+  const listed = openAt(before.openTimes, entry.tick);
+  if (entry.reason === Reason.UpstreamSkipped && listed?.state === "Missed")
+    return withInheritedGiveUp(missed, entry, periodsOf([listed])[0]?.previous, upstream);
   const isLost = request && period && entry.reason !== Reason.UpstreamSkipped;
   return withMissedPeriod(
     isLost ? withOutdated(missed, request, [period], upstream) : missed,

@@ -6,6 +6,7 @@ import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { fixedMove } from "../ledger/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { outcomesOf, type TimeOutcome } from "../open-times/outcome.ts";
+import { withCoveredOutcomes } from "../periods/open-times.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import {
   isManual,
@@ -49,7 +50,8 @@ export function resultsOf(
   past: readonly string[],
 ): Results {
   const recorded = runsOfLines(past);
-  const outcomes = outcomesOf({ owner, ledger, past: recorded });
+  const records = { owner, ledger, past: recorded };
+  const outcomes = withCoveredOutcomes(outcomesOf(records), records);
   const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));
   const scheduled = new Map(
     recorded.filter((run) => isScheduled(owner, run)).map((run) => [run.tick, run]),

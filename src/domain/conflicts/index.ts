@@ -3,6 +3,7 @@
  * reads only specs, so its answer stays the same until an edit. Pure.
  */
 import {
+  inheritedTimeDropped,
   noTimeForUpstream,
   noWaitForTrigger,
   repairWaitCutShort,
@@ -51,6 +52,7 @@ export const CONFLICT_RULES = {
   periodDropped,
   dueBeforeUpstream,
   requiredTimeDropped,
+  inheritedTimeDropped,
   movedTimeDropped,
   weekendRunsMoved,
   movedTimeDelayed,

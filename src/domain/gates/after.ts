@@ -1,7 +1,9 @@
 /** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { isDroppedButNeeded } from "../after/left-out.ts";
 import { earlierJobs, obstaclesOf } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { hasStarted } from "../history/past-run.ts";
@@ -53,8 +55,8 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   if (lost !== undefined) return lost;
   const obstacle = obstacleOf(upstream.jobs, run.tick, run.due, input);
   if (obstacle === undefined) return OPEN;
-  const { is, text, until } = obstacle;
-  const [{ name }, reason] = [obstacle.upstream, REASONS[is]];
+  const { text, until } = obstacle;
+  const [{ name }, reason] = [obstacle.upstream, reasonOf(obstacle)];
   if (until <= input.now) return { is: "skip", reason, message: text, upstream: name };
   const on = { kind: "LockedCronJob", name } as const;
   const message =
@@ -89,18 +91,10 @@ function repairText(progress: Progress): string {
   const { time, through } = progress;
   const { listed, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
   if (line !== undefined && listed !== undefined) return listedText(progress, listed);
-  // Without the flag, retry refuses a time that has succeeded before.
-  const isRepeat = successes > 0;
-  const command =
-    through === undefined
-      ? commandFor(
-          owner.metadata,
-          "retry",
-          "--run",
-          rfc3339(time),
-          ...(isRepeat ? ["--downstream"] : []),
-        )
-      : backfillText(progress, through);
+  const run = ["--run", rfc3339(time)];
+  const retry = commandFor(owner.metadata, "retry", ...run);
+  if (successes > 0 && through === undefined) return doubtText(owner, run, retry);
+  const command = through === undefined ? retry : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
   return canBeRepaired(progress) || keepsPeriod
@@ -125,8 +119,11 @@ function listedText({ time, upstream }: Progress, listed: OpenRange): string {
   );
   return isRepeatable(openAt(ledger?.openTimes, time) ?? listed)
     ? `. A trigger does not count. To retry it: ${retry}`
-    : `. Check its results. Run ${commandFor(owner.metadata, "confirm", ...run)} if the work is done, and otherwise: ${retry} --unfinished`;
+    : doubtText(owner, run, retry);
 }
+
+const doubtText = ({ metadata }: LockedCronJob, run: readonly string[], retry: string): string =>
+  `. Check its results. Run ${commandFor(metadata, "confirm", ...run)} if the work is done, and otherwise: ${retry} --unfinished`;
 
 /** A job inherits only the times that its origin has a result of. */
 function backfillText({ time, upstream }: Progress, through: number): string {
@@ -150,6 +147,9 @@ const REASONS = {
   skipped: Reason.UpstreamSkipped,
 };
 
+const reasonOf = (progress: Progress): Reason =>
+  isDroppedButNeeded(progress) ? Reason.UpstreamFailed : REASONS[progress.is];
+
 /** The oldest due times, as far as they have waited in vain for the same reason. */
 function lostTimes(jobs: readonly Upstream[], due: Due, input: GateInput): Answer | undefined {
   let skip: Extract<Answer, { is: "skip" }> | undefined;
@@ -159,9 +159,13 @@ function lostTimes(jobs: readonly Upstream[], due: Due, input: GateInput): Answe
   for (let count = 0; tick !== null && tick <= due.latest && count < most; count++) {
     const obstacle = obstacleOf(jobs, tick, due, input);
     if (obstacle === undefined || obstacle.until > input.now) break;
-    const [reason, upstream] = [REASONS[obstacle.is], obstacle.upstream.name];
+    const [reason, upstream] = [reasonOf(obstacle), obstacle.upstream.name];
     if (skip !== undefined && (skip.reason !== reason || skip.upstream !== upstream)) break;
+    // A person's word is recorded with the period of its one time.
+    const isOfPerson = obstacle.upstream.lines.get(tick)?.reason === Reason.GivenUp;
+    if (skip !== undefined && isOfPerson) break;
     skip = { is: "skip", reason, message: obstacle.text, since: obstacle.until, tick, upstream };
+    if (isOfPerson) break;
     tick = due.schedule.next(tick);
   }
   return skip;

@@ -104,20 +104,35 @@ export function standingWarning(ledger: Ledger): Ledger["editWarning"] {
   return isCured ? undefined : warning;
 }
 
+/**
+ * Whether a backfill can make the dropped time one of the schedule. It cannot if an edit from 02:00 to 01:00 has dropped today's 02:00,
+ * which waited: the schedule and its followers are past 01:00, and the next run would do that period again.
+ */
+function isCurable({ lastTick, turn, past }: Ledger, tick: number): boolean {
+  const isPassed = runsOfLines(past?.lines).some(
+    (line) => line.reason === Reason.ScheduleChanged && line.tick >= tick,
+  );
+  return tick > lastTick && turn === undefined && !isPassed;
+}
+
 export function editWarningText(
   { metadata }: LockedCronJob,
+  ledger: Ledger,
   { reason, tick, span }: NonNullable<Ledger["editWarning"]>,
 ): string {
   const time = rfc3339(tick);
-  return reason === Reason.DateRepeated
-    ? `after the edit of the schedule, ${span} gets a second run at ${time}. To leave it out: ${commandFor(metadata, "skip", "--run", time)}`
-    : `after the edit of the schedule, ${span} gets no run, and the next run gets its period. If it needs its own run: ${commandFor(metadata, "backfill", "--from", time, "--to", time)}`;
+  if (reason === Reason.DateRepeated)
+    return `after the edit of the schedule, ${span} gets a second run at ${time}. To leave it out: ${commandFor(metadata, "skip", "--run", time)}`;
+  const text = `after the edit of the schedule, ${span} gets no run, and the next run gets its period`;
+  return isCurable(ledger, tick)
+    ? `${text}. If it needs its own run: ${commandFor(metadata, "backfill", "--from", time, "--to", time)}`
+    : text;
 }
 
 /** A backfill of just the dropped time makes it a time of the schedule. So the next period begins there, and followers inherit it. */
 export function withDroppedTime(ledger: Ledger, periods: readonly RunPeriod[]): Ledger {
   const { reason, tick = 0 } = standingWarning(ledger) ?? {};
   const isCure = reason === Reason.DateDropped && periods.length === 1 && periods[0]?.tick === tick;
-  if (!isCure || tick <= ledger.lastTick || ledger.turn !== undefined) return ledger;
+  if (!isCure || !isCurable(ledger, tick)) return ledger;
   return { ...ledger, carried: [...(ledger.carried ?? []), tick] };
 }

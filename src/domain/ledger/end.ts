@@ -46,7 +46,7 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
   const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
   const ledger = withStart(isOpen ? reopened(before, run, ending.entry.at) : before, run, ending);
-  const past = ending.past && withPeriod(ending.past, run, before);
+  const past = ending.past && { ...ending.past, ...present({ previous: run?.previous }) };
   // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
   const ofTry = isOpen && run.manual !== undefined && { job: run.jobName };
   const entry = withResult({ ...ending.entry, ...ofTry }, past);
@@ -61,21 +61,6 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   return withoutTurn(
     stays ? replaceRun(counted, { ...run, ...kept, ended: true }) : closeRun(counted, runId),
   );
-}
-
-/** A retry gets the same period, whatever the schedule is then. */
-function withPeriod(
-  past: PastRun,
-  run: Run | undefined,
-  { lastSuccess, backfill, openTimes }: Ledger,
-): PastRun {
-  // The line before it tells the period of a scheduled success, unless it is the first one or that line is of a backfill.
-  // Where each time counts, the periods show that no line is missing.
-  const isUsual =
-    past.outcome === "Succeeded" &&
-    (run?.manual ?? backfill ?? openTimes) === undefined &&
-    lastSuccess !== undefined;
-  return isUsual || run?.previous === undefined ? past : { ...past, previous: run.previous };
 }
 
 /** The scheduled time or the try waits again, as before its claim. */

@@ -19,7 +19,7 @@ import {
   type Requested,
 } from "../history/past-run.ts";
 import { manualKindOf } from "../manual/manual.ts";
-import { openAt } from "../open-times/list.ts";
+import { isRepeatable, openAt } from "../open-times/list.ts";
 import { findRequest, type RunRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
@@ -50,6 +50,8 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const time = timeBefore(facts, tick);
   const { passedOn } = openTimes ?? {};
   if (time === undefined || passedOn === undefined) return time;
+  // Friday and Saturday are skipped, and a backfill has taken Friday back. The line of Saturday still has both days.
+  if (passedOn.previous < tick && tick <= passedOn.tick) return Math.max(time, passedOn.previous);
   // Of several skipped times in a row, the origin may have run one, and its next period begins there.
   const isAmongSkipped =
     facts.schedule.origin !== undefined &&
@@ -113,6 +115,10 @@ export function requestedPeriod(
 ): RunPeriod | undefined {
   const fixed = periodAt(request.periods, tick);
   if (fixed?.previous === undefined || request.source !== "Upstream") return fixed;
+  // After a skip of Friday in this job alone, its Saturday has two days, and that of the first job has one.
+  const listed = request.kind === "Retry" ? openAt(ledger.openTimes, tick) : undefined;
+  if (listed !== undefined && listed.ms > 0 && isRepeatable(listed))
+    return { tick, previous: tick - listed.ms };
   const lines = runsOfLines(ledger.past?.lines).filter((line) => line.tick === fixed.previous);
   const { job, reason } = lines.at(-1) ?? {};
   if (job === undefined || reason !== Reason.UpstreamSkipped) return fixed;

@@ -36,6 +36,8 @@ export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" |
   note?: string;
   /** It is one time, which the list of open times lacks. */
   isUnlisted?: true;
+  /** Where the period of that time begins, as the person saw it, ms. */
+  previous?: number;
 }
 
 /** Names the person who has put these Jobs into the annotation `stop`. */
@@ -55,6 +57,7 @@ const RESOLUTION = openObject<Resolution>()({
   token: number,
   note: v.optional(v.pipe(anyText, v.maxLength(MAX_NOTE))),
   isUnlisted: v.optional(flag),
+  previous: v.optional(time),
 });
 const STOPPER = openObject<Stopper>()({ uid: anyText, id: anyText, token: number, stop: texts });
 const TIMES = v.optional(v.array(time));

@@ -3,8 +3,9 @@ import type { LockedCronJobSpec } from "../../api/spec/index.ts";
 import type { OpenState } from "../../api/status.ts";
 import { bisect } from "../../base/bisect.ts";
 import { orNone, present } from "../../base/present.ts";
-import type { Past, PastRun, Requested, TimeRange } from "../history/past-run.ts";
+import type { Past, Requested, TimeRange } from "../history/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
+import type { TimeSpan } from "../periods/span.ts";
 import { isManual } from "../schedule/spec.ts";
 
 /** `count` periods of `ms` each, without a gap. The first one ends at `first`. A time without a period has 0 ms. */
@@ -107,23 +108,17 @@ export function openAt({ ranges = [] }: SharedTimes = {}, tick: number): OpenRan
   return range && between([range], tick, tick)[0];
 }
 
-/**
- * The open times whose retry would do the work of this period twice. It has most of theirs, as after an edit, or lies within
- * theirs, as the period of a skipped time does in that of the next run.
- */
-export function coveredBy(
+export const spanOfRange = (range: OpenRange): TimeSpan => ({
+  from: range.first - Math.max(1, range.ms),
+  to: lastOf(range),
+});
+
+/** The times whose periods share an instant with the span. */
+export const overlapping = (
   ranges: readonly OpenRange[] = [],
-  { tick, previous }: Pick<PastRun, "tick" | "previous">,
-): OpenRange[] {
-  if (previous === undefined) return [];
-  return ranges.flatMap((range) =>
-    between(
-      [range],
-      Math.min(previous + range.ms / 2 + 1, tick + 1),
-      Math.max(tick + range.ms / 2, previous + range.ms),
-    ),
-  );
-}
+  { from, to }: TimeSpan,
+): OpenRange[] =>
+  ranges.flatMap((range) => between([range], from + 1, to + Math.max(0, range.ms - 1)));
 
 /** The list would have this time if it were open. */
 export function isCompleteAt(list: OpenTimes | undefined, tick: number): boolean {

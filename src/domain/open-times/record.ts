@@ -1,49 +1,63 @@
 /** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
 import type { OpenState } from "../../api/status.ts";
-import type { LockedCronJob } from "../../api/types.ts";
-import { orNone } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { mayHaveFinished } from "../history/doubt.ts";
 import {
   hasStarted,
   isResolution,
+  newIn,
   passesPeriodOn,
   runsOfLines,
   type PastRun,
-  type TimeRange,
 } from "../history/past-run.ts";
-import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../ledger/backlog.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
-import { adjacentPeriods, type RunPeriod } from "../ledger/period-ranges.ts";
-import { previousTime } from "../ledger/period.ts";
 import { isOfTrigger, isSameWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
+import { coverage, isClosed } from "../periods/coverage.ts";
+import type { PeriodRecords } from "../periods/lines.ts";
+import { withDoubts, withoutCovered } from "../periods/open-times.ts";
+import { contains, spanOf, without } from "../periods/span.ts";
 import { findRequest } from "../requests/request.ts";
-import type { Schedule } from "../schedule/schedule.ts";
 import {
   asRanges,
   closed,
-  coveredBy,
   doubted,
-  MAX_LISTED_TIMES,
   needsEachTime,
   openAt,
   opened,
+  overlapping,
+  spanOfRange,
   withList,
+  withoutSpan,
   withUnknown,
   type OpenTimes,
 } from "./list.ts";
+import { periodsOfLine, withTimesNotInherited, type TimesFacts } from "./missed.ts";
 import { isOpenState, stateOfLine } from "./outcome.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
 
-export interface WriteFacts {
-  /** undefined when the LockedCronJob is gone. */
-  owner: LockedCronJob | undefined;
-  /** The version that the write replaces. */
-  before: Ledger | undefined;
-  /** undefined when it is not valid. */
-  schedule: Schedule | undefined;
+export interface WriteFacts extends TimesFacts {
   now: number;
+  /** The lines of `before` with those of the History, if `needsOlderLines`. */
+  past?: readonly PastRun[] | undefined;
+}
+
+/**
+ * A new line may overlap runs that the ledger has forgotten: 24 hourly backfills close one failed day, and a failed backfill may
+ * repeat a success of last month. A scheduled run, and a retry of exactly one open period, need no History.
+ */
+export function needsOlderLines(before: Ledger, { past, openTimes }: Ledger): boolean {
+  if (openTimes === undefined) return false;
+  return runsOfLines(newIn(before.past, past)).some((line) => {
+    const { tick, job = "", previous } = line;
+    if (previous === undefined || !(hasStarted(line) || isResolution(line))) return false;
+    const open = overlapping(openTimes.ranges, spanOf(line));
+    if (open.some(({ first, ms }) => first !== tick || ms !== tick - previous)) return true;
+    const isRequested = manualKindOf(ownerNameOf(job), job) !== undefined;
+    const isPlainRetry = open.some(({ state }) => state === "Failed" || state === "Missed");
+    return isRequested && !isPlainRetry && line.outcome !== "Succeeded";
+  });
 }
 
 export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
@@ -63,12 +77,29 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     ...(isNeeded && { since: hasGap ? now : since }),
   };
   if (hasGap) list = doubted(list, "InDoubt");
-  for (const line of added > 0 ? runsOfLines(lines.slice(-added)) : [])
-    list = withLine(list, line, ledger, facts);
+  const fresh = added > 0 ? runsOfLines(lines.slice(-added)) : [];
+  for (const line of fresh) list = withLine(list, line, ledger, facts);
+  list = withTimesNotInherited(list, fresh, ledger, facts);
+  if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
+    const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
+    list = fresh.reduce((next, line) => withOverlapJudged(next, line, { owner, past }), list);
+  }
   const next = withoutPastSkips({ ...ledger, openTimes: list });
   return ledger.turn === undefined
     ? next
     : withChangeNoted(withClaimsNoted(next, before), before, now);
+}
+
+const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>
+  past ?? runsOfLines(before?.past?.lines);
+
+/** What the line means for each open time that shares an instant with it. */
+function withOverlapJudged(list: OpenTimes, line: PastRun, records: PeriodRecords): OpenTimes {
+  const { tick, previous, count = 1 } = line;
+  if (previous === undefined) return list;
+  const span = { from: tick - count * (tick - previous), to: tick };
+  const closes = line.outcome === "Succeeded" || isResolution(line);
+  return withDoubts(closes ? withoutCovered(list, records, span) : list, records, span);
 }
 
 /** The name of a Job ends with its kind, so this works without the LockedCronJob. */
@@ -88,25 +119,18 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const told = stateOfLine(line);
   if (told === "Done")
     return listed?.state === "Outdated" && listed.job === job ? list : withSuccess(list, line);
-  // An outdated time has a result, which only a person can accept or give up.
-  if (told === "Skipped") return listed?.state === "Missed" ? closed(list, tick) : list;
   if (!isOpenState(told) || (list.since ?? listed) === undefined) return list;
 
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";
   const isRequest = kind !== undefined && !hasStarted(line);
   if (isRequest && (listed !== undefined || !followsUpstream)) return list;
-  // People stop a backfill that they did not mean. Its time was done before, and may still be.
-  const wasDone =
-    kind === "backfill" &&
-    !listed &&
-    !followsUpstream &&
-    tick > Math.min(list.since ?? 0, parseTime(facts.owner?.metadata.creationTimestamp));
-  const state = isRequest ? "Outdated" : stateOfEnd(told, line, ledger, wasDone);
   const { periods, unknown } = periodsOfLine(
-    { ...line, ...(listed && previous === undefined && { previous: tick - listed.ms }) },
+    { ...line, ...present({ previous: beginOfOpen(list, line, facts) }) },
     ledger,
     facts,
   );
+  const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
+  const state = isRequest ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
   const ranges = asRanges(periods, state).map((range) =>
     mayHaveFinished(line) ? { ...range, job } : range,
   );
@@ -117,77 +141,51 @@ function stateOfEnd(
   told: OpenState,
   { token = Infinity }: PastRun,
   ledger: Ledger,
-  wasDone: boolean,
+  mayRepeat: boolean,
 ): OpenState {
   // After a restore, tokens go on from the clock. An older run may have succeeded in the versions that are lost.
   if (token < (ledger.restore?.at ?? 0)) return "MayHaveRun";
-  return told === "Stopped" && wasDone ? "InDoubt" : told;
+  return mayRepeat && told !== "MayHaveRun" ? "InDoubt" : told;
 }
 
+/** The period was not open, and the history has forgotten why. It has most likely succeeded. */
+function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts): boolean {
+  const { owner, before: ledger, schedule } = facts;
+  if (owner === undefined) return true;
+  const since = Math.min(list.since ?? 0, parseTime(owner.metadata.creationTimestamp));
+  return coverage(
+    { owner, ledger: ledger && { ...ledger, runs: [] }, past: olderLines(facts), schedule },
+    spanOf(line),
+  ).some(({ is, to }) => is === "unknown" && to > since);
+}
+
+/**
+ * Where the open period of the line's time begins. Saturday 02:00 is open with 24 hours, the job becomes hourly, and a backfill of that
+ * time fails. The other 23 hours stay in its period, unless they are done or open under other times.
+ */
+function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number | undefined {
+  const { tick, previous } = line;
+  const { owner } = facts;
+  const listed = openAt(list, tick);
+  if (listed === undefined) return previous;
+  const begin = tick - listed.ms;
+  if (previous === undefined || owner === undefined) return Math.min(begin, previous ?? begin);
+  if (previous <= begin) return previous;
+  const rest = { from: begin, to: previous };
+  const elsewhere = [
+    ...coverage({ owner, past: olderLines(facts) }, rest).filter(isClosed),
+    ...withoutSpan(list.ranges, tick).map(spanOfRange),
+  ];
+  return without(rest, elsewhere).length === 0 ? previous : begin;
+}
+
+/** A success closes its own time if it had the whole open period. Each other time that it overlaps is in doubt until all of it is done. */
 function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
-  const rest = closed(list, line.tick);
-  return doubted(rest, "InDoubt", coveredBy(rest.ranges, line));
-}
-
-/** Times that were missed together have one line, so only the schedule of this moment can name them. */
-function periodsOfLine(
-  line: PastRun,
-  ledger: Ledger,
-  { owner, before, schedule }: WriteFacts,
-): { periods: RunPeriod[]; unknown?: TimeRange } {
-  const { tick, count = 1 } = line;
-  // The line of several times would pass for the end of an earlier period.
-  const records = count > 1 && before?.schedule === ledger.schedule ? before : ledger;
-  const beginOf = (time: number): number | undefined =>
-    owner && schedule && previousTime({ owner, ledger: records, schedule }, time);
-  if (count === 1) {
-    const claim = before?.runs.find((run) => run.tick === tick && run.manual === undefined);
-    return { periods: [{ tick, previous: line.previous ?? claim?.previous ?? beginOf(tick) }] };
-  }
-  const earlier = runsOfLines(ledger.past?.lines).filter(
-    (one) => one.job === undefined && one.tick < tick,
-  );
-  const floor = Math.max(
-    0,
-    ...earlier.map((one) => one.tick),
-    before && before.lastTick < tick ? before.lastTick : 0,
-  );
-  const undecided = before && schedule && backlogOf(before, schedule);
-  const backlog =
-    undecided && undecided.from < tick ? undecided : schedule && backlogBefore(schedule, line);
-  if (backlog?.schedule.lastFire(backlog.from, tick) !== tick)
-    return {
-      periods: [],
-      unknown: {
-        first: Math.floor(floor || (ledger.openTimes?.since ?? 0)) + 1,
-        last: tick,
-        count,
-      },
-    };
-  const { schedule: times } = backlog;
-  const from = times.lastFire(backlog.from, floor) ?? backlog.from;
-  const unlisted = times.lastFire(from, tick, count < MAX_COUNTED ? count : MAX_LISTED_TIMES);
-  const periods = adjacentPeriods(
-    listTimes(times, times.next(unlisted ?? from), { to: tick }),
-    (first) => unlisted ?? beginOf(first),
-  );
-  if (count < MAX_COUNTED || unlisted === null) return { periods };
-  return {
-    periods,
-    unknown: {
-      first: times.next(from) ?? unlisted,
-      last: unlisted,
-      count: times.countFires(from, unlisted),
-    },
-  };
-}
-
-/** For a line that an older release or a predecessor has written; undefined if its times were too many to count. */
-function backlogBefore(schedule: Schedule, { tick, count = 1 }: PastRun): Backlog | undefined {
-  if (count >= MAX_COUNTED) return undefined;
-  let from = tick;
-  for (let left = count; left > 0; left--) from = schedule.previous(from) ?? from - 1;
-  return { from, schedule };
+  if (line.previous === undefined) return closed(list, line.tick);
+  const listed = openAt(list, line.tick);
+  const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
+  const rest = isWhole ? closed(list, line.tick) : list;
+  return doubted(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
 }
 
 function withoutPastSkips(ledger: Ledger): Ledger {

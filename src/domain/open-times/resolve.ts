@@ -107,7 +107,7 @@ export function withResolution(before: Ledger, asked: Resolution, signature: Sig
 /** The command has found the time in the history. The ledger has the lines since then. */
 function unlistedTime(
   ledger: Ledger,
-  { from: tick, token, isUnlisted }: Resolution,
+  { from: tick, token, isUnlisted, previous = tick }: Resolution,
 ): OpenRange | undefined {
   const isOvertaken = runsOfLines(ledger.past?.lines).some(
     (line) =>
@@ -117,7 +117,7 @@ function unlistedTime(
   );
   return !isUnlisted || isOvertaken || isAtWork(ledger, tick) || isUndecided(ledger, tick)
     ? undefined
-    : { first: tick, ms: 0, count: 1, state: "Missed" };
+    : { first: tick, ms: Math.max(0, tick - previous), count: 1, state: "Missed" };
 }
 
 function withClosed(
@@ -177,7 +177,9 @@ function withSkip(
     message: `the request of ${person} for ${run} is refused, because ${why}`,
     isRefused: true,
   });
-  if (!isUndecided(ledger, tick))
+  // An edit may have passed over a skipped time, and left its skip void.
+  const isRemoval = action === "Unskip" && others.length < (ledger.openTimes?.skips?.length ?? 0);
+  if (!isUndecided(ledger, tick) && !isRemoval)
     return refused("the schedule has started or skipped that time already");
   if (action === "Unskip")
     return {

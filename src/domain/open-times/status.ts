@@ -7,7 +7,9 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
 import { periodsLeft } from "../requests/open.ts";
 import { isOpenRequest } from "../requests/request.ts";
+import type { Schedule } from "../schedule/schedule.ts";
 import { countOf, lastOf, openAt, withoutSpan, type OpenRange, type SharedTimes } from "./list.ts";
+import { voidSkips } from "./skips.ts";
 
 /** Each change of the status carries them. */
 const MOST_SHOWN = 20;
@@ -68,10 +70,19 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   });
 }
 
-export const skipsStatus = ({ openTimes }: Ledger): SkipStatus[] | undefined =>
-  openTimes?.skips?.map(({ tick, by }) =>
-    present({ scheduledTime: rfc3339(tick), user: by.unverifiedUser, note: by.note }),
+export function skipsStatus(
+  ledger: Ledger,
+  current: Schedule | undefined,
+): SkipStatus[] | undefined {
+  const withoutRun = voidSkips(ledger, current);
+  return orNone(
+    (ledger.openTimes?.skips ?? [])
+      .filter((skip) => !withoutRun.includes(skip))
+      .map(({ tick, by }) =>
+        present({ scheduledTime: rfc3339(tick), user: by.unverifiedUser, note: by.note }),
+      ),
   );
+}
 
 export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): SharedTimes {
   const ranges = (openTimes?.ranges ?? []).map(

@@ -12,6 +12,7 @@ import { previousTime, type PeriodFacts } from "../ledger/period.ts";
 import { cursorOf, scheduleFor } from "../ledger/requests-done.ts";
 import type { Annotated } from "../manual/manual.ts";
 import { openAt, periodsOf } from "../open-times/list.ts";
+import { withCheckedList } from "../periods/open-times.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { withEndIfDone, withRequestEnded } from "./end.ts";
 import { periodsToRetry } from "./open-times.ts";
@@ -146,6 +147,10 @@ export function decidedFor(
 
 export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
   const { ledger, scheduleText } = facts;
+  if (asked.onlyOpen) {
+    const checked = withCheckedList(ledger, facts);
+    return accepted({ ...facts, ledger: checked }, asked, checked);
+  }
   const mayCure =
     ledger.editWarning && scheduleText === ledger.schedule && asked.uid === ledger.owner;
   return accepted(

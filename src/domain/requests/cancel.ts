@@ -10,6 +10,7 @@ import { addMissedJob, type Entry, type Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
+import { piecesByPeriod, wasDone } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { withRequestEnded } from "./end.ts";
 import { namedBackfill, periodsLeft } from "./open.ts";
@@ -22,7 +23,7 @@ import {
   withStoredRequest,
   type RunRequest,
 } from "./request.ts";
-import { successCheck, whyServed } from "./succeeded.ts";
+import { whyServed } from "./succeeded.ts";
 import { withMissedPeriod } from "../ledger/period.ts";
 
 export interface CancelCause {
@@ -66,7 +67,7 @@ export function withRequestCancelled(
   open: RunRequest,
   { reason, cause, at, replica }: CancelCause & Pick<Entry, "at" | "replica">,
 ): Ledger {
-  const { owner, ledger, past, schedule } = facts;
+  const { owner, ledger, schedule } = facts;
   const request: RunRequest = {
     ...open,
     ...(open.downstream && { downstream: { ...open.downstream, isCancelled: true } }),
@@ -88,8 +89,8 @@ export function withRequestCancelled(
   );
   // Its times were open before, and stay so.
   if (request.source === "List") return ended;
-  const hasSucceeded = successCheck(owner, past);
-  const missed = left.filter((period) => !hasSucceeded(period));
+  const piecesOf = piecesByPeriod(facts);
+  const missed = left.filter((period) => !piecesOf(period).some(wasDone));
   const [first, last] = [missed[0], missed.at(-1)];
   if (first === undefined || last === undefined) return ended;
   const job = manualJobName(owner.metadata.name, asManual(request), first.tick);

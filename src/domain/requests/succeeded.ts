@@ -2,7 +2,6 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { bisect } from "../../base/bisect.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
 import {
@@ -14,53 +13,36 @@ import {
 } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Retry, type Run } from "../ledger/ledger.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
 import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
-import { coveredBy, isRepeatable, openAt } from "../open-times/list.ts";
-import { isDone, linesOfTimes, outcomesOf, stateOfLine } from "../open-times/outcome.ts";
+import { isRepeatable, openAt } from "../open-times/list.ts";
+import { linesOfTimes, stateOfLine } from "../open-times/outcome.ts";
+import { coverage, mayBeDone } from "../periods/coverage.ts";
+import { contains, overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { remainingOf } from "./open.ts";
 import type { RunRequest } from "./request.ts";
 import { endsPeriod } from "../history/past-run.ts";
 
-/** The period of a later run includes this time, as it does after a skip. */
-export const spans = (
-  { tick, previous = tick }: Pick<Run, "tick" | "previous">,
-  time: number,
-): boolean => previous < time && time < tick;
+/** A later run has got the period of this skipped time. */
+const hasGot = (run: RunPeriod, skipped: number): boolean =>
+  run.tick > skipped && contains(spanOf(run), spanOf({ tick: skipped }));
 
 /** A run with a higher token has begun after the request. */
 const tokenOf = (request: RunRequest | undefined): number =>
   request?.token ?? request?.acceptedToken ?? Infinity;
 
-const mayBeDone = (run: PastRun): boolean =>
-  run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
+const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
+  spanOf(periodAt(periods, tick) ?? { tick });
 
-/** Whether a period has had a success. After an edit, that is the run which had the middle of the period. */
-export function successCheck(
-  owner: LockedCronJob,
-  past: readonly PastRun[],
-): (period: RunPeriod) => boolean {
-  const missed = new Set(past.filter(({ job }) => job === undefined).map(({ tick }) => tick));
-  const times = new Map(
-    [...outcomesOf({ owner, past })].filter(
-      ([tick, { line }]) => hasStarted(line) || missed.has(tick),
-    ),
-  );
-  const sorted = [...times.keys()].toSorted((a, b) => a - b);
-  return ({ tick, previous = tick }) => {
-    const { line } = times.get(tick) ?? {};
-    if (line && passesPeriodOn(line))
-      return past.some((run) => run.outcome === "Succeeded" && spans(run, tick));
-    const half = (tick - previous) / 2;
-    const nearest = times.has(tick) ? tick : sorted[bisect(sorted, (time) => time > tick - half)];
-    const outcome =
-      nearest !== undefined && nearest <= tick + half ? times.get(nearest) : undefined;
-    return isDone(outcome) || (outcome?.successes ?? 0) > 0;
-  };
-}
+/** A trigger has no period, and so overlaps none. */
+const overlapsOtherTime = (run: RunPeriod, span: TimeSpan): boolean =>
+  run.previous !== undefined && run.tick !== span.to && overlaps(spanOf(run), span);
+
+const mayHaveSucceeded = (run: PastRun): boolean =>
+  run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
 
 /**
  * Why another run has taken the place of the request for this time; undefined when none has.
@@ -76,7 +58,7 @@ export function whyServed(
   // A backfill by kubectl repeats newer runs too, except the one that it has waited for.
   const counts = (run: Pick<PastRun, "tick" | "previous">): boolean =>
     request.token !== undefined ||
-    past.some((one) => one.tick >= from && passesPeriodOn(one) && spans(run, one.tick));
+    past.some((one) => one.tick >= from && passesPeriodOn(one) && hasGot(run, one.tick));
   const isNew = ({ job = "", token = 0, ...run }: Partial<PastRun>): boolean =>
     token > since && !claimed.includes(job) && counts({ ...run, tick });
   const runs = linesOfTimes(
@@ -106,19 +88,25 @@ export function whyServed(
   const next =
     source !== "Upstream" && past.some((one) => one.tick === tick && passesPeriodOn(one))
       ? [
-          ...past.filter((one) => hasStarted(one) && (isScheduled(owner, one) || mayBeDone(one))),
+          ...past.filter(
+            (one) => hasStarted(one) && (isScheduled(owner, one) || mayHaveSucceeded(one)),
+          ),
           ...runsAtWork(ledger).filter(({ manual }) => !manual),
-        ].find((one) => (one.token ?? 0) > since && spans(one, tick))
+        ].find((one) => (one.token ?? 0) > since && hasGot(one, tick))
       : undefined;
   if (next !== undefined)
     return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
-  const hasCovered = (one: PastRun): boolean =>
-    isNew(one) && one.outcome === "Succeeded" && coveredBy(listed && [listed], one).length > 0;
-  if (onlyOpen && listed && !isRepeatable(listed) && (!unfinished || past.some(hasCovered)))
-    return `another run may have done the work of ${run} meanwhile`;
+  const mayBeServed = `another run may have done the work of ${run} meanwhile`;
+  if (onlyOpen && listed && !isRepeatable(listed) && !unfinished) return mayBeServed;
   // The scheduled run of a retry is the one that it repeats.
-  if (isRetry) return undefined;
+  if (isRetry) {
+    const span = spanAt(request, tick);
+    const newer = past.filter((one) => one.tick !== tick && isNew(one));
+    if (coverage({ owner, past: newer }, span).some(mayBeDone)) return mayBeServed;
+    const other = ledger.retries?.find((one) => overlapsOtherTime(one, span));
+    return other && `the next try of run ${rfc3339(other.tick)} has a part of the period of ${run}`;
+  }
   const active = ledger.runs
     .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
@@ -190,7 +178,7 @@ export const editedAway = (tick: number): { reason: Reason; message: string } =>
 
 /**
  * The active run or the waiting try whose result tells whether the request still has to run this time: a run of the same time, or
- * the one that has got its period by a skip. A backfill with `Allow` may start beside an older run of the same time.
+ * the one that has got its period by a skip. A retry waits for each run that has a part of its period. A backfill with `Allow` may start beside an older run of the same time.
  */
 export function awaitedWork(
   ledger: Ledger,
@@ -206,7 +194,9 @@ export function awaitedWork(
     request?.source === "Upstream"
   )
     return same;
-  const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((one) => spans(one, tick));
+  if (request?.kind === "Retry")
+    return runsAtWork(ledger).find((run) => overlapsOtherTime(run, spanAt(request, tick)));
+  const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((one) => hasGot(one, tick));
   return later && mayBeSkipped(ledger, tick) ? later : undefined;
 }
 

@@ -5,7 +5,9 @@
 import { commandFor } from "../../api/commands.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
+import { currentOf } from "../gates/lateness.ts";
 import { editWarningText, standingWarning } from "../ledger/edit-warning.ts";
+import { voidSkips, voidSkipText } from "../open-times/skips.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf, healthOf } from "./condition-of.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
@@ -182,9 +184,18 @@ function clockChanges(schedule: Schedule, now: number): Verdict {
     : no(Reason.RunsAffected, changes.map(describeClockChange).join("; "));
 }
 
-function editVerdict({ owner, ledger }: StatusFacts): Verdict | undefined {
-  const warning = ledger && standingWarning(ledger);
-  return warning && no(warning.reason, editWarningText(owner, warning));
+function editVerdict(facts: StatusFacts): Verdict | undefined {
+  const { owner, ledger } = facts;
+  if (ledger === undefined) return undefined;
+  const warning = standingWarning(ledger);
+  const [skip] = ledger.openTimes?.skips ? voidSkips(ledger, currentOf(facts)) : [];
+  const texts = [
+    skip && voidSkipText(owner, skip),
+    warning && editWarningText(owner, ledger, warning),
+  ].filter((text) => text !== undefined);
+  return texts.length === 0
+    ? undefined
+    : no(warning?.reason ?? Reason.SkipVoid, texts.join(". Also, "));
 }
 
 function templateOf({ template }: StatusFacts): Verdict | undefined {

@@ -20,7 +20,7 @@ import { suspensionOf } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { restoreStatus } from "../restore/review.ts";
 import { waitingRuns, waitingStatus, type WaitingRun } from "./waiting.ts";
-import { dueAtOf } from "../gates/lateness.ts";
+import { currentOf, dueAtOf } from "../gates/lateness.ts";
 import { timesInLedger } from "../ledger/decided.ts";
 
 const NEXT_TIMES = 5;
@@ -146,7 +146,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
     requests: requestsStatus(ledger),
     openTimes: openTimesStatus(ledger),
-    skips: skipsStatus(ledger),
+    skips: ledger.openTimes?.skips && skipsStatus(ledger, currentOf(facts)),
     backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastEarlyTime: lastEarlyTime(facts, ledger),

@@ -22,16 +22,15 @@ export function ProofButton({
   const [said, setSaid] = useState<string>();
   async function save(): Promise<string> {
     const records = await readRecords(client, object);
-    const entries = periodRows(records, { from: first.from, to: last.to }, now.peek()).map(
-      periodEntry,
-    );
+    const chosen = { from: first.from, to: last.to };
+    const rows = periodRows(records, chosen, now.peek());
     const { namespace, name } = object.metadata;
     const span = [...new Set([first.name, last.name])].join("-to-").replaceAll(":", "");
     saveFile(
       `${namespace}-${name}-${span}.csv`,
-      new Blob([periodsCsv(entries)], { type: "text/csv;charset=utf-8" }),
+      new Blob([periodsCsv(rows.map(periodEntry))], { type: "text/csv;charset=utf-8" }),
     );
-    return periodsSummary(entries) + (last.to > now.peek() ? "The span is not over yet." : "");
+    return periodsSummary(records.object, rows, chosen, now.peek());
   }
   const start = (): void =>
     void save().then(setSaid, (error: unknown) =>

@@ -17,7 +17,7 @@ import {
   type Rerun,
   type Wanted,
 } from "./rerun.ts";
-import { isChosenWithoutCalendar, nameOf, successesOf } from "../../client/view/stage.ts";
+import { isChosenWithoutCalendar, nameOf, repeatsIn } from "../../client/view/stage.ts";
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
   const { client, now } = useCluster();
@@ -79,7 +79,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
 function warningsOf(stage: Stage, now: number): string[] {
   const [{ records }, times] = [stage, timesOf(stage)];
   const { object, ledger } = records;
-  const successes = successesOf(stage);
+  const successes = repeatsIn(stage).succeeded;
   return [
     successes > 0 && `${times.length === 1 ? "It" : `${successes} of them`} succeeded before.`,
     openRuns(records).some(({ tick = NaN }) => times.includes(tick)) &&

@@ -1,0 +1,120 @@
+/** Rows for what lies between the periods of the known ones, so that the rows of a proof join. */
+import { parseTime } from "../../../base/text.ts";
+import { hasTime } from "../../../domain/ledger/backlog.ts";
+import { isScheduled } from "../../../domain/ledger/period.ts";
+import { stateOfLine } from "../../../domain/open-times/outcome.ts";
+import { isClosed, type Piece } from "../../../domain/periods/coverage.ts";
+import { writtenBegin } from "../../../domain/periods/lines.ts";
+import { spanOf, within, without } from "../../../domain/periods/span.ts";
+import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
+import { isManual } from "../../../domain/schedule/spec.ts";
+import type { Records, Span } from "../may-have-run.ts";
+import { scheduleSpecOf, writtenTimes } from "../runs.ts";
+import { MOST_ROWS, type PeriodRow } from "./row.ts";
+
+/**
+ * @param known oldest first
+ * @param pieces the coverage of all time
+ */
+export function withGaps(
+  records: Records,
+  known: readonly PeriodRow[],
+  pieces: readonly Piece[],
+  span: Span,
+): PeriodRow[] {
+  const { object, ledger } = records;
+  if (isManual(scheduleSpecOf(object))) return [...known];
+  const schedule = writtenTimes(object) ?? NO_TIMES;
+  const first = span.from > -Infinity ? span.from : recordsFrom(records, known[0]?.tick);
+  const { lastTick, lastLaunched = 0, lastMissed = 0 } = ledger;
+  // Each of these was a scheduled time, also if the present schedule lacks it.
+  const ends = new Set([lastLaunched, lastMissed, ...known.map(({ previous }) => previous)]);
+  const rows = new Map(known.map((row) => [row.tick, row]));
+  const decided = {
+    from: -Infinity,
+    to: Math.max(
+      lastTick,
+      lastLaunched,
+      ...known
+        .filter(({ line }) => line)
+        .slice(-1)
+        .map(({ tick }) => tick),
+    ),
+  };
+  for (const gap of without(decided, known.map(spanOf))) {
+    for (const piece of within(pieces, gap)) {
+      if (piece.to < first || piece.from >= span.to || isClosed(piece)) continue;
+      const named = timesOf(piece, schedule, { from: first, to: span.to });
+      const isCutOff = piece.to < gap.to || ends.has(piece.to);
+      const ticks = isCutOff && named.at(-1) !== piece.to ? [...named, piece.to] : named;
+      for (const tick of ticks) rows.set(tick, rowOfGap(piece, schedule, tick));
+    }
+  }
+  return joined(
+    [...rows.values()].toSorted((a, b) => a.tick - b.tick),
+    records,
+    schedule,
+  );
+}
+
+/** Where a proof without `--from` begins. */
+export function recordsFrom({ object, ledger, past }: Records, oldest: number | undefined): number {
+  const created = parseTime(object.metadata.creationTimestamp);
+  // A deleted job of this name has left its lines, while a backfill says nothing of the times after it.
+  const line = past.find((one) => isScheduled(object, one));
+  const together = line?.count === undefined ? undefined : writtenBegin(writtenTimes(object), line);
+  return Math.min(
+    Math.max(created, oldest ?? created),
+    together === undefined ? (line?.tick ?? Infinity) : together + 1,
+    ledger.openTimes?.unknown?.first ?? Infinity,
+  );
+}
+
+/** The piece has a line whose time an edit has removed, so the present schedule would invent times. */
+const isOfOldSchedule = ({ line }: Piece, schedule: Schedule): boolean =>
+  line !== undefined && !hasTime(schedule, line.tick);
+
+/** The times of the present schedule in both the piece and the span. Oldest first. */
+function timesOf(piece: Piece, schedule: Schedule, span: Span): number[] {
+  if (isOfOldSchedule(piece, schedule)) return [];
+  const floor = Math.max(0, piece.from, span.from - 1);
+  const limit = Math.min(piece.to, span.to);
+  // `@every` counts back from the time that ends the piece. A time without a period begins 1 ms before itself.
+  const stepMs = 1000 * (schedule.intervalSeconds ?? 0);
+  const beat = 1000 * Math.ceil(piece.to / 1000);
+  let tick =
+    stepMs > 0
+      ? beat - stepMs * Math.ceil((beat - limit) / stepMs)
+      : schedule.lastFire(floor, limit);
+  const times: number[] = [];
+  while (tick !== null && tick > floor && times.length < MOST_ROWS) {
+    if (hasTime(schedule, tick)) times.push(tick);
+    tick = schedule.previous(tick);
+  }
+  return times.toReversed();
+}
+
+function rowOfGap(piece: Piece, schedule: Schedule, tick: number): PeriodRow {
+  const written = isOfOldSchedule(piece, schedule) ? null : schedule.previous(tick);
+  const begin = Math.max(piece.from, written ?? -Infinity);
+  const row = { tick, previous: begin > -Infinity ? begin : undefined, successes: 0 };
+  const { is, line } = piece;
+  if (line === undefined || (is === "unknown" && stateOfLine(line) !== "Unknown"))
+    return { ...row, state: "Unknown" };
+  return { ...row, state: stateOfLine(line), line };
+}
+
+/** A row without a recorded period answers for all since the row before it. */
+function joined(rows: readonly PeriodRow[], { ledger }: Records, schedule: Schedule): PeriodRow[] {
+  return rows.map((row, index) => {
+    const before = rows[index - 1];
+    if (row.previous !== undefined) return row;
+    const written = schedule.previous(row.tick) ?? undefined;
+    if (row.state === "Waiting")
+      return {
+        ...row,
+        previous: (written ?? 0) > ledger.anchor ? written : (before?.tick ?? written),
+      };
+    return written === undefined && schedule.listed ? row : { ...row, previous: before?.tick };
+  });
+}

@@ -1,0 +1,84 @@
+/** The rows of the times that have a record of their own, or are due. */
+import { parseTime } from "../../../base/text.ts";
+import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
+import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
+import { openAt } from "../../../domain/open-times/list.ts";
+import { outcomesOf } from "../../../domain/open-times/outcome.ts";
+import { shownRanges } from "../../../domain/open-times/status.ts";
+import { spannedLines, type SpannedLine } from "../../../domain/periods/lines.ts";
+import { withCoveredOutcomes } from "../../../domain/periods/open-times.ts";
+import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
+import { specOfText, specText } from "../../../domain/schedule/spec.ts";
+import type { Records, Span } from "../may-have-run.ts";
+import { dueUpTo, nextScheduledTime } from "../moved.ts";
+import { hasHiddenTimes, writtenTimes } from "../runs.ts";
+import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
+
+/** Oldest first, and also those outside of the span. Each has the state of its own runs. */
+export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
+  const rows = recordedRows(records, span);
+  for (const schedule of schedulesOf(records))
+    for (const row of dueRows(records, schedule, span, now))
+      if (!rows.has(row.tick)) rows.set(row.tick, row);
+  return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
+}
+
+/** Until the operator has seen an edit, the times of the old schedule wait too. */
+function schedulesOf({ object, ledger }: Records): Schedule[] {
+  const old = ledger.schedule === specText(object.spec) ? undefined : specOfText(ledger.schedule);
+  return [writtenTimes(object), old && writtenTimes({ ...object, spec: old })].filter(
+    (schedule) => schedule !== undefined,
+  );
+}
+
+function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
+  const { ledger } = records;
+  const facts = periodRecordsOf(records);
+  const rows = new Map<number, PeriodRow>();
+  const shown = { ranges: shownRanges(ledger) };
+  const newest = new Map(spannedLines(facts).map((one) => [one.line.tick, one]));
+  const outcomes = withCoveredOutcomes(outcomesOf(facts, { ...span, most: MOST_ROWS }), facts);
+  for (const [tick, { state, line, successes, listed }] of outcomes) {
+    const spanned = newest.get(tick);
+    // A cancelled backfill may have had a time that never was one of the job.
+    if (!listed && !spanned && line.job !== undefined) continue;
+    const previous = listed?.ms
+      ? tick - listed.ms
+      : (line.previous ?? (spanned && beginOfLast(spanned, facts.schedule)));
+    const isWaiting = listed !== undefined && openAt(shown, tick) === undefined;
+    rows.set(tick, { tick, previous, state: isWaiting ? "Waiting" : state, successes, line });
+  }
+  const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(requestOf(retry)));
+  for (const [state, runs] of [
+    ["Waiting", tries],
+    ["Active", runsAtWork(ledger)],
+  ] as const)
+    for (const { tick, previous } of runs)
+      rows.set(tick, { tick, previous, state, successes: rows.get(tick)?.successes ?? 0 });
+  return rows;
+}
+
+/** Of a line with several times, the row has the last period. If an edit has removed those times, it stands for all of them. */
+function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number | undefined {
+  if (line.count === undefined || !hasTime(schedule, line.tick)) return begin;
+  const written = schedule.previous(line.tick);
+  return written === null ? begin : Math.max(written, begin ?? written);
+}
+
+/** The times that have come, and that the schedule has not decided. */
+function dueRows(
+  { object, ledger }: Records,
+  written: Schedule,
+  span: Span,
+  now: number,
+): PeriodRow[] {
+  const { from, schedule } = backlogOf(ledger, written);
+  const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
+  const told = hasHiddenTimes(object) ? parseTime(waiting ?? nextScheduledTime(object)) : 0;
+  const to = Math.min(span.to, dueUpTo(object, now));
+  const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
+  return listTimes(schedule, told > after ? told : schedule.next(after), {
+    to,
+    most: MOST_ROWS,
+  }).map((tick) => ({ tick, state: "Waiting", successes: 0 }));
+}

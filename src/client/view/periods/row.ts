@@ -1,0 +1,38 @@
+/** A row of the proof. */
+import { Reason } from "../../../api/reasons.ts";
+import type { PastRun } from "../../../domain/history/past-run.ts";
+import type { RunPeriod } from "../../../domain/ledger/period-ranges.ts";
+import { MAX_LISTED_TIMES } from "../../../domain/open-times/list.ts";
+import type { OutcomeState } from "../../../domain/open-times/outcome.ts";
+import type { PeriodRecords } from "../../../domain/periods/lines.ts";
+import type { TimeSpan } from "../../../domain/periods/span.ts";
+import type { Records } from "../may-have-run.ts";
+import { writtenTimes } from "../runs.ts";
+
+/** `Repeated`: its period, or a part of it, was done more than once. */
+export type PeriodState = OutcomeState | "Repeated" | "Active" | "Waiting";
+
+export interface PeriodRow extends RunPeriod {
+  state: PeriodState;
+  successes: number;
+  /** The line that counts. */
+  line?: PastRun | undefined;
+  /** What its period lacks, if other runs have done a part of it. */
+  missing?: TimeSpan[] | undefined;
+}
+
+/** One more than a report may have, so that a cut shows. */
+export const MOST_ROWS = MAX_LISTED_TIMES + 1;
+
+/** The time got no run because of a skip or an edit, here or in a job before this one. A later run may have its period. */
+export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean =>
+  line?.reason === Reason.SkipRequested ||
+  line?.reason === Reason.ScheduleChanged ||
+  line?.reason === Reason.UpstreamSkipped;
+
+export const periodRecordsOf = ({ object, ledger, past }: Records): PeriodRecords => ({
+  owner: object,
+  ledger,
+  past,
+  schedule: writtenTimes(object),
+});

@@ -1,0 +1,75 @@
+/** The state of a row follows from what has become of its whole period, and not only from its own runs. */
+import { Reason } from "../../../api/reasons.ts";
+import { hasStarted, passesPeriodOn } from "../../../domain/history/past-run.ts";
+import { ticksFrom } from "../../../domain/ledger/ledger.ts";
+import { isScheduled } from "../../../domain/ledger/period.ts";
+import { needsEachTime, openAt } from "../../../domain/open-times/list.ts";
+import { isOpenState } from "../../../domain/open-times/outcome.ts";
+import { isClosed, mayBeDone, type Piece } from "../../../domain/periods/coverage.ts";
+import { wasDone } from "../../../domain/periods/repeats.ts";
+import { contains, merged, spanOf, within, type TimeSpan } from "../../../domain/periods/span.ts";
+import type { Records } from "../may-have-run.ts";
+import { writtenTimes } from "../runs.ts";
+import { isLeftToLaterRun, type PeriodRow, type PeriodState } from "./row.ts";
+
+/** @param pieces the coverage of all time */
+export function withCoverage(
+  records: Records,
+  rows: readonly PeriodRow[],
+  pieces: readonly Piece[],
+): PeriodRow[] {
+  const { object, ledger } = records;
+  const owned = rows.filter((row) => !isLeftToLaterRun(row));
+  const ofLaterRuns = merged([...owned.map(spanOf), ...ofNextRun(records)]);
+
+  /** Saturday is skipped, and Sunday's run, which has both days, has not come or has failed. Saturday waits for it. */
+  function stateOfSkipped(row: PeriodRow, left: readonly Piece[]): PeriodState {
+    const { line } = row;
+    // The line does not say why a job before this one has left the time out.
+    const lacksCause = line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
+    if (lacksCause && !needsEachTime(object.spec)) return "LeftOut";
+    if (left.every((piece) => ofLaterRuns.some((span) => contains(span, piece)))) return "Waiting";
+    return lacksCause ? "Unknown" : "Missed";
+  }
+
+  function stateOf(row: PeriodRow, parts: readonly Piece[]): PeriodState {
+    const { state, tick } = row;
+    if (state === "Active" || state === "Waiting" || state === "Outdated" || state === "MayHaveRun")
+      return state;
+    const left = parts.filter((piece) => !isClosed(piece));
+    const isOpen =
+      openAt(ledger.openTimes, tick) !== undefined ||
+      (isOpenState(state) && row.line !== undefined && hasStarted(row.line));
+    const hasResult =
+      state === "Done" || state === "Confirmed" || state === "Skipped" || state === "PassedOn";
+    if (left.length > 0 && isLeftToLaterRun(row)) return stateOfSkipped(row, left);
+    if (left.length > 0 && hasResult)
+      return left.some(({ is }) => is === "inDoubt") ? "InDoubt" : "Unknown";
+    if (left.length > 0 || isOpen)
+      return state !== "Unknown" && parts.some(mayBeDone) ? "InDoubt" : state;
+    if (parts.some(({ is }) => is === "doneAgain")) return "Repeated";
+    if (parts.some(({ isAtWork }) => isAtWork)) return "Active";
+    if (hasResult) return state;
+    if (parts.some(({ is }) => is === "givenUp")) return "Skipped";
+    return parts.some(({ is }) => is === "confirmed") ? "Confirmed" : "Done";
+  }
+
+  return rows.map((row) => {
+    const parts = within(pieces, spanOf(row));
+    const state = stateOf(row, parts);
+    const isPartlyDone = state === "InDoubt" && parts.some(wasDone);
+    const missing = isPartlyDone
+      ? merged(parts.filter((piece) => !wasDone(piece) && !isClosed(piece)))
+      : [];
+    return { ...row, state, ...(missing.length > 0 && { missing }) };
+  });
+}
+
+/** The next scheduled run gets all that was passed on since the last time that has kept its period. */
+function ofNextRun({ object, ledger, past }: Records): TimeSpan[] {
+  if (writtenTimes(object)?.next(ticksFrom(ledger)) === null) return [];
+  const kept = past.filter((line) => isScheduled(object, line) && !isLeftToLaterRun({ line }));
+  return [
+    { from: Math.max(ledger.lastLaunched ?? 0, ...kept.map(({ tick }) => tick)), to: Infinity },
+  ];
+}

@@ -1,0 +1,111 @@
+/** The span that each line of the history speaks of. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { bisect } from "../../base/bisect.ts";
+import { timesFrom } from "../after/graph.ts";
+import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isScheduled } from "../ledger/period.ts";
+import { manualKindOf } from "../manual/manual.ts";
+import { linesOfTimes } from "../open-times/outcome.ts";
+import { isLostInRestore } from "../restore/review.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+
+export interface PeriodRecords {
+  owner: LockedCronJob;
+  /** Without it, only the lines speak: no open time, and no active run. */
+  ledger?: Ledger | undefined;
+  /** Oldest first. */
+  past: readonly PastRun[];
+  /** The present one. It helps only where a line lacks its period. */
+  schedule?: Schedule | undefined;
+}
+
+export interface SpannedLine {
+  line: PastRun;
+  /** Where the period of its first time begins; undefined if the records cannot tell. */
+  begin: number | undefined;
+}
+
+/** In the order of the history. A trigger has no period, and a request that got no Job has changed none. */
+export function spannedLines(records: PeriodRecords): SpannedLine[] {
+  const { owner, past } = records;
+  const lines = linesOfTimes(owner, past).filter(
+    (line) => hasStarted(line) || line.job === undefined || isLostInRestore(line.reason),
+  );
+  const beginOfScheduled = beginsByNeighbors(records, lines);
+  const earlier = new Map<number, SpannedLine>();
+
+  function beginOf(line: PastRun): number | undefined {
+    const { tick, previous, count = 1 } = line;
+    if (previous !== undefined && (count === 1 || isResolution(line)))
+      return tick - count * (tick - previous);
+    if (isScheduled(owner, line)) return beginOfScheduled(line);
+    const same = earlier.get(tick);
+    const repeated = same?.line.count === undefined ? same?.begin : same.line.previous;
+    return repeated ?? writtenBegin(records.schedule, line);
+  }
+
+  return lines.flatMap((line) => {
+    // Without the line of its first Job and without a period, a try may be that of a trigger.
+    const mayBeTriggered =
+      line.previous === undefined &&
+      !earlier.has(line.tick) &&
+      manualKindOf(owner.metadata.name, line.job ?? "") === "retry";
+    if (mayBeTriggered) return [];
+    const spanned = { line, begin: beginOf(line) };
+    earlier.set(line.tick, spanned);
+    return spanned;
+  });
+}
+
+/** By the present schedule, if that has the time. */
+export function writtenBegin(
+  schedule: Schedule | undefined,
+  { tick, count = 1 }: PastRun,
+): number | undefined {
+  if (schedule === undefined || !hasTime(schedule, tick)) return undefined;
+  let begin: number | null = tick;
+  for (let left = count; left > 0 && begin !== null; left--) begin = schedule.previous(begin);
+  return begin ?? undefined;
+}
+
+/**
+ * For lines of the schedule that have no period: those of times that were left out, and up to release 0.3.0 those of most successes.
+ * Such a period began at the time before it, but that time's line may be lost. With only the lines of Monday and Friday left, Friday
+ * must not count for four days. Each claim raises the token by one, so the tokens show whether a run lay between them.
+ */
+function beginsByNeighbors(
+  { owner, ledger, past, schedule }: PeriodRecords,
+  lines: readonly PastRun[],
+): (line: PastRun) => number | undefined {
+  const ends = lines
+    .filter((line) => isScheduled(owner, line) && line.reason !== Reason.ScheduleChanged)
+    .toSorted((a, b) => a.tick - b.tick);
+  const claimed = ends.filter(({ token }) => token !== undefined);
+  const tokens = [...new Set(past.flatMap(({ token }) => token ?? []))].toSorted((a, b) => a - b);
+  const placeOf = (token: number): number => bisect(tokens, (one) => one >= token);
+  const editedAt = ledger?.anchor ?? Infinity;
+  const mayLackTimes = owner.spec.excludes !== undefined || timesFrom(owner.spec) !== undefined;
+
+  function hasNoRunBetween({ tick, token }: PastRun): boolean {
+    const older = lastBefore(claimed, tick)?.token;
+    if (token === undefined || older === undefined) return false;
+    return placeOf(token) - placeOf(older) === token - older;
+  }
+
+  return (line) => {
+    const recorded = lastBefore(ends, line.tick)?.tick;
+    if (recorded === undefined)
+      return line.tick > editedAt || !hasStarted(line) ? writtenBegin(schedule, line) : undefined;
+    const isScheduleExact = schedule !== undefined && recorded > editedAt && !mayLackTimes;
+    if (!isScheduleExact && (!hasStarted(line) || hasNoRunBetween(line))) return recorded;
+    const written = writtenBegin(schedule, line);
+    if (written === undefined) return undefined;
+    return written === recorded || line.tick > editedAt ? Math.max(written, recorded) : undefined;
+  };
+}
+
+const lastBefore = (sorted: readonly PastRun[], time: number): PastRun | undefined =>
+  sorted[bisect(sorted, ({ tick }) => tick >= time) - 1];

@@ -1,0 +1,91 @@
+/** What the runs of other scheduled times mean for a time that is not done. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { present } from "../../base/present.ts";
+import type { PastRun } from "../history/past-run.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import {
+  between,
+  closed,
+  doubted,
+  lastOf,
+  overlapping,
+  spanOfRange,
+  type OpenRange,
+  type SharedTimes,
+} from "../open-times/list.ts";
+import { isOpenState, stateOfLine, type TimeOutcome } from "../open-times/outcome.ts";
+import { coverage, isClosed, mayBeDone, type Piece } from "./coverage.ts";
+import type { PeriodRecords } from "./lines.ts";
+import { ALL_TIME, merged, spanOf, within, type TimeSpan } from "./span.ts";
+
+type Lines = Pick<PeriodRecords, "owner" | "past">;
+
+/** Only by the lines, because it is the list that is being judged. */
+function piecesOf({ owner, past }: Lines, ranges: readonly OpenRange[]): Piece[] {
+  if (ranges.length === 0) return [];
+  const from = Math.min(...ranges.map((range) => spanOfRange(range).from));
+  return coverage({ owner, past }, { from, to: Math.max(...ranges.map(lastOf)) });
+}
+
+/**
+ * An open time of which any part may be done is in doubt. Saturday 02:00 has failed, and after an edit a backfill of Saturday 04:00
+ * has done 22 of its hours: a retry would bill them twice. An outdated time is meant to be done again.
+ */
+export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = ALL_TIME): T {
+  const ranges = overlapping(list.ranges, span).filter(({ state }) => state !== "Outdated");
+  const done = merged(piecesOf(lines, ranges).filter(mayBeDone));
+  return doubted(
+    list,
+    "InDoubt",
+    done.flatMap((part) => overlapping(ranges, part)),
+  );
+}
+
+/** Before a retry. Release 0.3.0 has listed some such times as failed, and so does a write that cannot read the History. */
+export const withCheckedList = (ledger: Ledger, lines: Lines): Ledger =>
+  ledger.openTimes?.ranges === undefined
+    ? ledger
+    : { ...ledger, openTimes: withDoubts(ledger.openTimes, lines) };
+
+/** Closes the open times that overlap the span, and of which no part needs a run any more. */
+export function withoutCovered<T extends SharedTimes>(list: T, lines: Lines, span: TimeSpan): T {
+  // The lines do not show why these times are open, so only their own run or a person closes them.
+  const ranges = overlapping(list.ranges, span).filter(
+    ({ state }) => state !== "Outdated" && state !== "MayHaveRun",
+  );
+  return merged(piecesOf(lines, ranges).filter(isClosed))
+    .flatMap(({ from, to }) =>
+      ranges.flatMap((range) => between([range], from + Math.max(1, range.ms), to)),
+    )
+    .reduce((next, range) => closed(next, range.first, lastOf(range)), list);
+}
+
+/**
+ * A failed or missed time whose whole period others have closed gets the result of the last of them. Otherwise its followers would
+ * wait for a retry that is refused.
+ */
+export function withCoveredOutcomes(
+  outcomes: Map<number, TimeOutcome>,
+  records: PeriodRecords,
+): Map<number, TimeOutcome> {
+  const failed = [...outcomes.values()].filter(
+    ({ line, listed, successes }) =>
+      !listed && successes === 0 && line.previous !== undefined && isOpenState(stateOfLine(line)),
+  );
+  if (failed.length === 0) return outcomes;
+  const pieces = coverage(records, ALL_TIME);
+  const covered = failed.flatMap(({ line: own }): [number, TimeOutcome][] => {
+    const parts = within(pieces, spanOf(own));
+    const newest = parts
+      .flatMap(({ line }) => line ?? [])
+      .reduce((a, b) => ((b.token ?? 0) > (a.token ?? 0) ? b : a), own);
+    if (!parts.every(isClosed) || newest === own) return [];
+    const givenUp = parts.find(({ line }) => line?.reason === Reason.GivenUp)?.line;
+    const line = inPlaceOf(own, givenUp ?? newest);
+    return [[own.tick, { state: stateOfLine(line), line, successes: 0 }]];
+  });
+  return new Map([...outcomes, ...covered]);
+}
+
+const inPlaceOf = ({ tick, previous }: PastRun, line: PastRun): PastRun =>
+  present({ ...line, tick, previous, count: undefined });
