@@ -116,12 +116,16 @@ describe("retry of a run that may have finished", () => {
     expect(retry(recordsOf(past), "second").tick).toBe(NOON);
   });
 
-  it("takes --downstream for a failed repetition of a confirmed run", () => {
+  it("needs --unfinished for a failed repetition of a confirmed run", () => {
     const records = recordsOf([doubt("first"), failed("second", LATER)], {
       [CONFIRMED_ANNOTATION]: "first",
     });
     expect(() => retry(records)).toThrow("a person has confirmed");
-    expect(retryRequested(records, { id: "a", hasDownstream: true }, NOW).tick).toBe(NOON);
+    const wanted = { id: "a", hasDownstream: true };
+    expect(() => retryRequested(records, wanted, NOW)).toThrow("--unfinished");
+    expect(retryRequested(records, { ...wanted, isUnfinished: true }, NOW).text).toContain(
+      "has succeeded before, and runs again",
+    );
   });
 
   it("needs --unfinished", () => {

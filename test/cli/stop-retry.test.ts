@@ -148,8 +148,8 @@ describe("retry", () => {
     ],
     ["a triggered run", { past: [failed, triggered] }, "lockedcron trigger report"],
     [
-      "a time that the schedule has lost",
-      { spec: { schedule: "30 * * * *" }, past: [failed] },
+      "a time that the job excludes now",
+      { spec: { notBefore: at(hour(2)) }, past: [failed] },
       "not a time of the present schedule",
     ],
     [

@@ -152,7 +152,7 @@ describe.concurrent("billing by the calendar", () => {
     await ask("backfill", "p-load", ...range(1, 1), "--downstream");
     expect(await outcomes("p-bill", 2)).toEqual(["Succeeded", "Missed"]);
     await failing("p-load", false);
-    await ask("retry", "p-load", "--downstream");
+    await ask("retry", "p-load", "--run", "2024-01-01T01:00:00Z", "--downstream", "--unfinished");
     expect(await outcomes("p-bill", 3)).toEqual(["Succeeded", "Missed", "Succeeded"]);
     expect(await outcomes("p-clean", 4)).toEqual(["Succeeded", "Succeeded", "Missed", "Succeeded"]);
   });

@@ -29,11 +29,11 @@ const YEAR_MS = 366 * 86_400_000;
 
 export const backfill: CommandSpec = {
   example: "lockedcron backfill report --namespace team --from 2026-01-01 --to 2026-01-31",
-  details: `Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before, and says how many have succeeded. Up to 100 backfills and retries can wait; cancel ends one. A time that the schedule has still to start runs once. With businessDays, these are the unmoved times.
+  details: `Starts one run for each scheduled time from --from to --to, the oldest first. It does so whether or not these times ran before, and says how many of their periods have succeeded in whole or in part, or that this is not known. Up to 100 backfills and retries can wait; cancel ends one. A time that the schedule has still to start runs once. With businessDays, these are the unmoved times.
 
 A later edit of a calendar affects only the times beyond the first 1,000. An excluded time runs only if it had a Job before, and --from and --to both name it. Times within a current suspension wait for its end.
 
-If its input is a terminal, it asks before it repeats a success or an active run, or starts over ${LARGE_BACKFILL} runs, unless both times are in RFC 3339, with seconds and an offset.
+If its input is a terminal, it asks before it may do any work twice, or starts over ${LARGE_BACKFILL} runs, unless both times are in RFC 3339, with seconds and an offset.
 
 ${TIME_DETAILS}`,
   operand: NAME,

@@ -102,12 +102,13 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   const all = left.some(isRetried)
     ? [{ purpose: "retry all open times", verb: "retry", words: ["--all"] }]
     : [];
-  const { tick } = left.find((row) => !isRetried(row)) ?? {};
+  const { tick, state } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
+    ...(state === "Repeated" ? [] : [{ purpose: "give it up", verb: "skip", tick }]),
   ];
 }

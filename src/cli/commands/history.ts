@@ -45,7 +45,7 @@ For a manual run, it shows who asked for it, whether the API server has verified
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
-With --periods, it shows what has become of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it.
+With --periods, it shows what has become of the period of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted.
 
 In a fleet, each cluster has only its own runs.
 

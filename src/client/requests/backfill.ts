@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
 import { hasStarted, passesPeriodOn, type PastRun } from "../../domain/history/past-run.ts";
-import { backlogOf, listTimes } from "../../domain/ledger/backlog.ts";
+import { backlogOf, carryOver, listTimes } from "../../domain/ledger/backlog.ts";
 import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
@@ -11,9 +11,8 @@ import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
-import { overlaps, spanOf } from "../../domain/periods/span.ts";
+import { overlaps } from "../../domain/periods/span.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
-import { mayBeSkipped } from "../../domain/requests/succeeded.ts";
 import type { Readable } from "../records.ts";
 import { jobTime, spanIn } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
@@ -21,7 +20,7 @@ import { waitsForTurn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { isMoved } from "../view/moved.ts";
 import { knownLedger, outcomeText, lacksQueue } from "../view/requests.ts";
-import { hasCalendar, writtenTimes } from "../view/runs.ts";
+import { hasCalendar, timesBeforeEdit, writtenTimes } from "../view/runs.ts";
 import {
   beginFor,
   fromFor,
@@ -132,28 +131,22 @@ export function repeatsOf(
   const first =
     schedule.lastFire(asked.from - 1, asked.to, MANY_TIMES - 1) ?? schedule.next(asked.from - 1);
   const times = listTimes(schedule, first, { to: asked.to });
-  const ledger = withDroppedTime(
-    stored,
-    times.map((tick) => ({ tick })),
-  );
+  const old = timesBeforeEdit({ object, ledger: stored });
+  const ledger = old
+    ? carryOver(stored, old, written, asked.to).ledger
+    : withDroppedTime(
+        stored,
+        times.map((tick) => ({ tick })),
+      );
   const facts = { owner: object, ledger, past, schedule: written };
   const periods = adjacentPeriods(times, (tick) => previousTime(facts, tick));
   const oldest = schedule.next(asked.from - 1) ?? asked.from;
   const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
-  // The backfill takes the place of a try of the same time. That of a skipped time waits for the try that has its period.
-  const retries = (ledger.retries ?? []).filter((retry) =>
-    periods.some(
-      ({ tick, previous }) =>
-        tick !== retry.tick &&
-        !(skipped.has(tick) && mayBeSkipped(ledger, tick)) &&
-        overlaps(spanOf(retry), spanOf({ tick, previous })),
-    ),
-  );
   const backlog = backlogOf(ledger, written);
   const next = backlog.schedule.next(backlog.from);
   const nextBegin = (next === null ? undefined : previousTime(facts, next)) ?? Infinity;
   return {
-    ...countRepeats({ ...facts, ledger: { ...ledger, retries } }, periods),
+    ...countRepeats(facts, periods),
     first: oldest,
     begin: previousTime(facts, oldest),
     last: periods.at(-1)?.tick ?? asked.to,

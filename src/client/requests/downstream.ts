@@ -15,6 +15,7 @@ import { commandFor } from "../reader.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo } from "../view/moved.ts";
+import { periodRecordsOf } from "../view/periods/row.ts";
 import { outcomeText } from "../view/requests.ts";
 import { MANY_TIMES, refuseStuck, scheduleOf } from "./manual-runs.ts";
 import { refuseFull } from "./queue.ts";
@@ -75,6 +76,7 @@ export async function planStages(
       schedule: timesOf(name),
       origin,
       dueUpTo: dueUpTo(object, now),
+      retried: asked.retry || asked.onlyOpen ? periodRecordsOf(records) : undefined,
     };
     stages.set(name, { ...partOfFollower(follower, earlier), records });
   }

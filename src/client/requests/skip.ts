@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/history/past-run.ts";
-import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { backlogOf, hasTime } from "../../domain/ledger/backlog.ts";
 import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { queuedResolutions } from "../../domain/manual/queued-request.ts";
@@ -53,6 +53,14 @@ export function unskipRequested(records: Records, word: Word, now: number): Chan
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
   const time = jobTime(object, tick);
+  const undo = { ...word, uid: object.metadata.uid, token: ledger.token };
+  // The command asks again after the operator's answer. The time of a void skip is then none that it knows.
+  if (
+    isResolved(object, ledger, undo) &&
+    !isPlanned(records, tick) &&
+    !hasTime(scheduleOf(object), tick)
+  )
+    return { text: `the run of ${time} is not skipped` };
   if (voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick))
     return {
       text: `the void skip of ${time} is removed`,

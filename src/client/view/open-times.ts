@@ -39,20 +39,32 @@ export const choicesAt = ({ first: tick, job }: Pick<OpenRange, "first" | "job">
   choicesFor(job ?? "", false).map((action) => ({ ...action, job, tick }));
 
 /**
- * No retry can close an outdated time that a job before this one has given up.
+ * For the open times that a retry has missed again because of a job before this one. That job has given the time up, or may be unable
+ * to run it: it did not exist then, or its schedule has lost the time.
  * @param decisions of the ledger or the status
  */
 export function giveUpActions(
   list: SharedTimes | undefined,
-  decisions: readonly { tick: number; reason: string }[],
+  decisions: readonly { tick: number; reason: string; job?: string | undefined }[],
 ): Action[] {
-  const newest = new Map(decisions.map(({ tick, reason }) => [tick, reason]));
-  return [...newest]
-    .filter(
-      ([tick, reason]) =>
-        reason === Reason.UpstreamSkipped && openAt(list, tick)?.state === "Outdated",
-    )
-    .map(([tick]) => ({ purpose: "give it up, as a job before this one has", verb: "skip", tick }));
+  const newest = new Map(decisions.map((entry) => [entry.tick, entry]));
+  const open = [...newest.values()].filter(({ tick }) => openAt(list, tick));
+  const skipped = open.filter(({ reason }) => reason === Reason.UpstreamSkipped);
+  const blocked = open.filter(
+    ({ reason, job }) => reason === Reason.UpstreamFailed && job !== undefined,
+  );
+  return [
+    ...skipped.map(({ tick }) => ({
+      purpose: "give it up, as a job before this one has",
+      verb: "skip",
+      tick,
+    })),
+    ...blocked.slice(0, 1).map(({ tick }) => ({
+      purpose: "give it up, if the jobs before it cannot be repaired",
+      verb: "skip",
+      tick,
+    })),
+  ];
 }
 
 export function openTimesActions({ status }: LockedCronJob): Action[] {
@@ -62,9 +74,10 @@ export function openTimesActions({ status }: LockedCronJob): Action[] {
     { purpose: "list each period", verb: "history", words: ["--periods"] },
     ...giveUpActions(
       { ranges },
-      decisionsOf(status).map(({ scheduledTime, reason }) => ({
+      decisionsOf(status).map(({ scheduledTime, reason, job }) => ({
         tick: parseTime(scheduledTime),
         reason,
+        job,
       })),
     ),
     ...(ranges.some(isRepeatable)

@@ -1,7 +1,9 @@
 /** One row for each scheduled time of a job: what `history --periods` proves. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { endsPeriod, passesPeriodOn } from "../../domain/history/past-run.ts";
+import { hasTime } from "../../domain/ledger/backlog.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_LISTED_TIMES } from "../../domain/open-times/list.ts";
@@ -9,6 +11,7 @@ import { linesOfTimes, outcomeAt, type TimeOutcome } from "../../domain/open-tim
 import { coverage } from "../../domain/periods/coverage.ts";
 import { ALL_TIME } from "../../domain/periods/span.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
+import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records, Span } from "./may-have-run.ts";
@@ -16,6 +19,7 @@ import { withGaps } from "./periods/gaps.ts";
 import { knownRows } from "./periods/recorded.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow, type PeriodState } from "./periods/row.ts";
 import { withCoverage } from "./periods/states.ts";
+import { writtenTimes } from "./runs.ts";
 
 export type { PeriodRow, PeriodState };
 
@@ -53,7 +57,7 @@ export function periodRows(records: Records, span: Span, now: number): PeriodRow
  * @param next the place of the first row after the span
  */
 function answersForSpan(
-  { ledger }: Records,
+  { object, ledger }: Records,
   rows: readonly PeriodRow[],
   next: number,
   span: Span,
@@ -67,8 +71,18 @@ function answersForSpan(
   const isDropped = ({ line }: PeriodRow): boolean =>
     line !== undefined && !endsPeriod(line) && !passesPeriodOn(line);
   const hasUnnamedTimes = row.state === "Unknown" || row.line?.count !== undefined;
-  const isBeforeEdit = previous < ledger.anchor;
-  return hasRoomForTime && ((hasUnnamedTimes && isBeforeEdit) || rows.slice(next).some(isDropped));
+  // A follower learns of the dropped times only when it gets to them. Until then, only its last period shows the edit.
+  const last = rows[next - 1];
+  const schedule = writtenTimes(object) ?? NO_TIMES;
+  const isOriginEdited =
+    timesFrom(object.spec) !== undefined &&
+    last !== undefined &&
+    (!hasTime(schedule, last.tick) || schedule.previous(last.tick) !== last.previous);
+  const mayLackTimes =
+    (hasUnnamedTimes && previous < ledger.anchor) ||
+    isOriginEdited ||
+    rows.slice(next).some(isDropped);
+  return hasRoomForTime && mayLackTimes;
 }
 
 /** @param wanted the name of a Job, or a scheduled time @throws Refusal */

@@ -5,7 +5,9 @@ import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { ago, parseTime } from "../../base/text.ts";
 import { kindOfMiss } from "../../domain/history/misses.ts";
+import { isRepeatable, openAt } from "../../domain/open-times/list.ts";
 import { isOpenState, outcomesOf, type TimeOutcome } from "../../domain/open-times/outcome.ts";
+import { listOfStatus } from "../../domain/open-times/status.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/requests/request.ts";
 import { isManual } from "../../domain/schedule/index.ts";
@@ -25,7 +27,7 @@ import {
 } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
-import { openText, openTimesActions } from "./open-times.ts";
+import { choicesAt, openText, openTimesActions } from "./open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { recentRuns } from "./recent.ts";
 import { causeOfWait } from "./waiting.ts";
@@ -267,7 +269,9 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   const purpose = first.length === 0 ? "retry it" : `retry it once ${obstacle}`;
   const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
+  const listed = hasNoTime ? undefined : openAt(listOfStatus(object.status), tick);
+  const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : [again];
   // That problem has its own choices.
-  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, again];
+  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, ...repairs];
   return { reason, text, job, tick, actions };
 }

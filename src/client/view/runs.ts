@@ -5,7 +5,13 @@ import { timesFrom } from "../../domain/after/graph.ts";
 import { requestOf } from "../../domain/ledger/retries.ts";
 import { activeRuns, type Ledger } from "../../domain/ledger/ledger.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
-import { parseSpec, type ParseScheduleResult, type Schedule } from "../../domain/schedule/index.ts";
+import {
+  parseSpec,
+  specOfText,
+  specText,
+  type ParseScheduleResult,
+  type Schedule,
+} from "../../domain/schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 
 export interface Seen {
@@ -48,6 +54,13 @@ export const parseWritten = (object: LockedCronJob): ParseScheduleResult =>
 export function writtenTimes(object: LockedCronJob): Schedule | undefined {
   const parsed = parseWritten(object);
   return parsed.ok ? parsed.schedule : undefined;
+}
+
+/** undefined unless the operator has still to see an edit of the schedule. */
+export function timesBeforeEdit({ object, ledger }: Seen): Schedule | undefined {
+  if (ledger === undefined || ledger.schedule === specText(object.spec)) return undefined;
+  const spec = specOfText(ledger.schedule);
+  return spec && writtenTimes({ ...object, spec });
 }
 
 /** A calendar may take times away. With businessDays, it only moves them. */

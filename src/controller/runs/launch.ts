@@ -22,7 +22,7 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
-import { periodStart } from "../../domain/ledger/period.ts";
+import { periodStart, previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
 import { present } from "../../base/present.ts";
 
 /** Between two dry runs, ms. */
@@ -78,7 +78,10 @@ export const launch: Step<
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
   const previous = periodStart(input, due);
-  const next = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
+  const withRun = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
+  const next = due.superseded
+    ? withMissedPeriod(withRun, previousTime(input, due.superseded.tick))
+    : withRun;
   const claimed = hasMovedPeriods(next, input.schedule)
     ? withFixedMoves(next, input.schedule, context.correctedClock.now())
     : next;

@@ -82,20 +82,6 @@ export function requiredTimeDropped(facts: ConflictFacts): Conflict[] {
   });
 }
 
-/** A follower has the times of the job before it, so it cannot make up for one that is dropped there. */
-export function inheritedTimeDropped(facts: ConflictFacts): Conflict[] {
-  const { key, spec } = facts;
-  if (spec.after === undefined || !runsEachTime(spec)) return [];
-  const ours = scheduleOwner(facts);
-  if (ours === undefined || recurringTimes(ours) === undefined) return [];
-  return spec.after.flatMap(({ name }, index) => {
-    if (scheduleOwner(facts, siblingOf(key, name))?.key !== ours.key) return [];
-    const dropping = droppingJobs(facts, name).join(" and ");
-    const message = `this job needs each time, but ${dropping} can drop one after an outage or a long run, and it is then open here until a person repairs it. Give ${dropping} concurrencyPolicy Queue, without catchUp`;
-    return dropping === "" ? [] : [{ path: ["after", index, "name"], message }];
-  });
-}
-
 /** Only for a job whose times lead to a schedule. */
 export function droppingJobs(facts: ConflictFacts, name: string | undefined): string[] {
   if (name === undefined) return [];

@@ -3,7 +3,6 @@
  * reads only specs, so its answer stays the same until an edit. Pure.
  */
 import {
-  inheritedTimeDropped,
   noTimeForUpstream,
   noWaitForTrigger,
   repairWaitCutShort,
@@ -29,7 +28,7 @@ import {
 } from "./locks.ts";
 import { withoutScheduledTimes } from "./manual.ts";
 import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
-import { periodDropped, wrongPeriodPair } from "./period.ts";
+import { inheritedTimeDropped, periodDropped, wrongPeriodPair } from "./period.ts";
 import {
   containersRestart,
   delayAboveMaximum,

@@ -1,4 +1,4 @@
-/** Variables in the template whose periods would leave rows out. A program that reads them by itself is not seen. */
+/** Periods that would leave rows out. Variables are seen in the template, but not in a program that reads them by itself. */
 import {
   LAST_SUCCESS_TIME_ENV as LAST_SUCCESS,
   MOVED_TIME_ENV as MOVED,
@@ -17,6 +17,7 @@ import {
   recurringTimes,
   sampledTicks,
   scheduleOwner,
+  siblingOf,
 } from "./times.ts";
 
 const UNMOVED_PAIR = `${PREVIOUS} and ${SCHEDULED}`;
@@ -99,4 +100,20 @@ export function periodDropped(facts: ConflictFacts): Conflict[] {
     "jobTemplate",
     `it names ${begin}, but ${cause}, and no run gets that period. ${cure}, or begin at ${LAST_SUCCESS}`,
   );
+}
+
+/** A follower has the times of the job before it, so it cannot make up for one that is dropped there. */
+export function inheritedTimeDropped(facts: ConflictFacts): Conflict[] {
+  const { key, spec } = facts;
+  if (spec.after === undefined || !runsEachTime(spec)) return [];
+  // That rule has the same cure.
+  if (periodDropped(facts).length > 0) return [];
+  const ours = scheduleOwner(facts);
+  if (ours === undefined || recurringTimes(ours) === undefined) return [];
+  return spec.after.flatMap(({ name }, index) => {
+    if (scheduleOwner(facts, siblingOf(key, name))?.key !== ours.key) return [];
+    const dropping = droppingJobs(facts, name).join(" and ");
+    const message = `this job needs each time, but ${dropping} can drop one after an outage or a long run, and it is then open here until a person repairs it. Give ${dropping} concurrencyPolicy Queue, without catchUp`;
+    return dropping === "" ? [] : [{ path: ["after", index, "name"], message }];
+  });
 }

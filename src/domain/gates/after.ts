@@ -93,7 +93,7 @@ function repairText(progress: Progress): string {
   if (line !== undefined && listed !== undefined) return listedText(progress, listed);
   const run = ["--run", rfc3339(time)];
   const retry = commandFor(owner.metadata, "retry", ...run);
-  if (successes > 0 && through === undefined) return doubtText(owner, run, retry);
+  if (successes > 0 && through === undefined) return doubtText(owner, run, `${retry} --downstream`);
   const command = through === undefined ? retry : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
@@ -105,7 +105,7 @@ function repairText(progress: Progress): string {
 /** The repair begins in the first job that has the time open, because a retry in a later one would be skipped. */
 function listedText({ time, upstream }: Progress, listed: OpenRange): string {
   const earlier = [...earlierJobs([upstream]).values()];
-  const { owner, ledger } =
+  const { owner, ledger, outcomes } =
     earlier.findLast((job) => openAt(job.ledger?.openTimes, time)) ?? upstream;
   const run = ["--run", rfc3339(time)];
   const retry = commandFor(
@@ -117,7 +117,9 @@ function listedText({ time, upstream }: Progress, listed: OpenRange): string {
       ? []
       : ["--downstream"]),
   );
-  return isRepeatable(openAt(ledger?.openTimes, time) ?? listed)
+  const open = openAt(ledger?.openTimes, time) ?? listed;
+  const repeatsSuccess = open.state !== "Outdated" && (outcomes.get(time)?.successes ?? 0) > 0;
+  return isRepeatable(open) && !repeatsSuccess
     ? `. A trigger does not count. To retry it: ${retry}`
     : doubtText(owner, run, retry);
 }

@@ -115,7 +115,7 @@ export function requestedPeriod(
 ): RunPeriod | undefined {
   const fixed = periodAt(request.periods, tick);
   if (fixed?.previous === undefined || request.source !== "Upstream") return fixed;
-  // After a skip of Friday in this job alone, its Saturday has two days, and that of the first job has one.
+  // This job may have decided the time only after it has adopted the retry, and with a longer period because of its own skip.
   const listed = request.kind === "Retry" ? openAt(ledger.openTimes, tick) : undefined;
   if (listed !== undefined && listed.ms > 0 && isRepeatable(listed))
     return { tick, previous: tick - listed.ms };
@@ -154,10 +154,11 @@ export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
 }
 
 /** The newest line, which is of a missed time, gets its period. A retry needs that after an edit. */
-export const withMissedPeriod = (ledger: Ledger, previous: number | undefined): Ledger =>
-  previous !== undefined && runsOfLines(ledger.past?.lines.slice(-1))[0]?.outcome === "Missed"
-    ? withLastLine(ledger, { previous })
-    : ledger;
+export function withMissedPeriod(ledger: Ledger, previous: number | undefined): Ledger {
+  const [line] = runsOfLines(ledger.past?.lines.slice(-1));
+  const keepsPeriod = line?.outcome === "Missed" || line?.reason === Reason.JobAlreadyActive;
+  return previous !== undefined && keepsPeriod ? withLastLine(ledger, { previous }) : ledger;
+}
 
 /** A new line of several times of `@every` gets their interval. After an edit, nothing else tells them from those of a backfill. */
 export function withMissedInterval(ledger: Ledger, before: Ledger, schedule?: Schedule): Ledger {

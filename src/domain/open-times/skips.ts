@@ -1,13 +1,17 @@
-/** A skip names an instant, so an edit of the hour or the zone can leave it without a run. Pure. */
+/** What a ledger knows of the times that people have skipped. Pure. */
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { passesPeriodOn, runsOfLines } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import type { PlannedSkip } from "./list.ts";
 
-/** They stay in the ledger until their time, and count again if the edit is taken back. */
+/**
+ * A skip names an instant, so an edit of the hour or the zone can leave it without a run. It stays in the ledger until its time, and
+ * counts again if the edit is taken back.
+ */
 export function voidSkips(ledger: Ledger, current: Schedule | undefined): PlannedSkip[] {
   const skips = ledger.openTimes?.skips;
   if (skips === undefined || current === undefined || current.isIncomplete) return [];
@@ -19,3 +23,8 @@ export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip)
   const time = rfc3339(tick);
   return `the skip of ${time} is void, because the edited schedule lacks that time. If a run must still be left out, skip its new time. To remove the old skip: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
 }
+
+/** Without the History, only the newest skip and the last lines are known. */
+export const mayBeSkipped = ({ openTimes, past }: Ledger, tick: number): boolean =>
+  tick <= (openTimes?.passedOn?.tick ?? 0) ||
+  runsOfLines(past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));

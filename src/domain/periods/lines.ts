@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
+import { parseTime } from "../../base/text.ts";
 import { timesFrom } from "../after/graph.ts";
 import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
@@ -61,7 +62,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
 }
 
 /** By the present schedule, if that has the time. */
-export function writtenBegin(
+function writtenBegin(
   schedule: Schedule | undefined,
   { tick, count = 1 }: PastRun,
 ): number | undefined {
@@ -95,10 +96,23 @@ function beginsByNeighbors(
     return placeOf(token) - placeOf(older) === token - older;
   }
 
+  /** The first times of a job may have been left out together, before an edit. They reach back at least to its creation. */
+  function beginOfOldest(line: PastRun): number | undefined {
+    const { tick, previous = tick, count = 1 } = line;
+    if (tick > editedAt) return writtenBegin(schedule, line);
+    if (hasStarted(line)) return undefined;
+    const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
+    const created = hasAllLines ? parseTime(owner.metadata.creationTimestamp) : Infinity;
+    const begin = Math.min(created, tick - count * (tick - previous));
+    const written = writtenBegin(schedule, line);
+    if (written !== undefined && schedule?.previous(tick) === line.previous)
+      return Math.min(written, created);
+    return begin < tick ? begin : undefined;
+  }
+
   return (line) => {
     const recorded = lastBefore(ends, line.tick)?.tick;
-    if (recorded === undefined)
-      return line.tick > editedAt || !hasStarted(line) ? writtenBegin(schedule, line) : undefined;
+    if (recorded === undefined) return beginOfOldest(line);
     const isScheduleExact = schedule !== undefined && recorded > editedAt && !mayLackTimes;
     if (!isScheduleExact && (!hasStarted(line) || hasNoRunBetween(line))) return recorded;
     const written = writtenBegin(schedule, line);

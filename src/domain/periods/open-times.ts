@@ -74,12 +74,14 @@ export function withCoveredOutcomes(
   );
   if (failed.length === 0) return outcomes;
   const pieces = coverage(records, ALL_TIME);
-  const covered = failed.flatMap(({ line: own }): [number, TimeOutcome][] => {
+  const covered = failed.flatMap(({ line: own, state }): [number, TimeOutcome][] => {
     const parts = within(pieces, spanOf(own));
-    const newest = parts
-      .flatMap(({ line }) => line ?? [])
-      .reduce((a, b) => ((b.token ?? 0) > (a.token ?? 0) ? b : a), own);
-    if (!parts.every(isClosed) || newest === own) return [];
+    const lines = parts.flatMap(({ line }) => line ?? []);
+    const newest = lines.reduce((a, b) => ((b.token ?? 0) > (a.token ?? 0) ? b : a), own);
+    // The failed run may have spoilt an older result. Where a list has closed the time, that counts.
+    const isRepetition =
+      isOpenState(state) && lines.some(({ token = 0 }) => token < (own.token ?? 0));
+    if (!parts.every(isClosed) || newest === own || isRepetition) return [];
     const givenUp = parts.find(({ line }) => line?.reason === Reason.GivenUp)?.line;
     const line = inPlaceOf(own, givenUp ?? newest);
     return [[own.tick, { state: stateOfLine(line), line, successes: 0 }]];

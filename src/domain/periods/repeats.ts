@@ -1,8 +1,11 @@
-/** What new runs of some periods would do twice. Pure. */
+/** What the coverage means for new runs of past periods. Pure. */
+import { passesPeriodOn } from "../history/past-run.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { coverage, type Piece } from "./coverage.ts";
+import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
+import { mayBeSkipped } from "../open-times/skips.ts";
+import { coverage, mayBeDone, type Piece } from "./coverage.ts";
 import type { PeriodRecords } from "./lines.ts";
-import { ALL_TIME, spanOf, within } from "./span.ts";
+import { ALL_TIME, overlaps, spanOf, within } from "./span.ts";
 
 /** The pieces of each period that is asked for. The records are read once. */
 export function piecesByPeriod(records: PeriodRecords): (period: RunPeriod) => Piece[] {
@@ -25,7 +28,7 @@ export interface RepeatCounts {
 }
 
 export function countRepeats(records: PeriodRecords, periods: readonly RunPeriod[]): RepeatCounts {
-  const all = periods.map(piecesByPeriod(records));
+  const all = periods.map(piecesByPeriod(withoutHarmlessTries(records, periods)));
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
   const isUnknown = ({ is }: Piece): boolean => is === "unknown" || is === "inDoubt";
   return {
@@ -34,4 +37,36 @@ export function countRepeats(records: PeriodRecords, periods: readonly RunPeriod
     unknown: all.filter((pieces) => !pieces.some(wasDone) && pieces.some(isUnknown)).length,
     active: all.filter((pieces) => pieces.some(({ isAtWork }) => isAtWork)).length,
   };
+}
+
+/** A request takes the place of a try of the same time. That of a skipped time waits for the try that has its period. */
+function withoutHarmlessTries(
+  records: PeriodRecords,
+  periods: readonly RunPeriod[],
+): PeriodRecords {
+  const { ledger, past } = records;
+  if (ledger?.retries === undefined) return records;
+  const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
+  const others = periods.filter(({ tick }) => !skipped.has(tick) || !mayBeSkipped(ledger, tick));
+  const retries = ledger.retries.filter((retry) =>
+    others.some((period) => period.tick !== retry.tick && overlaps(spanOf(retry), spanOf(period))),
+  );
+  return { ...records, ledger: { ...ledger, retries } };
+}
+
+/**
+ * For a retry, a follower takes the period with which it has failed or missed that time itself. After a skip of Friday in the follower
+ * alone, its Saturday has two days, and that of the first job has one.
+ * @param periods as the job before it has them, oldest first
+ */
+export function withOwnPeriods(records: PeriodRecords, periods: readonly RunPeriod[]): RunPeriod[] {
+  const piecesOf = piecesByPeriod(records);
+  return periods.map((period, index) => {
+    const { tick } = period;
+    const own = piecesOf({ tick })[0]?.line;
+    if (own?.tick !== tick || own.previous === undefined || !isOpenState(stateOfLine(own)))
+      return period;
+    const open = { tick, previous: Math.max(own.previous, periods[index - 1]?.tick ?? -Infinity) };
+    return piecesOf(open).some(mayBeDone) ? period : open;
+  });
 }

@@ -80,7 +80,13 @@ export function withAdopted(
     resultsOf(owner, ledger, schedule, past.map(lineOf));
   const dueUpTo = Math.max(schedule.unmovedAt(now), ledger.lastTick);
   const { periods, token, upstream } = partOfFollower(
-    { token: ledger.token, schedule, origin, dueUpTo },
+    {
+      token: ledger.token,
+      schedule,
+      origin,
+      dueUpTo,
+      retried: kind === "Retry" ? facts : undefined,
+    },
     earlier,
   );
   const claimed = ledger.runs

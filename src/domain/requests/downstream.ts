@@ -6,6 +6,8 @@ import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import type { Rerun } from "../manual/manual.ts";
+import type { PeriodRecords } from "../periods/lines.ts";
+import { withOwnPeriods } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
 import { endsPeriod } from "../history/past-run.ts";
@@ -31,6 +33,8 @@ export interface Follower {
   origin: Results;
   /** The schedule starts the later times by itself, ms. */
   dueUpTo: number;
+  /** Its own records, if the request is a retry. */
+  retried?: PeriodRecords | undefined;
 }
 
 /** @param earlier the jobs in its spec.after that repeat times */
@@ -55,8 +59,9 @@ export function partOfFollower(
       periods: toRanges(repeated),
     });
   }
+  const sorted = [...periods.values()].toSorted((a, b) => a.tick - b.tick);
   return {
-    periods: [...periods.values()].toSorted((a, b) => a.tick - b.tick),
+    periods: follower.retried ? withOwnPeriods(follower.retried, sorted) : sorted,
     token: follower.token,
     upstream,
   };

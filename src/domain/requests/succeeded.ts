@@ -4,13 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
-import {
-  hasStarted,
-  isResolution,
-  passesPeriodOn,
-  runsOfLines,
-  type PastRun,
-} from "../history/past-run.ts";
+import { hasStarted, isResolution, passesPeriodOn, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Retry, type Run } from "../ledger/ledger.ts";
 import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
@@ -19,6 +13,7 @@ import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { isRepeatable, openAt } from "../open-times/list.ts";
 import { linesOfTimes, stateOfLine } from "../open-times/outcome.ts";
+import { mayBeSkipped } from "../open-times/skips.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { contains, overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -199,8 +194,3 @@ export function awaitedWork(
   const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((one) => hasGot(one, tick));
   return later && mayBeSkipped(ledger, tick) ? later : undefined;
 }
-
-/** Without the History, only the newest skip and the last lines are known. */
-export const mayBeSkipped = ({ openTimes, past }: Ledger, tick: number): boolean =>
-  tick <= (openTimes?.passedOn?.tick ?? 0) ||
-  runsOfLines(past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));

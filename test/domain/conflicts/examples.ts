@@ -42,6 +42,8 @@ const OTHERS: Readonly<Record<string, Spec>> = {
   "team/follower": after("daily"),
   "team/jittered": { ...DAILY, jitterSeconds: 900 },
   "team/moved": { ...DAILY, businessDays: {} },
+  "team/moved-queue": { ...DAILY, businessDays: {}, concurrencyPolicy: "Queue" },
+  "team/daily-queue": { ...DAILY, concurrencyPolicy: "Queue" },
   "team/left": MANUAL,
   "team/right": MANUAL,
   "team/loop": after("report"),
@@ -208,6 +210,17 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       ...["queued", "left", "loop", "unknown"].map((name) => ({ ...DAILY, ...afterAll(name) })),
     ],
   },
+  inheritedTimeDropped: {
+    broken: [
+      [{ ...after("daily"), ...QUEUE }, "Give daily concurrencyPolicy Queue"],
+      [{ ...after("queued-follower"), ...ALL }, "Give daily and follower "],
+    ],
+    sound: [
+      after("daily"),
+      { ...DAILY, ...after("hourly"), ...QUEUE },
+      ...["queued", "loop", "unknown"].map((name) => ({ ...after(name), ...QUEUE })),
+    ],
+  },
   weekendRunsMoved: {
     broken: [
       [{ businessDays: {}, ...QUEUE }, "the runs of 3 days start on one day"],
@@ -223,7 +236,7 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
     sound: [
       { businessDays: { weekdays: "SUN-SAT" }, ...QUEUE },
       { schedule: "0 2 28-31 * *", businessDays: {}, ...QUEUE },
-      { ...after("moved"), ...QUEUE },
+      { ...after("moved-queue"), ...QUEUE },
     ],
   },
   movedTimeDropped: {
@@ -342,7 +355,7 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       [{ ...after("daily", 601), startingDeadlineSeconds: 600 }, "drops it after 600 s"],
       [{ ...DAILY, ...after("daily", 600), ...NONE }, "drops it after 60 s"],
     ],
-    sound: [after("hourly"), after("hourly", 3600), { ...after("hourly", 7200), ...QUEUE }],
+    sound: [after("hourly"), after("hourly", 3600), { ...after("queued", 7200), ...QUEUE }],
   },
   orderChangesWithClocks: {
     broken: [

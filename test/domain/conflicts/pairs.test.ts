@@ -29,7 +29,7 @@ f lock.semaphores          . . . W W
 g lock.waitSeconds         . . . . . .
 h lock.atMostSeconds       . . . . . . .
 i lock.atLeastSeconds      W . . W . . . R
-j concurrencyPolicy        . W W . W . . . W
+j concurrencyPolicy        W W W . W . . . W
 k queueLimit               . . . . . . . . . R
 l catchUp                  W W W . . . W . . W W
 m startingDeadlineSeconds  W W . . . . W . . W W W
@@ -43,8 +43,8 @@ s cronJobRef               W W W W W W . . W W . W R . . . R R
 
 /** A usual value of each field, with what that field needs. */
 const USUAL: Readonly<Record<string, Example>> = {
-  after: { after: [{ name: "daily" }] },
-  "after.0.waitSeconds": { after: [{ name: "daily", waitSeconds: 600 }] },
+  after: { after: [{ name: "daily-queue" }] },
+  "after.0.waitSeconds": { after: [{ name: "daily-queue", waitSeconds: 600 }] },
   retry: { retry: { limit: 3 } },
   maxActiveRuns: { maxActiveRuns: 2 },
   "lock.mutexes": { lock: { mutexes: ["books"] } },

@@ -100,12 +100,24 @@ describe("a daily job after an hourly one", () => {
 });
 
 describe("a job that inherits its times", () => {
-  const stepAfter = (noon: PastRun) =>
-    stepIn(follower({ ...after("hour"), ...QUEUE }, [job("hour", HOURLY, [noon])], NOON + MINUTE));
+  const stepAfter = (noon: PastRun, policy: object = QUEUE) =>
+    stepIn(follower({ ...after("hour"), ...policy }, [job("hour", HOURLY, [noon])], NOON + MINUTE));
 
   it.each(LEFT_OUT)("skips a time with $reason at once", (noon) => {
-    expect(stepAfter(noon)).toMatchObject({ do: "miss", tick: NOON, reason: "UpstreamSkipped" });
+    expect(stepAfter(noon, {})).toMatchObject({
+      do: "miss",
+      tick: NOON,
+      reason: "UpstreamSkipped",
+    });
   });
+
+  it.each(LEFT_OUT)(
+    "with Queue misses a time with $reason at once, unless the next run gets it",
+    (noon) => {
+      const reason = noon.reason === "ScheduleChanged" ? "UpstreamSkipped" : "UpstreamFailed";
+      expect(stepAfter(noon)).toMatchObject({ do: "miss", tick: NOON, reason });
+    },
+  );
 
   it.each(["TooLate", "CreateRefused", "Backfill"])("waits for a repair after %s", (reason) => {
     expect(stepAfter(missed(NOON, reason))).toMatchObject({

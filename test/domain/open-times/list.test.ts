@@ -127,10 +127,10 @@ describe("the list of open times", () => {
     });
   });
 
-  it("doubts a time when another one has done most of its period", () => {
+  it("doubts a time when another one has done any part of its period", () => {
     const stateAfter = (time: number) =>
       ended(ended(aLedger(), 1, "Failed"), time, "Succeeded").openTimes?.ranges?.[0]?.state;
-    expect([0.25, 0.75, 1, 1.25, 1.75].map(stateAfter)).toEqual([
+    expect([0, 0.25, 1, 1.75, 2].map(stateAfter)).toEqual([
       "Failed",
       "InDoubt",
       undefined,
@@ -139,12 +139,12 @@ describe("the list of open times", () => {
     ]);
   });
 
-  it("doubts a time whose period contains that of a success, however short", () => {
+  it("doubts a time whose period overlaps that of a success, however short", () => {
     const ranges = [{ ...range(5), ms: 5 * HOUR }];
     const ledger = aLedger({ openTimes: { since: NOON, lines: 0, ranges } });
     const isDoubted = (time: number) =>
       ended(ledger, time, "Succeeded").openTimes?.ranges?.[0]?.state === "InDoubt";
-    expect([0, 0.5, 1, 4, 5.5, 6].filter(isDoubted)).toEqual([1, 4]);
+    expect([0, 0.5, 1, 4, 5.5, 6].filter(isDoubted)).toEqual([0.5, 1, 4, 5.5]);
   });
 
   it("of two clusters is the newer one, or else doubts where they differ", () => {

@@ -96,7 +96,7 @@ describe("a job with inherited times", () => {
   it.each([
     ["with", { openTimes: { since: 1, lines: 0, ranges: asRanges(hourly(0), "Failed") } }],
     ["without", {}],
-  ])("recommends --downstream after a success, %s a list of open times", (_, stored) => {
+  ])("recommends a check after a success, %s a list of open times", (_, stored) => {
     const past = [
       failure(hour(0)),
       requested("load", 0),
@@ -109,7 +109,7 @@ describe("a job with inherited times", () => {
         ]),
       ).message;
     expect(adviceAfter(1)).toMatch(/retry load .*Z$/);
-    expect(adviceAfter(3)).toMatch(/retry load .*Z --downstream$/);
+    expect(adviceAfter(3)).toMatch(/confirm load .*retry load .*Z --downstream --unfinished$/);
   });
 });
 

@@ -164,7 +164,7 @@ it("backfill also asks while a run of its month is active, and says which work t
   withJobs({ book: { schedule: "@monthly", ...BERLIN } }, async (w) => {
     w.pods("book", { seconds: 50 });
     const line = "backfill book --from 2026-05 --to 2026-05";
-    expect(await onTerminal(w, line, "n")).toEqual({ code: 0 });
+    expect((await onTerminal(w, line, "y")).question).toContain("is not known");
     expect((await onTerminal(w, line, "n")).question).toMatch(
       /work from 2026-04-01T00:00:00\+02:00 .*is active now/s,
     );

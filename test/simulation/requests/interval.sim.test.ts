@@ -91,16 +91,27 @@ const SUM = {
 };
 
 it.each([
-  ["does not need a time off the rhythm that only the origin has had", undefined, ["12:06"]],
-  ["waits for an active backfill off the rhythm", { seconds: 600 }, []],
-  ["waits after a failed backfill off the rhythm", { fails: true }, []],
-])("require: All %s", (_, pods, times) =>
+  [
+    "does not need a time off the rhythm that only the origin has had",
+    "12:05",
+    undefined,
+    ["12:06"],
+  ],
+  ["waits for an active backfill off the rhythm", "12:05", { seconds: 600 }, []],
+  ["waits after a failed backfill off the rhythm", "12:03", { fails: true }, []],
+  [
+    "goes on if the next run has done the period of that backfill",
+    "12:05",
+    { fails: true },
+    ["12:06"],
+  ],
+])("require: All %s", (_, from, pods, times) =>
   withJobs(
     { ...PIPELINE, bill: { ...PIPELINE.bill, concurrencyPolicy: "Allow" }, sum: SUM },
     async (w) => {
       await w.until("12:05:20");
       w.pods("bill", pods ?? {});
-      await w.ask(`${BACKFILL.replace("12:03", "12:05")}${pods ? " --downstream" : ""}`);
+      await w.ask(`${BACKFILL.replace("12:03", from)}${pods ? " --downstream" : ""}`);
       await w.wait(20);
       w.pods("bill", {});
       await w.until("12:06:30");

@@ -102,7 +102,9 @@ describe("an open time", () => {
       await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --downstream`);
       await w.until("12:01:50");
       expect(openOf(w, "mail")).toEqual(["12:01 Outdated"]);
-      expect((await w.run(`retry load --run ${at(1)}`)).error).toContain(`--run ${at(1)} --all`);
+      expect((await w.run(`retry load --run ${at(1)}`)).error).toContain(
+        `--run ${at(1)} --unfinished`,
+      );
       await w.ask(`skip load --run ${at(1)}`);
       const advice = `lockedcron skip mail -n team --run ${at(1)}`;
       expect(await w.run("retry mail --all --wait")).toMatchObject({
@@ -239,7 +241,7 @@ describe("confirm", () => {
         ["12:01", "12:02"],
       ]);
       expect(await w.ask("history load --periods --check -o csv")).toContain(
-        `${at(1)},${at(0)},Confirmed,0,,,admin,false,"'=by hand, ""März"""\n`,
+        `${at(1)},${at(0)},Confirmed,0,,,admin,false,"'=by hand, ""März""",,,\n`,
       );
       expect((await w.run(`retry load --run ${at(1)}`)).error).toContain("a person has confirmed");
       expect((await w.run(`confirm load --run ${at(2)}`)).error).toContain("has succeeded");

@@ -36,7 +36,7 @@ describe("an edit of the hour", () => {
       await w.ask("retry bill --wait");
       expect(
         await w.ask("backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-14T12:02:00Z"),
-      ).toContain("1 of these 2 periods has succeeded before");
+      ).toContain("2 of these 2 periods have succeeded before, and run again. Of 2, only a part");
       await w.wait();
       expect(w.periods("bill")).toEqual([
         "01-13T12:01 12:01",

@@ -1,16 +1,17 @@
 /** Rows for what lies between the periods of the known ones, so that the rows of a proof join. */
 import { parseTime } from "../../../base/text.ts";
 import { hasTime } from "../../../domain/ledger/backlog.ts";
+import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
 import { stateOfLine } from "../../../domain/open-times/outcome.ts";
-import { isClosed, type Piece } from "../../../domain/periods/coverage.ts";
-import { writtenBegin } from "../../../domain/periods/lines.ts";
+import type { Piece } from "../../../domain/periods/coverage.ts";
+import { spannedLines } from "../../../domain/periods/lines.ts";
 import { spanOf, within, without } from "../../../domain/periods/span.ts";
 import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
 import { isManual } from "../../../domain/schedule/spec.ts";
 import type { Records, Span } from "../may-have-run.ts";
 import { scheduleSpecOf, writtenTimes } from "../runs.ts";
-import { MOST_ROWS, type PeriodRow } from "./row.ts";
+import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 
 /**
  * @param known oldest first
@@ -43,7 +44,7 @@ export function withGaps(
   };
   for (const gap of without(decided, known.map(spanOf))) {
     for (const piece of within(pieces, gap)) {
-      if (piece.to < first || piece.from >= span.to || isClosed(piece)) continue;
+      if (piece.to < first || piece.from >= span.to) continue;
       const named = timesOf(piece, schedule, { from: first, to: span.to });
       const isCutOff = piece.to < gap.to || ends.has(piece.to);
       const ticks = isCutOff && named.at(-1) !== piece.to ? [...named, piece.to] : named;
@@ -58,11 +59,13 @@ export function withGaps(
 }
 
 /** Where a proof without `--from` begins. */
-export function recordsFrom({ object, ledger, past }: Records, oldest: number | undefined): number {
+export function recordsFrom(records: Records, oldest: number | undefined): number {
+  const { object, ledger } = records;
   const created = parseTime(object.metadata.creationTimestamp);
   // A deleted job of this name has left its lines, while a backfill says nothing of the times after it.
-  const line = past.find((one) => isScheduled(object, one));
-  const together = line?.count === undefined ? undefined : writtenBegin(writtenTimes(object), line);
+  const { line, begin } =
+    spannedLines(periodRecordsOf(records)).find((one) => isScheduled(object, one.line)) ?? {};
+  const together = line?.count === undefined ? undefined : begin;
   return Math.min(
     Math.max(created, oldest ?? created),
     together === undefined ? (line?.tick ?? Infinity) : together + 1,
@@ -110,11 +113,10 @@ function joined(rows: readonly PeriodRow[], { ledger }: Records, schedule: Sched
     const before = rows[index - 1];
     if (row.previous !== undefined) return row;
     const written = schedule.previous(row.tick) ?? undefined;
+    // Of the times that wait, only those of the span have rows.
+    const followsWaitingTime = written !== undefined && written > ticksFrom(ledger);
     if (row.state === "Waiting")
-      return {
-        ...row,
-        previous: (written ?? 0) > ledger.anchor ? written : (before?.tick ?? written),
-      };
+      return { ...row, previous: followsWaitingTime ? written : (before?.tick ?? written) };
     return written === undefined && schedule.listed ? row : { ...row, previous: before?.tick };
   });
 }

@@ -8,27 +8,21 @@ import { shownRanges } from "../../../domain/open-times/status.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/periods/lines.ts";
 import { withCoveredOutcomes } from "../../../domain/periods/open-times.ts";
 import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
-import { specOfText, specText } from "../../../domain/schedule/spec.ts";
 import type { Records, Span } from "../may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "../moved.ts";
-import { hasHiddenTimes, writtenTimes } from "../runs.ts";
+import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../runs.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 
 /** Oldest first, and also those outside of the span. Each has the state of its own runs. */
 export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
   const rows = recordedRows(records, span);
-  for (const schedule of schedulesOf(records))
+  // Until the operator has seen an edit, the times of the old schedule wait too.
+  for (const schedule of [writtenTimes(records.object), timesBeforeEdit(records)].filter(
+    (one) => one !== undefined,
+  ))
     for (const row of dueRows(records, schedule, span, now))
       if (!rows.has(row.tick)) rows.set(row.tick, row);
   return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
-}
-
-/** Until the operator has seen an edit, the times of the old schedule wait too. */
-function schedulesOf({ object, ledger }: Records): Schedule[] {
-  const old = ledger.schedule === specText(object.spec) ? undefined : specOfText(ledger.schedule);
-  return [writtenTimes(object), old && writtenTimes({ ...object, spec: old })].filter(
-    (schedule) => schedule !== undefined,
-  );
 }
 
 function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
@@ -75,10 +69,13 @@ function dueRows(
   const { from, schedule } = backlogOf(ledger, written);
   const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
   const told = hasHiddenTimes(object) ? parseTime(waiting ?? nextScheduledTime(object)) : 0;
-  const to = Math.min(span.to, dueUpTo(object, now));
   const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
-  return listTimes(schedule, told > after ? told : schedule.next(after), {
-    to,
-    most: MOST_ROWS,
-  }).map((tick) => ({ tick, state: "Waiting", successes: 0 }));
+  const first = told > after ? told : schedule.next(after);
+  // The first one after the span may answer for times of it.
+  const to = Math.min(Math.max(span.to, first ?? 0), dueUpTo(object, now));
+  return listTimes(schedule, first, { to, most: MOST_ROWS }).map((tick) => ({
+    tick,
+    state: "Waiting",
+    successes: 0,
+  }));
 }

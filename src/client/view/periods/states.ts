@@ -4,8 +4,8 @@ import { hasStarted, passesPeriodOn } from "../../../domain/history/past-run.ts"
 import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
 import { needsEachTime, openAt } from "../../../domain/open-times/list.ts";
-import { isOpenState } from "../../../domain/open-times/outcome.ts";
-import { isClosed, mayBeDone, type Piece } from "../../../domain/periods/coverage.ts";
+import { isOpenState, stateOfLine } from "../../../domain/open-times/outcome.ts";
+import { isClosed, type Piece } from "../../../domain/periods/coverage.ts";
 import { wasDone } from "../../../domain/periods/repeats.ts";
 import { contains, merged, spanOf, within, type TimeSpan } from "../../../domain/periods/span.ts";
 import type { Records } from "../may-have-run.ts";
@@ -46,7 +46,7 @@ export function withCoverage(
     if (left.length > 0 && hasResult)
       return left.some(({ is }) => is === "inDoubt") ? "InDoubt" : "Unknown";
     if (left.length > 0 || isOpen)
-      return state !== "Unknown" && parts.some(mayBeDone) ? "InDoubt" : state;
+      return state !== "Unknown" && parts.some(hasHadRun) ? "InDoubt" : state;
     if (parts.some(({ is }) => is === "doneAgain")) return "Repeated";
     if (parts.some(({ isAtWork }) => isAtWork)) return "Active";
     if (hasResult) return state;
@@ -64,6 +64,10 @@ export function withCoverage(
     return { ...row, state, ...(missing.length > 0 && { missing }) };
   });
 }
+
+/** A run has done it, or may have. The hours that a partly done time lacks are in doubt only for that time. */
+const hasHadRun = (piece: Piece): boolean =>
+  wasDone(piece) || (piece.line !== undefined && stateOfLine(piece.line) === "InDoubt");
 
 /** The next scheduled run gets all that was passed on since the last time that has kept its period. */
 function ofNextRun({ object, ledger, past }: Records): TimeSpan[] {
