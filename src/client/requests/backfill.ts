@@ -11,7 +11,6 @@ import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
-import { overlaps } from "../../domain/periods/span.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Readable } from "../records.ts";
 import { jobTime, spanIn } from "../time/local.ts";

@@ -3,11 +3,12 @@ import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/history/past-run.ts";
 import { backlogOf, hasTime } from "../../domain/ledger/backlog.ts";
-import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { isResolved, wasDoneBefore } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { queuedResolutions } from "../../domain/manual/queued-request.ts";
 import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
 import { voidSkips } from "../../domain/open-times/skips.ts";
+import { asManual } from "../../domain/requests/request.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
@@ -53,13 +54,8 @@ export function unskipRequested(records: Records, word: Word, now: number): Chan
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
   const time = jobTime(object, tick);
-  const undo = { ...word, uid: object.metadata.uid, token: ledger.token };
-  // The command asks again after the operator's answer. The time of a void skip is then none that it knows.
-  if (
-    isResolved(object, ledger, undo) &&
-    !isPlanned(records, tick) &&
-    !hasTime(scheduleOf(object), tick)
-  )
+  // The command asks again after the operator's answer. By then, nothing shows that the time of a void skip was one of the job.
+  if (wasDoneBefore(object, ledger, asManual(word)) && !hasTime(scheduleOf(object), tick))
     return { text: `the run of ${time} is not skipped` };
   if (voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick))
     return {

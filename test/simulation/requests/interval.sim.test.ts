@@ -111,7 +111,8 @@ it.each([
     async (w) => {
       await w.until("12:05:20");
       w.pods("bill", pods ?? {});
-      await w.ask(`${BACKFILL.replace("12:03", from)}${pods ? " --downstream" : ""}`);
+      const range = `--from 2027-01-14T${from}:00Z --to 2027-01-14T${from}:10Z`;
+      await w.ask(`backfill load ${range}${pods ? " --downstream" : ""}`);
       await w.wait(20);
       w.pods("bill", {});
       await w.until("12:06:30");
