@@ -1,7 +1,7 @@
 /**
  * What a change gains for the whole life of a run. Each build has three replicas and the same jobs, in its own namespace of one cluster.
  *
- *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2] [--run-for 500ms] [--profile]
+ *   node bench/compare.ts [--builds HEAD,.] [--together] [--n 60] [--times 2] [--run-for 500ms] [--policy Queue] [--profile]
  *
  * A build is a commit, "." for the working tree, or the folder of a bundle. Up to three builds take turns, and the result has the
  * bytes that the API server and the replicas allocate. With --together, their runs are due at once, so that whatever slows the
@@ -33,6 +33,7 @@ const { values: flags } = parseArgs({
     n: { type: "string", default: "60" },
     times: { type: "string", default: "2" },
     "run-for": { type: "string", default: "500ms" },
+    policy: { type: "string" },
     profile: { type: "boolean", default: false },
   },
 });
@@ -106,7 +107,11 @@ async function costsOf(replicas: Replica[], namespace: string, first: number): P
   const schedule = `${(first % PERIOD_MS) / 1_000}-59/${PERIOD_MS / 1_000} * * * * *`;
   await inParallel(n, 8, (i) => {
     const object = running("ours", `job-${i}`, namespace, schedule, flags["run-for"]);
-    const spec = { ...object.spec, notBefore: new Date(first - 1_000).toISOString() };
+    const spec = {
+      ...object.spec,
+      ...(flags.policy && { concurrencyPolicy: flags.policy }),
+      notBefore: new Date(first - 1_000).toISOString(),
+    };
     return s.client.create(KINDS.ours, { ...object, spec } as KubeObject);
   });
   const jobs = await watchJobs(s.client, namespace);

@@ -22,7 +22,7 @@ export const PERSON_EXTRA = `${GROUP}/person`;
 
 /** On Jobs and their pods: the name of the LockedCronJob. The operator selects them by it. */
 export const NAME_LABEL = `${GROUP}/name`;
-/** On the pods of a run with spec.retry: the number of its try. The operator watches only these pods. */
+/** On the pods of a run with spec.retry, or of a job that needs each time: the number of its try. The operator watches only these pods. */
 export const TRY_LABEL = `${GROUP}/try`;
 /** On a LockedCronJob, set by people: labels of its alerts. */
 export const SEVERITY_LABEL = `${GROUP}/severity`;
@@ -113,7 +113,7 @@ export const TAKEOVER_LABEL = `${GROUP}/takeover`;
 export const MANUAL_ANNOTATION = `${GROUP}/manual`;
 /** On the Job of a scheduled run: the id of a backfill that had asked for the same time before. */
 export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;
-/** On the Job of a run with spec.retry, before the uid of a pod: how that pod has ended. */
+/** On a Job whose pods are watched, before the uid of a pod: how that pod has ended. */
 export const POD_END_PREFIX = `${GROUP}/pod.`;
 /** On the Job of a run with spec.retry, or of a job that needs each time: a pod that exits with 0 after it was told to stop is no success. */
 export const CHECK_PODS_ANNOTATION = `${GROUP}/check-pods`;

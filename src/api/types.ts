@@ -161,7 +161,13 @@ export interface Pod extends KubeObject {
   spec?: { nodeName?: string; initContainers?: { name: string; restartPolicy?: string }[] };
   status?: {
     phase?: string;
-    conditions?: { type: string; status: string; reason?: string; message?: string }[];
+    conditions?: {
+      type: string;
+      status: string;
+      reason?: string;
+      message?: string;
+      lastTransitionTime?: string;
+    }[];
     initContainerStatuses?: ContainerStatus[];
     containerStatuses?: ContainerStatus[];
   };

@@ -95,7 +95,7 @@ export interface Jobs {
 
 export type JobRef = Pick<JobView, "namespace" | "name" | "uid">;
 
-/** Only the pods of runs with spec.retry are watched. Others are listed, or found in the watch cache. */
+/** Only the pods of runs with spec.retry, and of jobs that need each time, are watched. Others are listed, or found in the watch cache. */
 export interface PodEnds {
   /** Has an exit if a pod has succeeded and was removed then, or was evicted; undefined while its pods are being looked for. */
   removedExitOf(job: JobRef): Evidence | undefined;

@@ -1,5 +1,7 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
 import { splitKey, type Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { needsEachTime } from "../../domain/open-times/list.ts";
 import { withClaims, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
 import { anySlotOf } from "../../domain/ledger/slots.ts";
 import { pauseOf, type Suspension } from "../../domain/suspend/suspension.ts";
@@ -99,7 +101,7 @@ export function createCaches(
   const unresolved = createWatches({
     ...watchOptionsOf(o, own),
     ownerChanged(key) {
-      if (unresolved.owners.cached(key)?.spec.retry) jobs.podEnds.watch(splitKey(key).namespace);
+      if (needsPodWatch(unresolved.owners.cached(key))) jobs.podEnds.watch(splitKey(key).namespace);
       takeovers.ownerChanged(key);
       ownerChanged(key);
     },
@@ -116,6 +118,9 @@ export function createCaches(
   const kept = { jobState, mutexes, marks, takeovers, relations };
   return { ...known, ...kept, mutexSweep, markSweep, watches, declaredAt: orders.declaredAt };
 }
+
+const needsPodWatch = (owner: LockedCronJob | undefined): boolean =>
+  owner !== undefined && (owner.spec.retry !== undefined || needsEachTime(owner.spec));
 
 function jobsOf(o: SharedOptions, onChange: (key: Key) => void): Caches["jobs"] {
   const jobs = createJobStore({ client: o.client, onChange });

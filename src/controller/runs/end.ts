@@ -258,14 +258,13 @@ async function judge(
   at: number,
 ): Promise<[How, Evidence] | undefined> {
   const how = howItEnded(run, job, at);
-  // Without spec.retry no pod is watched, so the clean-up of a deleted Job could look like an interruption.
-  const isUnwatched = job.outcome === "Complete" && run.mayRetry !== true;
-  if (provesSuccess(job) || (isUnwatched && job.deleting)) return [how, {}];
+  if (provesSuccess(job)) return [how, {}];
   if (job.outcome === "Failed" && !needsPodEnds(run, how.outcome))
     return [how, { exit: await jobs.exitOf(job.namespace, job.uid) }];
   const evidence = await jobs.podEnds.of(job);
-  // A pod that is merely gone, as with a node that was scaled down, says nothing against its Job.
-  if (isUnwatched && evidence?.work === "Unseen") return [how, {}];
+  // An autoscaler may remove the node of a finished pod while no replica runs. Only spec.retry asks a person about such a Job.
+  const isPodMerelyGone = job.outcome === "Complete" && evidence?.work === "Unseen";
+  if (isPodMerelyGone && run.mayRetry !== true) return [how, {}];
   if (job.outcome === "Failed" || !isInDoubt(evidence?.work)) return evidence && [how, evidence];
   // The same end as if the Job controller had counted the pod as failed.
   const failed = howItEnded(

@@ -1,6 +1,7 @@
 /**
  * How the pods of runs have ended. Kubernetes removes a deleted pod as soon as it ends, so each replica watches the pods of runs with
- * spec.retry, and copies the end of a deleted one to its Job (docs/design/launch.md#retries). Other pods are looked for at a run's end.
+ * spec.retry and of jobs that need each time, and copies the end of a deleted one to its Job (docs/design/launch.md#the-pod-watch).
+ * Other pods are looked for at a run's end.
  */
 import { keyOf, NAME_LABEL, POD_END_PREFIX, TRY_LABEL } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
@@ -35,7 +36,7 @@ import type { SharedOptions } from "../options.ts";
 import { firstExitOf, JOB_UID_LABEL, newestExit, successExit, type TimedExit } from "./pods.ts";
 
 export interface PodEndStore extends PodEnds, AsyncDisposable {
-  /** A job of this namespace has spec.retry. Until then, no pod is watched. */
+  /** A job of this namespace has spec.retry, or needs each time. Until then, no pod is watched. */
   watch(namespace: string): void;
 }
 
@@ -241,7 +242,7 @@ function createEndWriter(
     const job = await readJob(client, ref);
     const stored = storedEnds(job);
     const added = podsOf(ref)
-      .filter(({ report }) => report.isFinal && !stored.has(report.uid))
+      .filter(({ report }) => report.isFinal && !report.looksCleanedUp && !stored.has(report.uid))
       .slice(0, Math.max(0, MOST_STORED - stored.size))
       .map(({ report }) => [POD_END_PREFIX + report.uid, endOfPod(report, job)] as const);
     if (job === undefined || added.length === 0) return;

@@ -119,6 +119,11 @@ export function buildJob(
   const { metadata, spec } = jobTemplate;
   const { manual } = run;
   const { [PLACEHOLDER_ANNOTATION]: _, ...annotations } = metadata?.annotations ?? {};
+  const watchesPods = run.mayRetry === true || needsEachTime(owner.spec);
+  const podLabels = {
+    [NAME_LABEL]: name,
+    ...(watchesPods && { [TRY_LABEL]: String(tryOf(manual)) }),
+  };
   return {
     apiVersion: "batch/v1",
     kind: "Job",
@@ -134,7 +139,7 @@ export function buildJob(
           : { [INSTANTIATE_ANNOTATION]: "manual" }),
         ...runAnnotations(run, names),
         // The Job itself also gets this policy from a podFailurePolicy, without the author's choice.
-        ...((run.mayRetry === true || needsEachTime(owner.spec)) &&
+        ...(watchesPods &&
           spec["podReplacementPolicy"] !== "Failed" && { [CHECK_PODS_ANNOTATION]: "true" }),
         [ATTEMPT_ANNOTATION]: String(attempt),
         [LOCK_VALUE_ANNOTATION]: run.lockValue,
@@ -155,18 +160,18 @@ export function buildJob(
     spec: {
       ...spec,
       ...deadlineOf(spec, run),
-      ...ttlOf(spec, run),
-      template: withRun(spec.template, name, run, occasion),
+      ...(watchesPods && raisedTtl(spec)),
+      template: withRun(spec.template, podLabels, run, occasion),
     },
   };
 }
 
-/** So long the pods of a failed Job stay at least, because they decide whether a try follows. */
+/** A Job whose pods are watched stays at least so long. With a TTL of 0, its pods and their stored ends would be gone before its run is judged. */
 const LEAST_TTL_SECONDS = 300;
 
-function ttlOf(spec: Record<string, unknown>, { mayRetry }: Run): object {
+function raisedTtl(spec: Record<string, unknown>): object {
   const ttl = spec.ttlSecondsAfterFinished;
-  return mayRetry === true && typeof ttl === "number" && ttl < LEAST_TTL_SECONDS
+  return typeof ttl === "number" && ttl < LEAST_TTL_SECONDS
     ? { ttlSecondsAfterFinished: LEAST_TTL_SECONDS }
     : {};
 }
@@ -265,7 +270,12 @@ function runAnnotations(run: Run, names: readonly string[]): Record<string, stri
   };
 }
 
-function withRun(template: PodTemplate, name: string, run: Run, occasion: Occasion): PodTemplate {
+function withRun(
+  template: PodTemplate,
+  labels: Record<string, string>,
+  run: Run,
+  occasion: Occasion,
+): PodTemplate {
   const { spec, metadata } = template;
   const env = runEnv(run, occasion);
   const { env: values, args } = run.manual?.changes ?? {};
@@ -277,11 +287,7 @@ function withRun(template: PodTemplate, name: string, run: Run, occasion: Occasi
     ...template,
     metadata: {
       ...metadata,
-      labels: {
-        ...metadata?.labels,
-        [NAME_LABEL]: name,
-        ...(run.mayRetry && { [TRY_LABEL]: String(tryOf(run.manual)) }),
-      },
+      labels: { ...metadata?.labels, ...labels },
       annotations: { ...runAnnotations(run, occasion.names), ...metadata?.annotations },
     },
     spec: {

@@ -1,9 +1,10 @@
-/** Whether the pods of a Job have done their work (docs/design/launch.md#retries). Pure. */
+/** Whether the pods of a Job have done their work (docs/design/launch.md#the-pod-watch). Pure. */
 import { POD_END_PREFIX, RUN_ID_ENV } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { Job } from "../../api/types.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { parseTime } from "../../base/text.ts";
+import { conditionOf } from "../status/condition-of.ts";
 import { isStoppedByKubelet, workOfContainer } from "./container-end.ts";
 import { containersOf } from "./pods.ts";
 
@@ -20,6 +21,8 @@ export interface PodReport {
   /** The pod has ended, or is removed without waiting for its node. */
   isFinal: boolean;
   hasSucceeded: boolean;
+  /** It is `Interrupted` only by a deletion that the clocks put after its end. That proves nothing either way. */
+  looksCleanedUp: boolean;
   /** If the kubelet evicts it for that limit and it exits with 0, only an event tells of the eviction. */
   hasDiskLimit: boolean;
   work: Exclude<PodEnd, "Fatal" | "Ignored">;
@@ -51,6 +54,7 @@ export function reportOf(pod: DetailedPod): PodReport {
     uid: metadata.uid,
     isFinal: isTerminal || isUnbound || metadata.deletionGracePeriodSeconds === 0,
     hasSucceeded: status.phase === "Succeeded",
+    looksCleanedUp: work === "Interrupted" && looksCleanedUp(pod),
     hasDiskLimit: hasDiskLimit(pod),
     work: isUnbound && work === "Unknown" ? "Unfinished" : work,
     codes: codes.slice(0, MOST_DETAILS),
@@ -85,20 +89,39 @@ function workOf(pod: DetailedPod): PodReport["work"] {
 
 /** Kubernetes has told the pod to stop, and many programs then exit with 0 before their work is done. */
 function isInterrupted(pod: DetailedPod): boolean {
-  const { metadata, status = {} } = pod;
-  if (isStoppedByKubelet(pod) || status.reason !== undefined) return true;
-  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = metadata;
+  if (isStoppedByNode(pod)) return true;
+  const { deletionTimestamp, deletionGracePeriodSeconds = 0 } = pod.metadata;
   if (deletionTimestamp === undefined) return false;
   const deletedAt = Date.parse(deletionTimestamp) - deletionGracePeriodSeconds * 1000;
   // A pod that was deleted long after its end has only been cleaned up.
-  const endedAt = Math.max(
+  const endedAt = lastExitAt(pod);
+  return endedAt === 0 || deletedAt <= endedAt + CLEAN_UP_MS;
+}
+
+/**
+ * A pod that ends at 02:00:00 and is cleaned up at 02:00:20 gets no grace period. The last version of a pod that was deleted while it
+ * ran can look the same, because its kubelet deletes it once more after its end. Only an eviction leaves the time of the first request.
+ */
+function looksCleanedUp(pod: DetailedPod): boolean {
+  const { metadata, status = {} } = pod;
+  if (isStoppedByNode(pod) || metadata.deletionGracePeriodSeconds !== 0) return false;
+  const eviction = conditionOf({ status }, "DisruptionTarget");
+  const askedAt = parseTime(eviction ? eviction.lastTransitionTime : metadata.deletionTimestamp);
+  const endedAt = lastExitAt(pod);
+  return endedAt > 0 && askedAt > endedAt;
+}
+
+const isStoppedByNode = (pod: DetailedPod): boolean =>
+  isStoppedByKubelet(pod) || pod.status?.reason !== undefined;
+
+/** When the last container of a pod ended, by the clock of its node, ms; 0 if no container tells. */
+const lastExitAt = ({ status = {} }: DetailedPod): number =>
+  Math.max(
     0,
     ...containersOf(status).map(({ state }) =>
       parseTime(state?.terminated?.finishedAt ?? undefined),
     ),
   );
-  return endedAt === 0 || deletedAt <= endedAt + CLEAN_UP_MS;
-}
 
 export interface FailureRule {
   action: string;
@@ -193,7 +216,7 @@ export function doubtOfSuccess(
   evicted: readonly string[] = [],
 ): Doubt | undefined {
   const known = storedEnds(job);
-  for (const { uid, hasSucceeded, isFinal, work } of reports) {
+  for (const { uid, hasSucceeded, isFinal, work } of reports.filter((one) => !one.looksCleanedUp)) {
     // The replica that has stored an end may have seen an earlier version of the pod.
     if (hasSucceeded && (work === "Finished" || !known.has(uid))) known.set(uid, work);
     else if (isFinal && !hasSucceeded) known.delete(uid);

@@ -55,6 +55,19 @@ describe("the Job of an attempt", () => {
     ]);
   });
 
+  it.each([
+    ["Queue", 0, 300, "1"],
+    ["Queue", 600, 600, "1"],
+    ["Forbid", 0, 0, undefined],
+  ] as const)("with %s and a TTL of %i, stays for %i s", (concurrencyPolicy, ttl, kept, label) => {
+    const spec = { ...aLockedCronJob().spec.jobTemplate!.spec, ttlSecondsAfterFinished: ttl };
+    const owner = aLockedCronJob({ concurrencyPolicy, jobTemplate: { spec } });
+    const job = buildJob(owner, aRun(), 1, { timestamp: TIMESTAMP, names: [] });
+    const template = job.spec?.["template"] as PodTemplate;
+    expect(job.spec?.ttlSecondsAfterFinished).toBe(kept);
+    expect(template.metadata?.labels?.["lockedcron.io/try"]).toBe(label);
+  });
+
   it("is made with the launch finalizer on", () => {
     expect(built().metadata.finalizers).toEqual([LAUNCH_FINALIZER]);
   });

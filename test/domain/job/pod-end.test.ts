@@ -11,12 +11,14 @@ function podOf(containers: Record<string, object>, more: Record<string, unknown>
     manager = "kubelet",
     restartPolicy = "Never",
     deletionTimestamp,
+    deletionGracePeriodSeconds,
     ...status
   } = more;
   return reportOf({
     metadata: {
       uid,
       deletionTimestamp,
+      deletionGracePeriodSeconds,
       managedFields: [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }],
     },
     spec: {
@@ -211,6 +213,25 @@ it.each([
   ],
 ])("the doubt about a complete Job when %s", (_, job, pods, doubt) => {
   expect(doubtOfSuccess(job, pods)).toBe(doubt);
+});
+
+const evictedAt = (time: string) => ({
+  conditions: [{ type: "DisruptionTarget", lastTransitionTime: `2026-01-01T${time}Z` }],
+});
+
+it.each([
+  ["deleted after its end", "Unseen", {}],
+  ["evicted after its end", "Unseen", evictedAt("12:00:20")],
+  ["evicted in the second of its end", "Interrupted", evictedAt("12:00:00")],
+  [
+    "given a grace period, whatever the clocks say",
+    "Interrupted",
+    { deletionGracePeriodSeconds: 5 },
+  ],
+  ["stopped by its kubelet", "Interrupted", { reason: "Evicted" }],
+])("by its last version alone, a pod that was %s is %s", (_, doubt, more) => {
+  const deletion = { deletionTimestamp: "2026-01-01T12:00:20Z", deletionGracePeriodSeconds: 0 };
+  expect(doubtOfSuccess(complete(1), [succeeded({ ...deletion, ...more })])).toBe(doubt);
 });
 
 it("a limit of ephemeral storage is a disk limit, and one of memory is not", () => {
