@@ -6,7 +6,7 @@ import type { EventReason, Reason } from "../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
 import type { NewJob } from "../domain/job/build.ts";
 import type { LedgerState } from "../domain/decide/index.ts";
-import type { WorkOfRun } from "../domain/job/pod-end.ts";
+import type { PodReport, WorkOfRun } from "../domain/job/pod-end.ts";
 import type { JobView } from "../domain/job/job.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import type { PastRun } from "../domain/history/past-run.ts";
@@ -99,9 +99,11 @@ export type JobRef = Pick<JobView, "namespace" | "name" | "uid">;
 export interface PodEnds {
   /** Has an exit if a pod has succeeded and was removed then, or was evicted; undefined while its pods are being looked for. */
   removedExitOf(job: JobRef): Evidence | undefined;
+  /** The pods of this Job that the replica has seen so far. It sends no request. */
+  reportsOf(job: JobRef): PodReport[];
   /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
   expect(job: JobRef): Promise<void>;
-  /** Whether one live list shows that no pod of a complete Job runs, and that none was interrupted. If not, ask `of`. */
+  /** Whether one live list shows that no pod of a complete Job runs, and with `checksPods` that none was interrupted. If not, ask `of`. */
   showSuccess(job: JobView): Promise<boolean>;
   /** Of a Job without live pods; undefined while the end of a pod is being looked for. A success has no `work`. */
   of(job: JobRef & Partial<Pick<JobView, "outcome">>): Promise<Evidence | undefined>;

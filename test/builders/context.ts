@@ -3,7 +3,7 @@ import { createClocks, type Clocks } from "../../src/controller/clocks.ts";
 import type { Context, Elections, Marks } from "../../src/controller/context.ts";
 import type { LaunchInput } from "../../src/controller/step.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
-import type { LedgerRecord, Ledgers, Locks } from "../../src/controller/interfaces.ts";
+import type { LedgerRecord, Ledgers, Locks, PodEnds } from "../../src/controller/interfaces.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
 import { parseSchedule } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
@@ -103,7 +103,10 @@ export function aContext(
       clusterPause:
         (parts.clusterPause as Context["clusterPause"] | undefined) ?? (() => undefined),
       ledgers: calls("ledgers", parts.ledgers),
-      jobs: calls("jobs", parts.jobs),
+      jobs: calls("jobs", {
+        podEnds: calls<PodEnds>("podEnds", { reportsOf: () => [] }),
+        ...parts.jobs,
+      }),
       owners: calls("owners", { cached: () => aLockedCronJob(), ...parts.owners }),
       elections: { ...electionsOver(locks), ...parts.elections },
       locks,

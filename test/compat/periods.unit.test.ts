@@ -43,6 +43,12 @@ describe.each(recordings().filter((one) => namesIn(one).includes("open-times")))
       expect(lastRunOf("interval").intervalSeconds).toBe(3);
     });
 
+    it("the pod failures of a run are unknown in a line of 0.3.0, and counted in later ones", () => {
+      expect(lastRunOf("pod-failures").podFailures).toBe(
+        stored.release === "f7d0af7b" ? undefined : 2,
+      );
+    });
+
     it("the run after a skipped day gets both days", () => {
       const { owner, ledger, schedule } = open(stored, "passed-on");
       if (!schedule.ok) throw new Error(schedule.message);

@@ -4,6 +4,7 @@
  * No container ends by itself before the test lets it.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { pastRunsOf } from "../../src/domain/status/last-runs.ts";
 import { until } from "../../tools/until.ts";
 import { disruptions } from "./disruptions.ts";
 import { failedLogs } from "./failed-logs.ts";
@@ -35,6 +36,12 @@ const held = (run: SeenRun) => heldIn(scene, run);
 const containerOf = ({ object }: SeenPod) =>
   object.status?.containerStatuses?.[0]?.containerID ?? "";
 
+async function podFailuresOf(name: string): Promise<number | undefined> {
+  const contents = await kubectl("get", "ledger", name, "-o", "jsonpath={.spec.contents}");
+  return pastRunsOf(JSON.parse(contents)).find(({ outcome }) => outcome === "Succeeded")
+    ?.podFailures;
+}
+
 describe.concurrent("the lock of a run", () => {
   it("ends with its pod", async () => {
     const run = await scene.begin("plain");
@@ -42,6 +49,7 @@ describe.concurrent("the lock of a run", () => {
     await held(run);
     await scene.release("plain");
     expect(await violations(scene, "plain")).toEqual([]);
+    expect(await podFailuresOf("plain")).toBe(0);
   });
 
   it("outlives a container that is killed and restarted", async () => {
@@ -53,6 +61,7 @@ describe.concurrent("the lock of a run", () => {
     await held(run);
     await scene.release("restarted");
     expect(await violations(scene, "restarted")).toEqual([]);
+    expect(await podFailuresOf("restarted")).toBe(1);
   });
 
   it("outlives its Job while a container that does not listen to TERM is terminating, until it is killed", async () => {
@@ -86,6 +95,7 @@ describe.concurrent("the lock of a run", () => {
     await held(run);
     await scene.release("forced");
     expect(await violations(scene, "forced")).toEqual([]);
+    expect(await podFailuresOf("forced")).toBe(1);
   });
 
   it("goes on when its pod is evicted, and when the Job makes another only after it is gone", async () => {
@@ -121,6 +131,7 @@ describe.concurrent("the lock of a run", () => {
     await held(run);
     await scene.release("suspended");
     expect(await violations(scene, "suspended")).toEqual([]);
+    expect(await podFailuresOf("suspended")).not.toBe(0);
   });
 
   it("lasts until every index is done, with those that failed", async () => {

@@ -23,6 +23,7 @@ import {
   countsEachPod,
   EXPIRED_SECONDS,
   MAX_TEXT,
+  restartsInPlace,
 } from "../../domain/job/job.ts";
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
@@ -67,6 +68,9 @@ export function keptOfLockedCronJob(
   return withReplaced({ ...kept, spec: keptSpec, ...sizeFacts(rest.metadata, keptSpec) }, known);
 }
 
+/** It stands for each template whose containers may restart. */
+const RESTARTING_TEMPLATE = { spec: { restartPolicy: "OnFailure" } };
+
 /** Whose it is, which run it belongs to, and how it ended. */
 export function keptOfJob(job: Job): Job {
   const { apiVersion, kind, metadata, spec = {}, status = {} } = job;
@@ -79,6 +83,7 @@ export function keptOfJob(job: Job): Job {
       spec["activeDeadlineSeconds"] === EXPIRED_SECONDS ? EXPIRED_SECONDS : undefined,
     // It stands for each reason why the counts of its pods prove nothing.
     parallelism: countsEachPod(job) ? undefined : 0,
+    template: restartsInPlace(job) ? RESTARTING_TEMPLATE : undefined,
   });
   const counts = { ready, succeeded, failed, active, terminating };
   const uncountedTerminatedPods = Object.keys(uncounted).length > 0 ? uncounted : undefined;

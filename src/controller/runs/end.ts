@@ -15,6 +15,7 @@ import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
+import { podFailuresOf } from "../../domain/job/pod-failures.ts";
 import { API_EVICTION, POD_FAILURES } from "../../domain/job/pods.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
@@ -210,10 +211,10 @@ const hasLivePods = (
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
 
-/** The usual end of a Job whose pods are checked, with one request. A list by the Job's uid would miss restored pods. */
+/** The usual end of a Job whose pods are checked or count restarts, with one request. A list by the Job's uid would miss restored pods. */
 const podsShowSuccess = async ({ jobs }: Needs<"jobs">, run: Run, job: JobView): Promise<boolean> =>
   job.outcome === "Complete" &&
-  job.checksPods === true &&
+  (job.checksPods === true || job.restartsInPlace === true) &&
   run.formerOwner === undefined &&
   jobs.podEnds.showSuccess(job);
 
@@ -310,6 +311,10 @@ function withRemovedPods(
   return mayHaveHadPods && how.why !== Reason.NeverStarted && !isOfTrigger(run.manual) ? found : {};
 }
 
+/** The Job of a predecessor may come from a backup, and then counts its pods anew. */
+const podFailuresIn = ({ jobs }: Needs<"jobs">, run: Run, job: JobView): number | undefined =>
+  run.formerOwner === undefined ? podFailuresOf(job, jobs.podEnds.reportsOf(job)) : undefined;
+
 export async function finish(
   context: Needs<Ends>,
   input: StepInput,
@@ -327,7 +332,10 @@ export async function finish(
   const [{ outcome, why, ...told }] = ended;
   const evidence = withRemovedPods(context, input, { run, job }, ...ended);
   if (evidence === undefined) return awaitPodEnds(context);
-  const past = pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at });
+  const past: PastRun = {
+    ...pastOf(run, { outcome, why }, evidence, { startedAt: job.startedAt, endedAt: at }),
+    ...present({ podFailures: podFailuresIn(context, run, job) }),
+  };
   const isDeleted = job.deleting && run.stop === undefined;
   const lost = await runEnded(context, input, run, { ...told, ...evidence, past, isDeleted });
   if (lost !== undefined) return lost;

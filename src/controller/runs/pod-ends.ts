@@ -8,7 +8,7 @@ import type { DetailedPod } from "../../api/pod.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { messageOf } from "../../base/text.ts";
-import type { JobView } from "../../domain/job/job.ts";
+import { provesSuccess, type JobView } from "../../domain/job/job.ts";
 import {
   doubtOfSuccess,
   endOfPod,
@@ -31,7 +31,7 @@ import { resources } from "../../kube/kinds.ts";
 import { keptOfEvent, keptOfListedPod, keptOfPod } from "../caches/kept.ts";
 import { isNewer } from "../caches/latest.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
-import type { JobRef, Jobs, PodEnds } from "../interfaces.ts";
+import type { Evidence, JobRef, Jobs, PodEnds } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
 import { firstExitOf, JOB_UID_LABEL, newestExit, successExit, type TimedExit } from "./pods.ts";
 
@@ -116,21 +116,17 @@ export function createPodEnds(
       watches.set(namespace, reflector);
       reflector.start();
     },
+    reportsOf: (job) => pods.of(job).map(({ report }) => report),
     expect: async (job) => void (await read(job)),
     async showSuccess(job) {
       const listed = await listPods(client, job);
       for (const pod of listed) pods.add(pod);
       const haveEnded = listed.length < MOST_PODS && listed.every(({ hasEnded }) => hasEnded);
-      return haveEnded && haveFinished(client, job, pods.of(job));
+      return haveEnded && (provesSuccess(job) || haveFinished(client, job, pods.of(job)));
     },
     removedExitOf(ref) {
-      const seen = pods.of(ref);
-      const pod = seen.find(({ report }) => report.hasSucceeded);
-      if (pod !== undefined) return { exit: successExit(pod) };
-      if (seen.length > 0 && seen.every(({ report }) => report.isFinal)) {
-        const exit = newestExit(seen.map((one) => one.exit));
-        return exit?.exitReason === API_EVICTION ? { exit } : {};
-      }
+      const known = knownExitOf(pods.of(ref));
+      if (known !== undefined) return known;
       return searches(ref).isOver ? { isForgotten: true } : undefined;
     },
     async of(ref) {
@@ -151,6 +147,15 @@ export function createPodEnds(
       await Promise.all(Array.from(watches.values(), (one) => one[Symbol.asyncDispose]()));
     },
   };
+}
+
+/** The exit of a pod that has succeeded or was evicted; undefined if these pods do not show how their Job has ended. */
+function knownExitOf(seen: readonly SeenPod[]): Evidence | undefined {
+  const succeeded = seen.find(({ report }) => report.hasSucceeded);
+  if (succeeded !== undefined) return { exit: successExit(succeeded) };
+  if (seen.length === 0 || seen.some(({ report }) => !report.isFinal)) return undefined;
+  const exit = newestExit(seen.map((one) => one.exit));
+  return exit?.exitReason === API_EVICTION ? { exit } : {};
 }
 
 async function listPods(client: KubeClient, job: JobRef): Promise<SeenPod[]> {

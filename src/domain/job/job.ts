@@ -72,8 +72,13 @@ export interface JobView {
   pendingBackfill?: string;
   /** Its run has succeeded only if the ends of its pods agree with `Complete`. */
   checksPods?: true;
-  /** Only with `checksPods`. */
+  /** This field and the next three are set only when it has ended. */
   succeededPods?: number;
+  failedPods?: number;
+  /** Those counts may lack a pod: see `countsEachPod`. */
+  mayOmitPods?: true;
+  /** The kubelet may restart its containers, which only its pods count. */
+  restartsInPlace?: true;
   outcome: "Complete" | "Failed" | undefined;
   /** Why it failed, as the Job controller says. */
   failure?: string;
@@ -155,6 +160,18 @@ export function countsEachPod({ metadata: { generation = 1 }, spec = {} }: Job):
   return !isEdited && !isIgnoring && managedBy === JOB_CONTROLLER && parallelism !== 0;
 }
 
+interface RestartPolicies {
+  restartPolicy?: string;
+  containers?: { restartPolicy?: string }[];
+}
+
+/** A container with a restartPolicy of its own may have rules that restart it, also with `Never`. */
+export function restartsInPlace({ spec }: Job): boolean {
+  const template = spec?.["template"] as { spec?: RestartPolicies } | undefined;
+  const { restartPolicy, containers = [] } = template?.spec ?? {};
+  return restartPolicy === "OnFailure" || containers.some((one) => one.restartPolicy !== undefined);
+}
+
 function isPodless(job: Job): boolean {
   const { status = {} } = job;
   const { ready = 0, succeeded = 0, failed = 0, active = 0, terminating = 0 } = status;
@@ -171,7 +188,6 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
   const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
   const suspended = !isOver && spec?.["suspend"] === true;
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
-  const checksPods = flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true");
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
@@ -183,8 +199,13 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     podless: flag(isPodless(job)),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
-    checksPods,
-    succeededPods: checksPods && status.succeeded,
+    checksPods: flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true"),
+    ...(isOver && {
+      succeededPods: status.succeeded,
+      failedPods: status.failed,
+      mayOmitPods: flag(!countsEachPod(job)),
+      restartsInPlace: flag(restartsInPlace(job)),
+    }),
     placeholder: short(metadata.annotations?.[PLACEHOLDER_ANNOTATION]),
     pendingBackfill: short(metadata.annotations?.[PENDING_BACKFILL_ANNOTATION]),
   });

@@ -1,7 +1,7 @@
 /** Whether the pods of a Job have done their work (docs/design/launch.md#the-pod-watch). Pure. */
 import { POD_END_PREFIX, RUN_ID_ENV } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
-import type { Job } from "../../api/types.ts";
+import type { ContainerStatus, Job } from "../../api/types.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { parseTime } from "../../base/text.ts";
 import { conditionOf } from "../status/condition-of.ts";
@@ -26,6 +26,8 @@ export interface PodReport {
   /** If the kubelet evicts it for that limit and it exits with 0, only an event tells of the eviction. */
   hasDiskLimit: boolean;
   work: Exclude<PodEnd, "Fatal" | "Ignored">;
+  /** Of the containers that do the work. */
+  restarts: number;
   /** The exit codes above 0, by container. */
   codes: readonly (readonly [container: string, code: number])[];
   /** As `type=status`. */
@@ -57,6 +59,7 @@ export function reportOf(pod: DetailedPod): PodReport {
     looksCleanedUp: work === "Interrupted" && looksCleanedUp(pod),
     hasDiskLimit: hasDiskLimit(pod),
     work: isUnbound && work === "Unknown" ? "Unfinished" : work,
+    restarts: programStatuses(pod).reduce((sum, one) => sum + (one?.restartCount ?? 0), 0),
     codes: codes.slice(0, MOST_DETAILS),
     conditions: conditions.slice(0, MOST_DETAILS),
   };
@@ -73,16 +76,17 @@ function hasDiskLimit({ spec = {} }: DetailedPod): boolean {
 }
 
 /** The containers of the template do the work. Those that a webhook has injected lack the run's variables. */
-function workOf(pod: DetailedPod): PodReport["work"] {
-  const { spec: { containers = [] } = {}, status = {} } = pod;
-  if (status.phase === "Succeeded") return isInterrupted(pod) ? "Interrupted" : "Finished";
+function programStatuses({ spec = {}, status = {} }: DetailedPod): (ContainerStatus | undefined)[] {
+  const { containers = [] } = spec;
   const own = containers.filter(({ env }) => env?.some(({ name }) => name === RUN_ID_ENV));
-  const works = (own.length > 0 ? own : containers).map(({ name }) =>
-    workOfContainer(
-      pod,
-      status.containerStatuses?.find((one) => one.name === name),
-    ),
+  return (own.length > 0 ? own : containers).map(({ name }) =>
+    status.containerStatuses?.find((one) => one.name === name),
   );
+}
+
+function workOf(pod: DetailedPod): PodReport["work"] {
+  if (pod.status?.phase === "Succeeded") return isInterrupted(pod) ? "Interrupted" : "Finished";
+  const works = programStatuses(pod).map((status) => workOfContainer(pod, status));
   if (works.includes("Finished")) return "Finished";
   return works.includes("Unknown") || works.length === 0 ? "Unknown" : "Unfinished";
 }

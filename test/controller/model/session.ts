@@ -145,6 +145,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       jobs: {
         ...jobs,
         podEnds: {
+          reportsOf: () => [],
           showSuccess: async () => false,
           removedExitOf: () => ({}),
           expect: async () => undefined,

@@ -131,6 +131,7 @@ export function createTestCluster(o: {
         hasLivePodsNamed: () => Promise.resolve(false),
         livePods: () => Promise.resolve([]),
         podEnds: {
+          reportsOf: () => [],
           of: async () => ({}),
           showSuccess: async () => false,
           removedExitOf: () => ({}),

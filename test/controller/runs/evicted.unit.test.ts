@@ -22,6 +22,7 @@ it.each([
       exitOf: async () => undefined,
       cached: () => [job],
       podEnds: {
+        reportsOf: () => [],
         showSuccess: async () => false,
         removedExitOf: () => found,
         expect: async () => {},
