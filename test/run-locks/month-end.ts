@@ -1,12 +1,14 @@
 /** examples/month-end with real pods and PostgreSQL. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
+import type { LockedCronJob } from "../../src/api/types.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
-import { psqlImage, startPostgres } from "./postgres-server.ts";
+import { psqlImage, startPostgres, type PostgresServer } from "./postgres-server.ts";
 import { openScene, type Scene } from "./scene.ts";
 
-const NAMESPACE = "month-end";
 const example = (file: string): string =>
   readFileSync(new URL(`../../examples/month-end/${file}`, import.meta.url), "utf8");
 
@@ -27,47 +29,82 @@ const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
   END $$;
   CREATE TRIGGER disturb BEFORE INSERT ON booking FOR EACH ROW EXECUTE FUNCTION disturb()`;
 
+interface Billing extends AsyncDisposable {
+  own: Scene;
+  postgres: PostgresServer;
+  kubectl(args: string[], stdin?: string): Promise<string>;
+  command(...argv: string[]): ReturnType<typeof call>;
+  /** Waits until the job has so many results. */
+  outcomes(name: string, count: number): Promise<string[]>;
+}
+
+/** A namespace with all that the example's jobs need. `usage` is the SQL that fills their table. */
+async function openBilling(within: Scene, namespace: string, usage: string): Promise<Billing> {
+  await using stack = new AsyncDisposableStack();
+  const own = stack.use(await openScene({ within, namespace }));
+  const { cluster } = own;
+  const kubectl = (args: string[], stdin = "") =>
+    cluster.kubectl(["-n", namespace, ...args], { stdin });
+  const command = (...argv: string[]) =>
+    call([...argv, "-n", namespace, "--kubeconfig", cluster.kubeconfigPath], "", Date.now);
+  const outcomes = (name: string, count: number): Promise<string[]> =>
+    until(
+      `${name} has ${count} results`,
+      async () =>
+        (await command("history", name, "-o", "csv")).out.match(
+          /\b(Succeeded|Failed|Stopped|Missed)\b/g,
+        ) ?? [],
+      ({ length }) => length >= count,
+    );
+
+  // The host's end of the network of the nodes.
+  const host = (cluster.nodes[0]?.address ?? "").replace(/\d+$/, "254");
+  const postgres = stack.use(await startPostgres(host));
+  await cluster.loadImage(await psqlImage());
+  await postgres.sql([example("schema.sql"), usage, TROUBLE].join(";"));
+  const connection = [`PGHOST=${host}`, `PGPORT=${postgres.port}`, "PGUSER=postgres"];
+  await kubectl([
+    "create",
+    "secret",
+    "generic",
+    "billing",
+    ...connection.map((one) => `--from-literal=${one}`),
+  ]);
+  await kubectl(
+    ["apply", "-f", "-"],
+    example("bank-holidays.yaml").replace("lockedcron-system", namespace),
+  );
+  const opened = stack.move();
+  return {
+    own,
+    postgres,
+    kubectl,
+    command,
+    outcomes,
+    [Symbol.asyncDispose]: () => opened.disposeAsync(),
+  };
+}
+
+/** The first days of seven months in a row, such as `2026-05-01`. The last one is over a month ago, so its third business day has passed. */
+function pastMonths(): string[] {
+  const now = new Date();
+  return Array.from({ length: 7 }, (_, index) => {
+    const first = new Date(Date.UTC(now.getUTCFullYear(), now.getUTCMonth() - 7 + index));
+    return first.toISOString().slice(0, "2026-05-01".length);
+  });
+}
+
 export function monthEnd(scene: () => Scene): void {
   describe("examples/month-end", () => {
     it("books each row once, through a failure, a drain, a backfill, a repair of all open months, and runs on the last business day", async () => {
-      await using own = await openScene({ within: scene(), namespace: NAMESPACE });
-      const { cluster } = own;
-      const kubectl = (args: string[], stdin = "") =>
-        cluster.kubectl(["-n", NAMESPACE, ...args], { stdin });
-      const command = (...argv: string[]) =>
-        call([...argv, "-n", NAMESPACE, "--kubeconfig", cluster.kubeconfigPath], "", Date.now);
-      const outcomes = (name: string, count: number): Promise<string[]> =>
-        until(
-          `${name} has ${count} results`,
-          async () =>
-            (await command("history", name, "-o", "csv")).out.match(
-              /\b(Succeeded|Failed|Stopped|Missed)\b/g,
-            ) ?? [],
-          ({ length }) => length >= count,
-        );
+      await using billing = await openBilling(scene(), "month-end", USAGE);
+      const { own, postgres, kubectl, command, outcomes } = billing;
       const backfill = async (from: string): Promise<void> => {
         expect(
           await command("backfill", "book", `--from=${from}`, "--to=2025-12-01", "--downstream"),
         ).toMatchObject({ code: 0 });
       };
 
-      // The host's end of the network of the nodes.
-      const host = (cluster.nodes[0]?.address ?? "").replace(/\d+$/, "254");
-      await using postgres = await startPostgres(host);
-      await cluster.loadImage(await psqlImage());
-      await postgres.sql([example("schema.sql"), USAGE, TROUBLE].join(";"));
-      const connection = [`PGHOST=${host}`, `PGPORT=${postgres.port}`, "PGUSER=postgres"];
-      await kubectl([
-        "create",
-        "secret",
-        "generic",
-        "billing",
-        ...connection.map((one) => `--from-literal=${one}`),
-      ]);
-      await kubectl(
-        ["apply", "-f", "-"],
-        example("bank-holidays.yaml").replace("lockedcron-system", NAMESPACE),
-      );
       // No month comes due by itself, whichever day it is.
       const past = "  notAfter: 2025-12-31T00:00:00Z\n$&";
       await kubectl(["apply", "-f", "-"], example("billing.yaml").replace("  businessDays:", past));
@@ -174,6 +211,81 @@ export function monthEnd(scene: () => Scene): void {
             .replace("SCHEDULED_TIME", "MOVED_TIME"),
         ),
       ).toBe("0");
+    });
+
+    it("passes --check for just the months that its table has, after a skip, an edit and a failure", async () => {
+      const [begin, ...dates] = pastMonths();
+      const [, skipped, afterSkipped, dropped, afterDropped, last] = dates;
+      const daily = `INSERT INTO usage (customer, used_at, amount)
+        SELECT 'a', generate_series(timestamptz '${begin} 12:00Z', '${last} 00:00Z', '24 hours'), 1`;
+      await using billing = await openBilling(scene(), "month-proof", daily);
+      const { own, postgres, kubectl, command } = billing;
+      const edit = (spec: object): Promise<string> =>
+        kubectl(["patch", "lcj", "book", "--type=merge", `-p=${JSON.stringify({ spec })}`]);
+      const ledgerHas = (text: string): Promise<string> =>
+        until(
+          `the ledger has ${text}`,
+          () => kubectl(["get", "ledgers", "-o=jsonpath={.items[*].spec.contents}"]),
+          (contents) => contents.includes(text),
+        );
+      const check = (from = "", to = from): ReturnType<typeof call> =>
+        command("history", "book", "--periods", "--check", `--from=${from}`, `--to=${to}`);
+
+      /** A date stands for the month before it. `offer` also shows a second try to book a row, which the key would hide. */
+      async function expectLacking(expected: (string | undefined)[]): Promise<void> {
+        const rows =
+          await postgres.sql(`SELECT DISTINCT to_char(used_at + interval '1 month', 'YYYY-MM-01') FROM usage
+          WHERE id NOT IN (SELECT usage_id FROM booking) OR (SELECT count(*) FROM offer WHERE usage_id = id) <> 1 ORDER BY 1`);
+        const lacking = rows.split("\n").filter(Boolean);
+        expect(lacking).toEqual(expected);
+        for (const date of dates) {
+          const { code, out, error } = await check(date);
+          expect(code, `${date}\n${out}${error}`).toBe(lacking.includes(date) ? 1 : 0);
+        }
+        const whole = await check(dates[0], last);
+        expect(whole.code, `all months\n${whole.out}`).toBe(lacking.length > 0 ? 1 : 0);
+      }
+
+      // The first month hangs, so that the others wait. The two runs that get a second month fail.
+      await postgres.sql(`INSERT INTO trouble VALUES (1);
+        ALTER TABLE booking ADD CONSTRAINT after_skip CHECK (invoice_date <> '${afterSkipped}');
+        ALTER TABLE booking ADD CONSTRAINT after_edit CHECK (invoice_date <> '${afterDropped}')`);
+      // As after a migration, the job resumes with the months that its CronJob has not run.
+      const book = parseAllDocuments(example("billing.yaml"))[0]!.toJS() as LockedCronJob;
+      book.metadata.annotations = { [DONE_UNTIL_ANNOTATION]: `${begin}T00:00:00Z` };
+      Object.assign(book.spec, { suspend: true, retry: undefined, notAfter: `${last}T12:00:00Z` });
+      await kubectl(["apply", "-f", "-"], JSON.stringify(book));
+      await ledgerHas('"suspended":true');
+      await edit({ suspend: false });
+      await own.running("book");
+
+      expect(await command("skip", "book", `--run=${skipped}`)).toMatchObject({
+        code: 0,
+        error: "",
+      });
+      const months = dates
+        .filter((date) => date !== dropped)
+        .map((date) => new Date(date).getUTCMonth() + 1);
+      const schedule = `0 0 1 ${months.join()} *`;
+      await edit({ schedule });
+      await ledgerHas(schedule);
+      await expectLacking(dates);
+
+      await postgres.sql("DELETE FROM trouble");
+      await until(
+        "four runs have ended",
+        async () => (await command("history", "book", "-o", "csv")).out,
+        (csv) => csv.match(/,(Succeeded|Failed),/g)?.length === 4,
+      );
+      await expectLacking([skipped, afterSkipped, dropped, afterDropped]);
+
+      await postgres.sql("ALTER TABLE booking DROP CONSTRAINT after_skip");
+      expect(await command("retry", "book", "--all", "--wait")).toMatchObject({ code: 1 });
+      await expectLacking([dropped, afterDropped]);
+
+      await postgres.sql("ALTER TABLE booking DROP CONSTRAINT after_edit");
+      expect(await command("retry", "book", "--all", "--wait")).toMatchObject({ code: 0 });
+      await expectLacking([]);
     });
   });
 }
