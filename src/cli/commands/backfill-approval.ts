@@ -11,7 +11,7 @@ import { knownLedger } from "../../client/view/requests.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
 import type { Readable } from "../../client/records.ts";
-import { nameOf, repeatNotes, repeatsIn } from "../../client/view/stage.ts";
+import { nameOf, repeatNotes } from "../../client/view/stage.ts";
 import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -49,8 +49,8 @@ function factsToApprove(
   const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
   const mayRepeat =
-    repeats.ofNextRun > 0 ||
-    [repeats, ...later.map(repeatsIn)].some((one) => one.succeeded + one.unknown + one.active > 0);
+    repeats.succeeded + repeats.unknown + repeats.active + repeats.ofNextRun > 0 ||
+    later.some((stage) => repeatNotes(stage).length > 0);
   if (past !== undefined && !mayRepeat && runs <= LARGE_BACKFILL) return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
   return [

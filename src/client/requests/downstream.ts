@@ -4,8 +4,11 @@ import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor } from "../../domain/after/upstream.ts";
 import { lineOf } from "../../domain/history/past-run.ts";
+import { hasTime } from "../../domain/ledger/backlog.ts";
+import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/manual/change.ts";
+import { endOfLastPeriod } from "../../domain/open-times/missed.ts";
 import { periodsOfAsked, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
 import { partOfFollower, type FollowerPart } from "../../domain/requests/downstream.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
@@ -17,12 +20,15 @@ import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo } from "../view/moved.ts";
 import { periodRecordsOf } from "../view/periods/row.ts";
 import { outcomeText } from "../view/requests.ts";
+import { repeatsOf } from "./backfill.ts";
 import { MANY_TIMES, refuseStuck, scheduleOf } from "./manual-runs.ts";
 import { refuseFull } from "./queue.ts";
 
 /** What one job of the pipeline runs again. A calendar may take some periods away. */
 export interface Stage extends FollowerPart {
   records: Records;
+  /** So many of its periods may be done again by a scheduled run that is still to come. */
+  ofNextRun: number;
 }
 
 export interface Pipeline {
@@ -78,10 +84,25 @@ export async function planStages(
       dueUpTo: dueUpTo(object, now),
       retried: asked.retry || asked.onlyOpen ? periodRecordsOf(records) : undefined,
     };
-    stages.set(name, { ...partOfFollower(follower, earlier), records });
+    const part = partOfFollower(follower, earlier);
+    stages.set(name, { ...part, records, ofNextRun: countOfNextRun(records, origin, part) });
   }
   if (asked.downstream) for (const stage of stages.values()) refuseStage(stage, asked.id);
   return [...stages.values()];
+}
+
+/**
+ * A follower has run up to Thursday. Its coming runs cover all since then, so they repeat a later period unless the schedule leaves
+ * that very time to the request. It does not if only a backfill has the time, or if the time is skipped and the next run starts first.
+ */
+function countOfNextRun({ ledger }: Records, origin: Results, { periods }: FollowerPart): number {
+  const end = endOfLastPeriod(ledger) ?? ledger.anchor;
+  const cured = origin.ledger && withDroppedTime(origin.ledger, periods).carried;
+  const isOwn = (tick: number): boolean =>
+    hasTime(origin.inherited, tick) || cured?.includes(tick) === true;
+  const isSkipped = (tick: number): boolean =>
+    ledger.openTimes?.skips?.some((skip) => skip.tick === tick) === true;
+  return periods.filter(({ tick }) => tick > end && (!isOwn(tick) || isSkipped(tick))).length;
 }
 
 function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule): Stage {
@@ -99,7 +120,8 @@ function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule):
       `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${jobTime(owner, real)}`,
     );
   }
-  return { records, periods, token: ledger.token, upstream: [] };
+  const ofNextRun = asked.retry || asked.onlyOpen ? 0 : repeatsOf(records, asked).ofNextRun;
+  return { records, periods, token: ledger.token, upstream: [], ofNextRun };
 }
 
 function refuseStage({ records, periods }: Stage, id: string): void {

@@ -17,6 +17,7 @@ export function repeatNotes(stage: Stage): string[] {
     succeeded > 0 && `${succeeded} succeeded before`,
     unknown > 0 && `success of ${unknown} not known`,
     active > 0 && `${active} active, and may be repeated`,
+    stage.ofNextRun > 0 && `${stage.ofNextRun} may be repeated by a scheduled run`,
   ].filter((note) => note !== false);
 }
 

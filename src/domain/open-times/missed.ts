@@ -115,7 +115,7 @@ export function withTimesNotInherited(
 }
 
 /** A time that has passed its period on does not count. undefined before the first time. */
-function endOfLastPeriod(ledger: Ledger): number | undefined {
+export function endOfLastPeriod(ledger: Ledger): number | undefined {
   const { lastTick, lastLaunched = 0, lastMissed = 0, runs, past, openTimes } = ledger;
   const ends = [
     ...runs.filter(({ manual }) => manual === undefined),

@@ -96,18 +96,17 @@ function beginsByNeighbors(
     return placeOf(token) - placeOf(older) === token - older;
   }
 
-  /** The first times of a job may have been left out together, before an edit. They reach back at least to its creation. */
+  /** The first times of a job may have been left out together. They reach back at least to its creation, whatever the schedule says now. */
   function beginOfOldest(line: PastRun): number | undefined {
     const { tick, previous = tick, count = 1 } = line;
-    if (tick > editedAt) return writtenBegin(schedule, line);
-    if (hasStarted(line)) return undefined;
+    const isUnedited = tick > editedAt;
+    if (hasStarted(line)) return isUnedited ? writtenBegin(schedule, line) : undefined;
+    const written = isUnedited ? writtenBegin(schedule, line) : undefined;
+    const begin = written ?? tick - count * (tick - previous);
+    const created = parseTime(owner.metadata.creationTimestamp);
     const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
-    const created = hasAllLines ? parseTime(owner.metadata.creationTimestamp) : Infinity;
-    const begin = Math.min(created, tick - count * (tick - previous));
-    const written = writtenBegin(schedule, line);
-    if (written !== undefined && schedule?.previous(tick) === line.previous)
-      return Math.min(written, created);
-    return begin < tick ? begin : undefined;
+    if (!hasAllLines || begin <= created) return begin < tick ? begin : undefined;
+    return schedule?.previous(schedule.next(created) ?? created) ?? created;
   }
 
   return (line) => {

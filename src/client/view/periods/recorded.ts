@@ -21,7 +21,8 @@ export function knownRows(records: Records, span: Span, now: number): PeriodRow[
     (one) => one !== undefined,
   ))
     for (const row of dueRows(records, schedule, span, now))
-      if (!rows.has(row.tick)) rows.set(row.tick, row);
+      // A follower that is behind may have a backfill here, and still has to run the times of an older schedule around it.
+      if (!rows.has(row.tick) || rows.get(row.tick)?.state === "Done") rows.set(row.tick, row);
   return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
 }
 
