@@ -1,5 +1,4 @@
 /** What the runs of other scheduled times mean for a time that is not done. Pure. */
-import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import type { PastRun } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
@@ -82,8 +81,10 @@ export function withCoveredOutcomes(
     const isRepetition =
       isOpenState(state) && lines.some(({ token = 0 }) => token < (own.token ?? 0));
     if (!parts.every(isClosed) || newest === own || isRepetition) return [];
-    const givenUp = parts.find(({ line }) => line?.reason === Reason.GivenUp)?.line;
-    const line = inPlaceOf(own, givenUp ?? newest);
+    // A follower copies a person's word for the whole period, so it must not get one that is for a part.
+    const givenUp = parts.filter(({ is }) => is === "givenUp");
+    if (givenUp.length > 0 && givenUp.length < parts.length) return [];
+    const line = inPlaceOf(own, newest);
     return [[own.tick, { state: stateOfLine(line), line, successes: 0 }]];
   });
   return new Map([...outcomes, ...covered]);
