@@ -7,7 +7,7 @@ import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { forecastPlanOf } from "./forecast/plan.ts";
 import type { Exemption } from "./judge/exemptions.ts";
-import { quarterPlanOf } from "./quarter/plan.ts";
+import { QUARTER_RARE, quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
 import { takeoverPlanOf } from "./takeover/plan.ts";
 import { TAKEOVER_ROWS } from "./takeover/rows.ts";
@@ -37,7 +37,7 @@ const FAMILIES: Family[] = [
     limits: LIMITS.coordination,
   },
   { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
-  { flags: ["--quarter"], draw: quarterPlanOf, fixed: {}, limits: {} },
+  { flags: ["--quarter"], draw: quarterPlanOf, fixed: QUARTER_RARE, limits: {} },
   { flags: ["--forecast"], draw: forecastPlanOf, fixed: {}, limits: {} },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },

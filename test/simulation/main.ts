@@ -1,11 +1,12 @@
 /** `make simulate`: plays many plans, and prints the violations by kind. */
 import { fork } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
 import { ALL_ROWS, familyOf, faultsInPlans, playAll, type Tally } from "./families.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
-import { tryPlan } from "./trial.ts";
+import { tryPlan, type AnyPlan } from "./trial.ts";
 
 const { flags, draw, fixed, limits } = familyOf(process.argv);
 
@@ -24,6 +25,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --kind TEXT        with --seed: the violation to keep (default: the first)
   --plan             with --seed: print the shrunk plan, for rare.json
   --whole            with --seed: do not shrink
+  --file PATH        print the timeline of a plan that --plan has printed
   --rare             play the fixed plans, with those of rare.json
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
 
@@ -122,6 +124,7 @@ async function main(): Promise<boolean> {
       seed: text,
       kind: text,
       row: text,
+      file: text,
       fleet: flag,
       takeover: flag,
       burst: flag,
@@ -147,8 +150,10 @@ async function main(): Promise<boolean> {
     console.log(USAGE);
     return values.help === true;
   }
-  if (row !== undefined) {
-    const timeline = await timelineOf(row);
+  const given =
+    values.file === undefined ? row : (JSON.parse(readFileSync(values.file, "utf8")) as AnyPlan);
+  if (given !== undefined) {
+    const timeline = await timelineOf(given);
     console.log(timeline);
     return !timeline.includes(" VIOLATION ");
   }

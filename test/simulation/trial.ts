@@ -18,7 +18,7 @@ import { play } from "./world/world.ts";
 import { judgeCalendar } from "./calendar/judge.ts";
 import { DAYS, OPEN_MS, type CalendarPlan } from "./calendar/plan.ts";
 import { playCalendar } from "./calendar/world.ts";
-import { judgeQuarter } from "./quarter/judge/index.ts";
+import { countsOfQuarter, judgeQuarter } from "./quarter/judge/index.ts";
 import type { QuarterPlan } from "./quarter/plan.ts";
 import { playQuarter } from "./quarter/world.ts";
 import { judgeForecasts } from "./forecast/judge.ts";
@@ -46,7 +46,13 @@ export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
   if ("pipelines" in plan) {
     const books = await playQuarter(plan, tell);
     const virtualMs = books.end - BEGIN;
-    return { violations: judgeQuarter(books), exemptions: [], runs: books.runs.length, virtualMs };
+    return {
+      violations: judgeQuarter(books),
+      exemptions: [],
+      runs: books.runs.length,
+      virtualMs,
+      counts: countsOfQuarter(books),
+    };
   }
   if ("holidays" in plan) {
     const seen = await playCalendar(plan, tell);

@@ -1,12 +1,14 @@
 /** What happens in a billing team. */
 import { stamp } from "../world/time.ts";
-import { runsOf, succeededAt } from "./books/books.ts";
+import { originOf, runsOf, succeededAt, type BookedJob } from "./books/books.ts";
 import { idOf } from "./books/requests.ts";
+import { editJob } from "./manifests.ts";
 import {
   anyJob,
   ask,
   backfillLine,
   edit,
+  editFrequency,
   followAdvice,
   hesitate,
   maybeDownstream,
@@ -16,8 +18,9 @@ import {
   wholeDays,
   type Scene,
 } from "./people.ts";
+import { HOUR, timeAfter } from "./timetable.ts";
 
-export type Incident = keyof typeof INCIDENTS | keyof typeof OF_OPEN_TIMES;
+export type Incident = keyof typeof INCIDENTS;
 
 function maybeOutage({ chance, operator }: Scene): void {
   if (chance(0.3)) operator.kill();
@@ -199,10 +202,67 @@ async function skipNext(scene: Scene): Promise<void> {
   if (scene.chance(0.25)) await scene.type(`${line} --undo`);
 }
 
-/** The plan draws these last, so that each rare seed keeps its other incidents. */
-export const OF_OPEN_TIMES = { retryAll, closeByHand, skipNext };
+/** The team comes back some minutes or hours after the job's next scheduled time. */
+function afterNextTime(scene: Scene, job: BookedJob, act: () => Promise<void>): void {
+  const table = originOf(scene.books, job).timetables.at(-1)!;
+  scene.later(timeAfter(table, scene.stage.time.now) + scene.pick(0, 1, 9) * HOUR + HOUR / 12, act);
+}
+
+async function skipInFollower(scene: Scene): Promise<void> {
+  const { jobs, pick, operator, type } = scene;
+  const follower = pick(jobs.at(-1)!, ...jobs.slice(1));
+  await operator.rest();
+  await type(`skip ${follower.name} --next`);
+  afterNextTime(scene, follower, async () => {
+    await operator.rest();
+    afterNextTime(scene, follower, () => retryAll(scene));
+  });
+}
+
+async function changeFrequency(scene: Scene): Promise<void> {
+  const job = anyJob(scene);
+  editFrequency(scene, job);
+  await hesitate(scene);
+  if (scene.chance(0.6)) await ask(scene, requestLine(scene, job));
+}
+
+/** The holiday may be past or coming. */
+async function removeHoliday(scene: Scene): Promise<void> {
+  const job = scene.jobs.find(({ timetables }) => timetables.at(-1)?.holidays?.length);
+  if (job === undefined) return;
+  const holidays = job.timetables.at(-1)!.holidays!;
+  const removed = scene.pick(...holidays);
+  editJob(scene.stage, job, { holidays: holidays.filter((day) => day !== removed) });
+  await hesitate(scene);
+  if (scene.chance(0.6)) await ask(scene, backfillLine(scene, job));
+}
+
+async function editWhileSuspended(scene: Scene): Promise<void> {
+  const { type, operator, pick, chance } = scene;
+  const job = anyJob(scene);
+  await type(`suspend ${job.name}`);
+  afterNextTime(scene, job, async () => {
+    await operator.rest();
+    pick(edit, edit, editFrequency)(scene, job);
+    await operator.rest();
+    if (chance(0.6)) await followAdvice(scene, await type(`status ${job.name}`));
+    await type(`resume ${job.name}`);
+  });
+}
+
+/** These move or close periods. Each plan has a day with only such incidents. */
+export const OF_PERIODS = {
+  retryAll,
+  closeByHand,
+  skipNext,
+  skipInFollower,
+  changeFrequency,
+  removeHoliday,
+  editWhileSuspended,
+};
 
 export const INCIDENTS = {
+  ...OF_PERIODS,
   retryLoop,
   retryNewest,
   twoPeople,

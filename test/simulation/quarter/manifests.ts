@@ -26,8 +26,9 @@ export function createJob(
   books: Books,
   { timetable, ...job }: TeamJob,
 ): void {
-  const { name, after, tries } = job;
+  const { name, after, tries, hasDefaults } = job;
   const own = {
+    concurrencyPolicy: hasDefaults ? "Forbid" : "Queue",
     ...(timetable && scheduleOf(timetable)),
     ...(timetable?.holidays && { excludes: [{ calendar: name }] }),
     ...(after.length > 0 && { after }),
@@ -47,7 +48,6 @@ export function createJob(
     api.create(resources.configMaps, calendarOf(name, timetable.holidays) as unknown as Stored);
   const spec = {
     ...own,
-    concurrencyPolicy: "Queue",
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 1,
     jobTemplate: { spec: { backoffLimit: 0, template: { spec: podSpecWith("billing:1") } } },

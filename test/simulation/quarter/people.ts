@@ -15,7 +15,7 @@ import { sorted } from "./books/times.ts";
 import { editJob } from "./manifests.ts";
 import type { Operator } from "./operator.ts";
 import type { Terminal } from "./terminal.ts";
-import { dateOf, DAY, HOURS, startOfDay, timeBefore, ZONES } from "./timetable.ts";
+import { dateOf, DAY, HOURS, startOfDay, timeBefore, ZONES, type Cadence } from "./timetable.ts";
 
 export interface Scene extends Dice {
   stage: Stage;
@@ -26,6 +26,8 @@ export interface Scene extends Dice {
   type: Terminal;
   /** Each run of these jobs fails. */
   broken: Set<string>;
+  /** Puts the rest of an incident on the agenda, unless the pipeline has ended by then. */
+  later: (at: number, act: () => Promise<void>) => void;
 }
 
 export const anyJob = ({ jobs, pick }: Scene): BookedJob => pick(jobs[0]!, ...jobs);
@@ -68,7 +70,7 @@ export function requestLine(scene: Scene, job: BookedJob): string {
   return `retry ${job.name} --run ${stamp(scene.pick(...times))}${maybeDownstream(scene)}`;
 }
 
-/** Changes the hour, the zone or the calendar. The manual forbids removing past holidays. */
+/** Changes the hour, the zone or the calendar. */
 export function edit(scene: Scene, job: BookedJob): void {
   const { books, stage, pick, chance } = scene;
   const origin = originOf(books, job);
@@ -79,6 +81,23 @@ export function edit(scene: Scene, job: BookedJob): void {
   } else if (chance(0.6))
     editJob(stage, origin, { hour: pick(...HOURS.filter((one) => one !== hour)) });
   else editJob(stage, origin, { zone: pick(...ZONES.filter((one) => one !== zone)) });
+}
+
+/** By the first cadence of a job. A job that lives for the whole quarter would cost too many runs as a daily one. */
+const OTHER_CADENCES: Record<Cadence, Cadence[]> = {
+  daily: ["daily", "weekdays", "weekly", "twiceDaily"],
+  twiceDaily: ["twiceDaily", "daily"],
+  weekdays: ["daily", "weekdays", "weekly", "twiceDaily"],
+  weekly: ["daily", "weekly"],
+  halfMonthly: ["weekly", "halfMonthly", "monthly"],
+  monthly: ["weekly", "halfMonthly", "monthly"],
+};
+
+export function editFrequency({ books, stage, pick }: Scene, job: BookedJob): void {
+  const origin = originOf(books, job);
+  const present = origin.timetables.at(-1)!.cadence;
+  const others = OTHER_CADENCES[origin.timetables[0]!.cadence].filter((one) => one !== present);
+  editJob(stage, origin, { cadence: pick(...others) });
 }
 
 /** Pastes one of the commands that the output recommends, and goes on with what that one says. */

@@ -1,8 +1,18 @@
 /** A team's pipelines, and the incidents of its quarter. An incident draws its details when it happens, from what people see then. */
 import { diceOf, type Dice } from "../plan.ts";
 import { BEGIN } from "../world/time.ts";
-import { INCIDENTS, OF_OPEN_TIMES, type Incident } from "./incidents.ts";
-import { DAY, HOUR, HOURS, timesIn, ZONES, type Cadence, type Timetable } from "./timetable.ts";
+import { INCIDENTS, OF_PERIODS, type Incident } from "./incidents.ts";
+import rare from "./rare.json" with { type: "json" };
+import {
+  dateOf,
+  DAY,
+  HOUR,
+  HOURS,
+  timesIn,
+  ZONES,
+  type Cadence,
+  type Timetable,
+} from "./timetable.ts";
 
 export interface TeamJob {
   name: string;
@@ -11,6 +21,8 @@ export interface TeamJob {
   after: { name: string; require?: "All"; waitSeconds?: number }[];
   /** `spec.retry.limit` */
   tries: number;
+  /** It has the default policies in place of `Queue`, so it drops all late times but the newest. */
+  hasDefaults?: boolean;
 }
 
 export interface Pipeline {
@@ -77,6 +89,7 @@ function jobsOf(
       ...(chance(0.3) && { waitSeconds: 0 }),
     })),
     tries: pick(0, 0, 1, 2),
+    ...(before.length === 0 && chance(0.2) && { hasDefaults: true }),
   }));
 }
 
@@ -91,6 +104,19 @@ function pipelineOf(dice: Dice, shape: Record<string, string[]>, isDaily: boolea
   const jobs = jobsOf(dice, shape, pick("daily", "daily", "weekdays"), second);
   const from = FIRST + (pick(...TURNS) - between(2, 4)) * DAY;
   return { jobs, from, to: from + between(6, 9) * DAY };
+}
+
+/** A calendar begins with some of the job's own days, so that there are holidays to remove. */
+function withHolidays({ chance }: Dice, pipeline: Pipeline): Pipeline {
+  const jobs = pipeline.jobs.map((job) => {
+    const { timetable } = job;
+    if (timetable?.holidays === undefined) return job;
+    const holidays = timesIn(timetable, pipeline.from, pipeline.to)
+      .filter(() => chance(0.25))
+      .map((time) => dateOf(timetable.zone, time));
+    return { ...job, timetable: { ...timetable, holidays } };
+  });
+  return { ...pipeline, jobs };
 }
 
 function stepsOf(
@@ -122,12 +148,14 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   const pipelines = [
     pipelineOf(dice, dice.pick(...SHAPES), isDaily),
     pipelineOf(dice, { fees: [] }, !isDaily),
-  ];
-  const steps = pipelines.flatMap((one, index) => stepsOf(dice, one, index === 0 ? 4 : 1));
+  ].map((pipeline) => withHolidays(dice, pipeline));
+  const steps = pipelines.flatMap((one, index) => stepsOf(dice, one, index === 0 ? 3 : 1));
   const failures = dice.pick(0.1, 0.25, 0.4);
-  if (dice.chance(0.7)) steps.push(...stepsOf(dice, pipelines[0]!, 1, OF_OPEN_TIMES));
+  steps.push(...stepsOf(dice, pipelines[0]!, 1, OF_PERIODS));
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
+
+export const QUARTER_RARE = rare as Record<string, QuarterPlan>;
 
 export function* smallerQuarter(plan: QuarterPlan): Iterable<QuarterPlan> {
   const { pipelines, steps } = plan;
@@ -138,6 +166,8 @@ export function* smallerQuarter(plan: QuarterPlan): Iterable<QuarterPlan> {
   for (let i = steps.length - 1; i >= 0; i--) yield { ...plan, steps: steps.toSpliced(i, 1) };
   if (plan.failures > 0) yield { ...plan, failures: 0 };
   for (const [i, one] of pipelines.entries()) {
+    if (one.jobs.length > 1)
+      yield { ...plan, pipelines: pipelines.with(i, { ...one, jobs: one.jobs.slice(0, -1) }) };
     const to = (steps.at(-1)?.at ?? one.from) + HOUR;
     if (one.from < to && to < one.to)
       yield { ...plan, pipelines: pipelines.with(i, { ...one, to }) };

@@ -3,18 +3,21 @@ import type { KubeClient } from "../../../src/kube/verbs.ts";
 import type { Simulated } from "../world/command-line.ts";
 import { presentPart } from "./books/advice.ts";
 import type { Books, Command } from "./books/books.ts";
+import { spanText } from "./books/entries.ts";
+import { entriesOfWord } from "./books/words.ts";
 import { placeOf } from "./manifests.ts";
-import { readPeriods } from "./witness.ts";
+import { readProof } from "./witness.ts";
 
 export interface Typing {
   /** It dies as it is about to make this call of the API server, counted from 1, or its first call after a write. */
   killedAt?: number | "afterWrite";
-  advisedBy?: Command;
+  advisedBy?: Command | undefined;
 }
 
 export type Terminal = ReturnType<typeof createTerminal>;
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
+const NEEDS_ROWS = /^(confirm|skip|retry .* --all)\b/;
 const BACKFILL = "lockedcron.io/backfill";
 
 export function createTerminal(cluster: Simulated, books: Books) {
@@ -62,8 +65,8 @@ export function createTerminal(cluster: Simulated, books: Books) {
     const argv = line.split(" ");
     const command: Command = {
       argv,
-      ...(argv[0] === "retry" &&
-        argv.includes("--all") && { periods: await readPeriods(cluster, argv[1]!) }),
+      ...(NEEDS_ROWS.test(line) && { rows: (await readProof(cluster, books, argv[1]!)).rows }),
+      ...(killedAt !== undefined && { dryRun: (await cluster.command(...argv, "--dry-run")).out }),
       startedAt: time.now,
       endedAt: Infinity,
       code: "killed",
@@ -86,6 +89,10 @@ export function createTerminal(cluster: Simulated, books: Books) {
       .filter((text) => (argv[0] === "status" ? /^State|lockedcron / : /./).test(text));
     const wrote = command.wroteAt === undefined ? "" : `, wrote ${command.writtenId ?? ""}`;
     say?.([`$${number} exit ${command.code}${wrote}`, ...lines].join("\n        | "));
+    for (const entry of entriesOfWord(books, command)) {
+      books.entries.push(entry);
+      say?.(`BOOKS ${entry.name}: ${entry.kind} ${spanText(entry)}`);
+    }
     return command;
   };
 }

@@ -5,6 +5,7 @@ export const DAY = 24 * HOUR;
 /** The day fields of each cron expression, and the dates that they match. */
 const CADENCES = {
   daily: ["* * *", () => true],
+  twiceDaily: ["* * *", () => true],
   weekdays: ["* * 1-5", (date) => date.getUTCDay() % 6 !== 0],
   weekly: ["* * 1", (date) => date.getUTCDay() === 1],
   halfMonthly: ["1,16 * *", (date) => [1, 16].includes(date.getUTCDate())],
@@ -31,7 +32,11 @@ export interface Timetable {
   holidays?: string[] | undefined;
 }
 
-export const cronOf = ({ cadence, hour }: Timetable): string => `0 ${hour} ${CADENCES[cadence][0]}`;
+const hoursOf = ({ cadence, hour }: Timetable): number[] =>
+  cadence === "twiceDaily" ? [hour % 12, (hour % 12) + 12] : [hour];
+
+export const cronOf = (table: Timetable): string =>
+  `0 ${hoursOf(table).join()} ${CADENCES[table.cadence][0]}`;
 
 const FORMATS = new Map(
   ZONES.map((timeZone) => [
@@ -63,14 +68,19 @@ export function timesIn(table: Timetable, from: number, to: number): number[] {
     const date = new Date(day);
     if (!CADENCES[table.cadence][1](date)) continue;
     if (table.holidays?.includes(date.toISOString().slice(0, 10))) continue;
-    const time = instantOf(table.zone, day + table.hour * HOUR);
-    if (from <= time && time <= to) times.push(time);
+    for (const hour of hoursOf(table)) {
+      const time = instantOf(table.zone, day + hour * HOUR);
+      if (from <= time && time <= to) times.push(time);
+    }
   }
   return times;
 }
 
 export const hasTime = (table: Timetable, time: number): boolean =>
   timesIn(table, time, time).length > 0;
+
+export const timeAfter = (table: Timetable, time: number): number =>
+  timesIn(table, time + 1, time + 8 * DAY)[0] ?? timeAfter(table, time + 8 * DAY);
 
 export const timeBefore = (table: Timetable, time: number): number =>
   timesIn(table, time - 8 * DAY, time - 1).at(-1) ?? timeBefore(table, time - 8 * DAY);

@@ -4,12 +4,13 @@ import type { Stored } from "../world/api-server.ts";
 import type { Simulated } from "../world/command-line.ts";
 import { stamp } from "../world/time.ts";
 import {
+  flagsOfRange,
   jobOf,
   type BookedJob,
   type Books,
   type HistoryLine,
-  type Periods,
-  type Review,
+  type Proof,
+  type Range,
   type Run,
   type ShownRequest,
 } from "./books/books.ts";
@@ -59,7 +60,6 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
     const has = (type: string) => status?.conditions?.some((one) => one.type === type) === true;
     // A Job that is being deleted may still complete.
     if (run.outcome !== "active" && !(run.outcome === "stopped" && has("Complete"))) return;
-    run.isDoneAfterStop = run.outcome === "stopped";
     if (has("Complete")) run.outcome = "succeeded";
     else if (has("Failed")) run.outcome = doubtful.has(run.job) ? "inDoubt" : "failed";
     else if (after === undefined || metadata.deletionTimestamp !== undefined)
@@ -68,6 +68,15 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
     run.endedAt = at;
     stage.say?.(`END ${run.job} ${run.outcome}`);
   });
+}
+
+/** A program that finishes books its period, whatever Kubernetes and the operator learn of it. A trigger has none. */
+export function watchPrograms({ stage }: Simulated, books: Books): void {
+  stage.onProgramFinished = (job) => {
+    const { name, previous: from, time: to } = books.runs.findLast((run) => run.job === job)!;
+    if (!Number.isNaN(from))
+      books.entries.push({ name, kind: "run", at: stage.time.now, from, to, job });
+  };
 }
 
 const textOf = ({ id, state, skipped = 0, reason = "", message = "" }: ShownRequest): string =>
@@ -102,19 +111,44 @@ export async function readHistory({ command, stage }: Simulated, job: BookedJob)
   }));
 }
 
-export async function readPeriods({ command }: Simulated, name: string): Promise<Periods> {
-  const { code, out, error } = await command("history", name, "--periods", "-o", "json");
-  if (code !== 0) throw new Error(error);
-  const rows = JSON.parse(out) as { scheduled: string; state: string }[];
-  return new Map(rows.map(({ scheduled, state }) => [Date.parse(scheduled), state]));
+/** Each look at the periods is a check, which the judge compares with the books. */
+export async function readProof(
+  { command, stage }: Simulated,
+  books: Books,
+  name: string,
+  range: Range = {},
+): Promise<Proof> {
+  const flags = flagsOfRange(range);
+  const at = stage.time.now;
+  const { code, out, error } = await command(
+    "history",
+    name,
+    "--periods",
+    "--check",
+    "-o",
+    "json",
+    ...flags,
+  );
+  if (out === "") throw new Error(error);
+  const printed = JSON.parse(out) as { scheduled: string; periodStart?: string; state: string }[];
+  const rows = printed.map(({ scheduled, periodStart, state }) => ({
+    time: Date.parse(scheduled),
+    periodStart: periodStart === undefined ? undefined : Date.parse(periodStart),
+    state,
+  }));
+  const notDone = printed
+    .filter(({ state }) => state !== "Done")
+    .map(({ scheduled, periodStart = "?", state }) => `(${periodStart}, ${scheduled}] ${state}`);
+  const summary = [`${rows.length - notDone.length} Done`, ...notDone].join(", ");
+  stage.say?.(`CHECK ${[name, ...flags].join(" ")} exit ${code}: ${summary}`);
+  const proof = { name, at, ...range, rows, passes: code === 0 };
+  books.proofs.push(proof);
+  return proof;
 }
 
-export async function readOpenTimes(cluster: Simulated, name: string): Promise<Review> {
-  const { api, time, say } = cluster.stage;
-  const periods = await readPeriods(cluster, name);
+export async function readReview(cluster: Simulated, books: Books, name: string): Promise<void> {
+  const { api, time } = cluster.stage;
+  const { rows } = await readProof(cluster, books, name);
   const { status } = api.get("lockedcronjobs", placeOf(name)) as LockedCronJob;
-  const others = [...periods].filter(([, state]) => state !== "Done");
-  if (others.length > 0)
-    say?.(`PERIODS ${name}: ${others.map(([at, state]) => `${stamp(at)} ${state}`).join(", ")}`);
-  return { name, at: time.now, periods, count: status?.openTimes?.count };
+  books.reviews.push({ name, at: time.now, rows, count: status?.openTimes?.count });
 }

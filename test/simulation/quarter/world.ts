@@ -2,31 +2,41 @@
 import { withSimulated, type Simulated } from "../world/command-line.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { messageOf } from "../../../src/base/text.ts";
-import { diceOf, type Work } from "../plan.ts";
+import { diceOf, type Dice, type Work } from "../plan.ts";
 import type { Tell } from "../world/stage.ts";
-import { stamp } from "../world/time.ts";
 import {
   emptyBooks,
   jobOf,
-  OPEN,
   originOf,
   runsOf,
-  timesWith,
   writesOf,
   type BookedJob,
   type Books,
+  type Proof,
+  type Range,
 } from "./books/books.ts";
-import { isCovered } from "./books/times.ts";
-import { INCIDENTS, OF_OPEN_TIMES } from "./incidents.ts";
+import { isSettled } from "./books/times.ts";
+import { closeBooks } from "./closing.ts";
+import { INCIDENTS } from "./incidents.ts";
 import { createJob, placeOf, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
+import type { Scene } from "./people.ts";
 import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
 import { createTerminal } from "./terminal.ts";
-import { DAY, HOUR, timesIn } from "./timetable.ts";
-import { readHistory, readOpenTimes, readPeriods, watchJobs, watchStatus } from "./witness.ts";
+import { DAY, HOUR, timeAfter } from "./timetable.ts";
+import {
+  readHistory,
+  readProof,
+  readReview,
+  watchJobs,
+  watchPrograms,
+  watchStatus,
+} from "./witness.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
+/** How many further scheduled times the team waits for, before it takes a failing check as final. */
+const MOST_WAITS = 4;
 
 /** It depends only on the run, so that a smaller plan has the same failures. */
 function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<string>): Work {
@@ -39,21 +49,16 @@ function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<
   return { lastsMs: pick(200, 1_000, 4_000, 15_000), stopsMs: 100, fails, exitCode };
 }
 
-/** After an edit or a person has left a time out, the jobs with other times wait for the next run. undefined if that has come. */
-function runAfterDropped(books: Books, jobs: BookedJob[], now: number) {
-  const { name, timetables } = jobs[0]!;
-  const dropped = jobs
-    .filter((job) => originOf(books, job).name === name)
-    .flatMap(({ history }) => history)
-    .toSorted((a, b) => a.time - b.time)
-    .findLast(({ reason = "" }) =>
-      ["ScheduleChanged", "SkipRequested", "GivenUp"].includes(reason),
-    );
-  const hasCome = runsOf(books, name).some(
-    ({ cause, time }) => cause === "schedule" && time > (dropped?.time ?? 0),
-  );
-  return dropped && !hasCome ? timesIn(timetables.at(-1)!, now, now + 70 * DAY)[0] : undefined;
+/** Any part of the job's life so far. Some reach into the future. */
+function randomRange({ between, pick }: Dice, { createdAt }: BookedJob, now: number): Range {
+  const born = createdAt - (createdAt % HOUR);
+  const hours = Math.floor((now - born) / HOUR);
+  const first = born + between(0, hours) * HOUR;
+  return { first, last: first + between(hours / 8, hours / pick(1, 3)) * HOUR };
 }
+
+const hasOpenRequest = ({ shown }: BookedJob): boolean =>
+  [...shown.values()].some(({ state }) => state === "Open");
 
 async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, broken: Set<string>) {
   const { stage } = cluster;
@@ -61,32 +66,38 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
   const type = createTerminal(cluster, books);
   const booked = ({ jobs }: Pipeline) => jobs.map(({ name }) => jobOf(books, name));
 
-  async function review(pipeline: Pipeline, isLast = false): Promise<void> {
+  function sceneOf(pipeline: Pipeline, seed: number): Scene {
+    const scene = {
+      ...diceOf(seed),
+      stage,
+      books,
+      jobs: booked(pipeline),
+      operator,
+      type,
+      broken,
+      later,
+    };
+    function later(at: number, act: () => Promise<void>): void {
+      if (at < pipeline.to) agenda.push({ at, act: () => act().then(() => review(pipeline)) });
+    }
+    return scene;
+  }
+
+  /** The parts depend only on the hour, so that a smaller plan checks the same ones. */
+  async function checkParts(pipeline: Pipeline, count: number): Promise<void> {
+    const dice = diceOf(plan.seed + count + Math.floor(stage.time.now / HOUR));
+    for (const job of booked(pipeline))
+      for (let i = 0; i < count; i++)
+        await readProof(cluster, books, job.name, randomRange(dice, job, stage.time.now));
+  }
+
+  async function review(pipeline: Pipeline): Promise<void> {
     await operator.rest();
     for (const job of booked(pipeline)) {
       await readHistory(cluster, job);
-      books.reviews.push({ ...(await readOpenTimes(cluster, job.name)), isLast });
+      await readReview(cluster, books, job.name);
     }
-  }
-
-  /** No run fails any more. The team looks up each time in doubt in its books. */
-  async function repairAll(pipeline: Pipeline): Promise<void> {
-    for (const { name } of pipeline.jobs) {
-      for (const time of timesWith(await readPeriods(cluster, name), new Set(["InDoubt"])))
-        if (runsOf(books, name, time).at(-1)?.isDoneAfterStop)
-          await type(`confirm ${name} --run ${stamp(time)}`);
-      const periods = await readPeriods(cluster, name);
-      if (timesWith(periods, OPEN).length === 0) continue;
-      const checked = timesWith(periods, new Set(["InDoubt"])).filter(
-        (time) => !isCovered(books, jobOf(books, name), time, stage.time.now),
-      );
-      if (checked.length > 0)
-        await type(`retry ${name} --all --unfinished --run ${checked.map(stamp).join(" --run ")}`);
-      await type(`retry ${name} --all`);
-      await type(`retry ${name} --all`);
-      await operator.rest();
-    }
-    await review(pipeline, true);
+    await checkParts(pipeline, 3);
   }
 
   async function open({ jobs }: Pipeline): Promise<void> {
@@ -95,19 +106,14 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
   }
 
   async function happen(pipeline: Pipeline, { incident, seed }: QuarterStep): Promise<void> {
-    const dice = diceOf(seed);
-    await (dice.chance(0.75) ? review(pipeline) : operator.wait(dice.between(1, 5_000)));
+    const scene = sceneOf(pipeline, seed);
+    await (scene.chance(0.75) ? review(pipeline) : operator.wait(scene.between(1, 5_000)));
     stage.say?.(`INCIDENT ${incident}`);
-    await { ...INCIDENTS, ...OF_OPEN_TIMES }[incident]({
-      ...dice,
-      stage,
-      books,
-      jobs: booked(pipeline),
-      operator,
-      type,
-      broken,
-    });
-    if (dice.chance(0.85)) await review(pipeline);
+    await INCIDENTS[incident](scene);
+    if (!scene.chance(0.85)) return;
+    // Runs and requests of the incident are still under way.
+    await checkParts(pipeline, 1);
+    await review(pipeline);
   }
 
   async function close(pipeline: Pipeline): Promise<void> {
@@ -118,16 +124,26 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     await operator.rest();
   }
 
-  async function remove(pipeline: Pipeline): Promise<void> {
+  /** No run fails any more. If the last time was skipped, only the next scheduled run can make the check pass, so the team waits for it. */
+  async function remove(pipeline: Pipeline, waits = 0): Promise<void> {
+    const scene = sceneOf(pipeline, plan.seed);
+    const check = ({ name }: BookedJob) => readProof(cluster, books, name, { last: pipeline.to });
     await review(pipeline);
-    const next =
-      pipeline.jobs.length > 1 && runAfterDropped(books, booked(pipeline), stage.time.now);
-    if (next)
-      return void agenda.push(
-        { at: next + HOUR / 12, act: () => review(pipeline) },
-        { at: next + LAST_WAIT_MS, act: () => remove(pipeline) },
-      );
-    await repairAll(pipeline);
+    stage.say?.("CLOSING the books");
+    const commandsBefore = books.commands.length;
+    for (const job of scene.jobs) await closeBooks(scene, job, () => check(job));
+    if (books.commands.length > commandsBefore) await review(pipeline);
+    const proofs: Proof[] = [];
+    for (const job of scene.jobs) proofs.push(await check(job));
+    const unsettled = scene.jobs.find(
+      (job, i) => !isSettled(books, proofs[i]!) || hasOpenRequest(job),
+    );
+    if (unsettled !== undefined && waits < MOST_WAITS) {
+      const next = timeAfter(originOf(books, unsettled).timetables.at(-1)!, stage.time.now);
+      agenda.push({ at: next + HOUR / 12, act: () => remove(pipeline, waits + 1) });
+      return;
+    }
+    for (const proof of proofs) proof.isFinal = true;
     for (const { name } of pipeline.jobs) stage.api.delete("lockedcronjobs", placeOf(name));
     await operator.wait(1_000);
   }
@@ -172,7 +188,9 @@ export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books
   };
   try {
     await withSimulated(options, (cluster) => {
+      cluster.stage.answersAccessReviews = true;
       watchJobs(cluster, books, doubtful);
+      watchPrograms(cluster, books);
       watchStatus(cluster, books);
       return playDays(plan, cluster, books, broken);
     });

@@ -269,7 +269,10 @@ export function createClient(
       ),
     watch: watch as unknown as KubeClient["watch"],
     log: unused,
-    raw: unused,
+    raw: ({ path }) =>
+      stage.answersAccessReviews && path.endsWith("/selfsubjectaccessreviews")
+        ? Promise.resolve({ status: { allowed: true } })
+        : unused(),
     [Symbol.asyncDispose]: () => Promise.resolve(),
   };
 

@@ -91,6 +91,7 @@ export function startKubelet(stage: Stage) {
     const job = pod.metadata.ownerReferences![0]!.name;
     if (what !== "finished") say?.(`the program of ${job}: ${what}`);
     stage.programs.push({ job, what, at: time.now });
+    if (what === "finished") stage.onProgramFinished?.(job);
   }
 
   function end(sandbox: Sandbox, name: "init" | "main", code: number, reason?: string): void {

@@ -47,6 +47,9 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     startedAt: 0,
     /** What programs have really done, which Kubernetes may never learn. */
     programs: [] as { job: string; what: "finished" | "quit" | "lost"; at: number }[],
+    onProgramFinished: undefined as ((job: string) => void) | undefined,
+    /** Without access reviews, the operator takes itself to lack the rights that keep a History after its job. */
+    answersAccessReviews: false,
     /** How often etcd went down for a restore. No request outlasts that. */
     restores: 0,
     /** How often the operator has sent each kind of request, as "verb plural". */

@@ -1,6 +1,8 @@
 /** What the team has done and seen. Nothing in here comes from a ledger. */
+import { stamp } from "../../world/time.ts";
 import type { TeamJob } from "../plan.ts";
 import type { Timetable } from "../timetable.ts";
+import type { Entry } from "./entries.ts";
 
 export interface Books {
   /** Each job stands behind those that it follows. */
@@ -8,7 +10,9 @@ export interface Books {
   /** In the order of their creation. */
   runs: Run[];
   commands: Command[];
+  entries: Entry[];
   reviews: Review[];
+  proofs: Proof[];
   /** When no replica ran. */
   outages: { from: number; to: number }[];
   end: number;
@@ -27,24 +31,47 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
   shown: Map<string, ShownRequest>;
 }
 
-/** The state of each scheduled time, as `history --periods` shows it. */
-export type Periods = Map<number, string>;
+/** A row of `history --periods`. */
+export interface Row {
+  time: number;
+  periodStart?: number | undefined;
+  state: string;
+}
+
+/** `--from` and `--to`, which choose scheduled times. Both ends are included. */
+export interface Range {
+  first?: number;
+  last?: number;
+}
+
+export const flagsOfRange = ({ first, last }: Range): string[] => [
+  ...(first === undefined ? [] : ["--from", stamp(first)]),
+  ...(last === undefined ? [] : ["--to", stamp(last)]),
+];
+
+/** One call of `history --periods --check`. */
+export interface Proof extends Range {
+  name: string;
+  at: number;
+  rows: Row[];
+  passes: boolean;
+  /** The team has done all that it can to make it pass. */
+  isFinal?: boolean;
+}
 
 export const REPEATABLE = new Set(["Failed", "Stopped", "Missed", "Outdated"]);
 export const OPEN = new Set([...REPEATABLE, "InDoubt", "MayHaveRun"]);
 
-export const timesWith = (periods: Periods, states: ReadonlySet<string>): number[] =>
-  [...periods].flatMap(([time, state]) => (states.has(state) ? time : []));
+export const timesWith = (rows: readonly Row[], states: ReadonlySet<string>): number[] =>
+  rows.filter(({ state }) => states.has(state)).map(({ time }) => time);
 
 /** What the product has said of one job at a quiet moment. */
 export interface Review {
   name: string;
   at: number;
-  periods: Periods;
+  rows: Row[];
   /** `status.openTimes.count` */
   count: number | undefined;
-  /** It follows the repairs at the end of the quarter. */
-  isLast?: boolean;
 }
 
 /** One Job. */
@@ -61,8 +88,6 @@ export interface Run {
   createdAt: number;
   endedAt: number;
   outcome: "active" | "succeeded" | "failed" | "inDoubt" | "stopped";
-  /** It has succeeded while its Job was being deleted. */
-  isDoneAfterStop?: boolean;
 }
 
 export interface Command {
@@ -76,8 +101,10 @@ export interface Command {
   wroteAt?: number;
   /** The id that it has made up and written. A killed command prints none. */
   writtenId?: string | undefined;
-  /** What the person saw before a `retry --all`. */
-  periods?: Periods;
+  /** What the person saw before a `retry --all`, a `confirm` or a `skip`. */
+  rows?: Row[];
+  /** What `--dry-run` said before a command that was to be killed, and so may print nothing. */
+  dryRun?: string;
   /** The command whose output has recommended it. */
   advisedBy?: Command | undefined;
 }
@@ -107,7 +134,9 @@ export const emptyBooks = (): Books => ({
   jobs: [],
   runs: [],
   commands: [],
+  entries: [],
   reviews: [],
+  proofs: [],
   outages: [],
   end: 0,
 });

@@ -63,9 +63,9 @@ export const namesTime = (argv: readonly string[], time: number): boolean =>
 /** The part of the job that the command names. */
 export function firstPart(books: Books, command: Command): Part {
   const { argv, startedAt, wroteAt = startedAt } = command;
-  if (command.periods !== undefined) {
+  if (command.rows !== undefined) {
     const named = (states: ReadonlySet<string>) =>
-      timesWith(command.periods!, states).filter(
+      timesWith(command.rows!, states).filter(
         (time) => !argv.includes("--run") || namesTime(argv, time),
       );
     const states = argv.includes("--unfinished") ? OPEN : REPEATABLE;

@@ -7,12 +7,15 @@ import {
   jobOf,
   originOf,
   runsOf,
-  succeededAt,
   timeOf,
   writesOf,
   type BookedJob,
   type Books,
+  type Proof,
+  type Range,
+  type Row,
 } from "./books.ts";
+import { entriesOf, type Span } from "./entries.ts";
 import { knownBy } from "./order.ts";
 
 export const sorted = (times: Iterable<number>): number[] =>
@@ -26,13 +29,17 @@ export function timetablesOf(books: Books, job: BookedJob, from: number, to = fr
   );
 }
 
-/** The times that came due under each timetable, from when the operator knew its hour and zone. */
+/** The times that came due under each timetable, from when the operator knew its schedule. */
 export function dueTimes(books: Books, job: BookedJob, to: number): number[] {
   const { timetables } = originOf(books, job);
   let known = 0;
   return timetables.flatMap((table, i) => {
     const [before, next] = [timetables[i - 1], timetables[i + 1]];
-    if (table.hour !== before?.hour || table.zone !== before.zone)
+    if (
+      table.cadence !== before?.cadence ||
+      table.hour !== before.hour ||
+      table.zone !== before.zone
+    )
       known = knownBy(books, table.since);
     return timesIn(table, Math.max(known, table.since), Math.min(to, next?.since ?? to));
   });
@@ -44,29 +51,52 @@ export const startedTimes = (books: Books, job: BookedJob, by: number): number[]
     .filter(({ cause, createdAt }) => cause === "schedule" && createdAt <= by)
     .map(({ time }) => time);
 
-/** Where the period of this time may begin: at the time before it, by a timetable or as the job has really had it. */
-export function periodStarts(books: Books, job: BookedJob, time: number, by: number): number[] {
-  const skipped = skippedTimes(books, job);
-  return timesBefore(books, job, time, by).flatMap((start) =>
-    skipped.includes(start) ? [start, ...periodStarts(books, job, start, by)] : start,
-  );
+/**
+ * The work of the times in the range that have come, by the team's timetables; undefined if none has. After an edit from 04:00 to 06:00,
+ * the period of Tuesday may begin on Monday at either hour. The span begins at the later one, which belongs to Tuesday in both cases.
+ */
+export function spanOfTimes(
+  books: Books,
+  job: BookedJob,
+  range: Range,
+  now: number,
+): Span | undefined {
+  const { first = 0, last = now } = range;
+  const due = dueTimes(books, job, Math.min(last, now));
+  const to = due.at(-1);
+  if (to === undefined || to < first) return undefined;
+  return { from: Math.max(...timesBefore(books, job, Math.max(first, due[0]!), now)), to };
 }
 
-function timesBefore(books: Books, job: BookedJob, time: number, by: number): number[] {
-  const origin = originOf(books, job);
-  const recorded = runsOf(books, origin.name, time).find(({ cause }) => cause === "schedule");
-  const tables = timetablesOf(books, job, 0, by);
-  const written = tables
-    .filter((table) => timesIn({ ...table, holidays: [] }, time, time).length > 0)
-    .map((table) => timeBefore(table, time));
-  if (recorded !== undefined) return [recorded.previous, ...written];
-  const due = dueTimes(books, job, time);
-  if (!due.includes(time) && !isDroppedTime(books, job, time)) return written;
-  // The cure of `DateDropped` starts a scheduled time that never came due.
-  const started = startedTimes(books, job, by)
-    .filter((one) => one < time)
-    .slice(-1);
-  return [...written, ...started, ...due.filter((one) => (started[0] ?? 0) < one && one < time)];
+/** The time before this one in each timetable that the job has had. */
+const timesBefore = (books: Books, job: BookedJob, time: number, by: number): number[] =>
+  timetablesOf(books, job, 0, by).map((table) => timeBefore(table, time));
+
+/** The check passes, or both the product and the team know of no time that it could prove. */
+export const isSettled = (books: Books, proof: Proof): boolean =>
+  proof.passes ||
+  (proof.rows.length === 0 &&
+    spanOfTimes(books, jobOf(books, proof.name), proof, proof.at) === undefined);
+
+/** The period of a row. If the row has no start, a person takes it from the team's timetable. */
+export function shownSpan(books: Books, job: BookedJob, row: Row, now: number): Span {
+  const { time: to, periodStart } = row;
+  if (periodStart !== undefined) return { from: periodStart, to };
+  const dueBefore = dueTimes(books, job, to - 1).at(-1);
+  return { from: dueBefore ?? Math.max(...timesBefore(books, job, to, now)), to };
+}
+
+/** The earliest start that a Job, a row or a timetable has given the period of this time. */
+function earliestStart(books: Books, job: BookedJob, time: number, by: number): number {
+  const rows = books.proofs.flatMap((proof) => (proof.name === job.name ? proof.rows : []));
+  return Math.min(
+    time,
+    ...runsOf(books, job.name, time).map(({ previous }) => previous),
+    ...rows.filter((row) => row.time === time).map(({ periodStart = time }) => periodStart),
+    ...timetablesOf(books, job, 0, by)
+      .filter((table) => hasTime(table, time))
+      .map((table) => timeBefore(table, time)),
+  );
 }
 
 /** The times of a job before it that a run with another schedule may rest on: those of its period, and the latest one. */
@@ -78,7 +108,7 @@ export function timesBehind(
   by: number,
 ): number[] {
   if (originOf(books, job) === originOf(books, upstream)) return [time];
-  const start = Math.min(time, ...periodStarts(books, job, time, by));
+  const start = earliestStart(books, job, time, by);
   const tables = timetablesOf(books, upstream, 0, by);
   return sorted([
     ...tables.flatMap((table) => [...timesIn(table, start + 1, time), timeBefore(table, time + 1)]),
@@ -87,28 +117,24 @@ export function timesBehind(
   ]);
 }
 
-/** An edit has removed the time before the schedule started it, and the next run has its period. */
-export function isPassedOn(books: Books, job: BookedJob, time: number): boolean {
-  const origin = originOf(books, job);
-  return (
-    origin.timetables.some((table) => table.since > time && !hasTime(table, time)) &&
-    (dueTimes(books, origin, time).includes(time) || isDroppedTime(books, job, time)) &&
-    runsOf(books, origin.name).every(
-      (run) => run.cause !== "schedule" || (run.time !== time && run.previous !== time),
-    )
-  );
-}
+/** An edit has taken the time out of the timetable after it had come. */
+export const isRemovedByEdit = (books: Books, job: BookedJob, time: number): boolean =>
+  originOf(books, job).timetables.some((table) => table.since > time && !hasTime(table, time));
 
-/** After an edit or a skip, the success of another time has had a part of this time's period. */
-export function isCovered(books: Books, job: BookedJob, time: number, by = books.end): boolean {
-  const start = Math.min(
-    time,
-    ...runsOf(books, job.name, time).map(({ previous }) => previous),
-    ...periodStarts(books, job, time, by),
-  );
-  return runsOf(books, job.name).some(
-    (run) =>
-      run.time !== time && succeededAt(books, run) <= by && run.previous < time && start < run.time,
+/** An edit has removed the time, and the schedule has never started it. */
+export const isRemovedUnstarted = (books: Books, job: BookedJob, time: number): boolean =>
+  isRemovedByEdit(books, job, time) && !startedTimes(books, job, Infinity).includes(time);
+
+/** The books have a part of this time's period under another time. */
+export function isBookedElsewhere(
+  books: Books,
+  job: BookedJob,
+  time: number,
+  by = books.end,
+): boolean {
+  const start = earliestStart(books, job, time, by);
+  return entriesOf(books.entries, job.name, by).some(
+    ({ kind, from, to }) => kind !== "giveUp" && to !== time && from < time && start < to,
   );
 }
 

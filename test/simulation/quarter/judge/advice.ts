@@ -1,4 +1,4 @@
-/** Rule 3: each recommended command works. Rule 2 then asks for its runs. */
+/** Each recommended command works. `served.ts` then asks for its runs. */
 import type { Violation } from "../../judge/seen.ts";
 import type { Books, Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";

@@ -1,11 +1,11 @@
-/** Rule 2 would hold for a product that refuses everything. So refusals, and the answers of the other commands, must be true too. */
+/** A product that refuses everything would lose no run. So refusals, and the answers of the other commands, must be true too. */
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import { adviceIn } from "../books/advice.ts";
 import { closingsOf, flagOf, jobOf, runsOf, type Books, type Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
-import { isCovered } from "../books/times.ts";
+import { isBookedElsewhere } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
 /** The operator has recorded the end of a Job by then. */
@@ -21,7 +21,7 @@ function isValid(books: Books, command: Command): boolean {
   return (
     argv.includes("--run") &&
     runs.length > 0 &&
-    !isCovered(books, jobOf(books, argv[1]!), time!, endedAt) &&
+    !isBookedElsewhere(books, jobOf(books, argv[1]!), time!, endedAt) &&
     closingsOf(books, argv[1]!, time!, ["confirm"]).length === 0 &&
     runs.every(
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,

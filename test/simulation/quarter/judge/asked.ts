@@ -1,4 +1,4 @@
-/** Rule 1: each Job was asked for by the schedule, a try, or a request that was still open. */
+/** Each Job was asked for by the schedule, a try, or a request that was still open. */
 import type { Violation } from "../../judge/seen.ts";
 import {
   closingsOf,
@@ -12,8 +12,8 @@ import {
   type Run,
 } from "../books/books.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
-import { cancelsOf, idOf, namesTime, requestOfRun, type Request } from "../books/requests.ts";
-import { isDroppedTime, isPassedOn, isWaived, timetablesOf } from "../books/times.ts";
+import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
+import { isDroppedTime, isRemovedUnstarted, isWaived, timetablesOf } from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
 
@@ -32,10 +32,14 @@ function isSuspended(books: Books, run: Run): boolean {
 
 function faultOfScheduled(books: Books, run: Run): string | undefined {
   const job = jobOf(books, run.name);
+  // A holiday that is removed after its day may still get its run.
+  const calendars = timetablesOf(books, job, run.time, run.createdAt);
   const isDue =
     job.createdAt < run.time &&
     run.time <= run.createdAt &&
-    timetablesOf(books, job, run.time).some((table) => hasTime(table, run.time));
+    timetablesOf(books, job, run.time).some((table) =>
+      calendars.some(({ holidays }) => hasTime({ ...table, holidays }, run.time)),
+    );
   if (!isDue && !isDroppedTime(books, job, run.time))
     return "the schedule starts a time that it never had";
   if (
@@ -75,26 +79,6 @@ function faultOfRequested(
   if (isCancelled) return "a cancelled request starts a Job";
   if (earlier.some((one) => mayBeDone(one) && isClaimedAfter(books, one, request.at)))
     return "a request repeats a time that has succeeded since";
-  const { argv, periods } = request.command;
-  if (periods !== undefined && run.name === request.name) {
-    const last = earlier.at(-1);
-    const isDone = last && isClaimedAfter(books, run, succeededAt(books, last));
-    return isDone && periods.get(run.time) !== "Outdated" ? "a retry repeats a success" : undefined;
-  }
-  const isRepair = argv[0] === "retry" && !argv.includes("--downstream");
-  // "If the work is not done, use retry --unfinished." That word is newer than the successes before its Job.
-  const checked = earlier.findLastIndex(
-    ({ job, time, createdAt }) =>
-      argv.includes("--unfinished") &&
-      (argv.includes(job) || (namesTime(argv, time) && createdAt < request.at)),
-  );
-  if (
-    isRepair &&
-    earlier
-      .slice(Math.max(0, checked))
-      .some((one) => isClaimedAfter(books, run, succeededAt(books, one)))
-  )
-    return "a retry repeats a success";
   return undefined;
 }
 
@@ -111,7 +95,7 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
               run.previous < time &&
               time <= run.time &&
               !isWaived(books, jobOf(books, name), time) &&
-              !isPassedOn(books, jobOf(books, name), time),
+              !isRemovedUnstarted(books, jobOf(books, name), time),
           ) ?? []);
     const since = part === undefined ? 0 : request!.command.startedAt;
     const counts = (one: Run): boolean =>

@@ -5,15 +5,34 @@ import { requestsIn } from "../books/requests.ts";
 import { failedAdvice } from "./advice.ts";
 import { falseAnswers } from "./answers.ts";
 import { unaskedJobs } from "./asked.ts";
-import { wrongOpenTimes } from "./open-times.ts";
-import { wrongPeriods } from "./periods.ts";
+import { deadEnds } from "./dead-ends.ts";
+import { doubleBookings } from "./doubles.ts";
+import { wrongOpenCounts } from "./open-count.ts";
+import { falseProofs } from "./proofs.ts";
 import { lostRuns } from "./served.ts";
+
+const RULES = [
+  falseProofs,
+  doubleBookings,
+  deadEnds,
+  unaskedJobs,
+  lostRuns,
+  falseAnswers,
+  failedAdvice,
+  wrongOpenCounts,
+];
+
+/** How much the rules had to judge. Rule 1 says nothing about a sweep in which no check passes. */
+export const countsOfQuarter = ({ proofs, entries }: Books): Record<string, number> => ({
+  "checks that pass": proofs.filter(({ passes }) => passes).length,
+  "checks that fail": proofs.filter(({ passes }) => !passes).length,
+  "periods confirmed": entries.filter(({ kind }) => kind === "confirmation").length,
+  "periods given up": entries.filter(({ kind }) => kind === "giveUp").length,
+});
 
 export function judgeQuarter(books: Books): Violation[] {
   const { error, end } = books;
   if (error !== undefined) return [{ kind: "the quarter breaks off", at: end, text: error }];
   const requests = requestsIn(books);
-  return [unaskedJobs, wrongPeriods, lostRuns, falseAnswers, failedAdvice, wrongOpenTimes].flatMap(
-    (rule) => [...rule(books, requests)],
-  );
+  return RULES.flatMap((rule) => [...rule(books, requests)]);
 }

@@ -1,4 +1,4 @@
-/** Rule 2: each command that exits with 0 gets its runs, or a reason that people see and that is true. */
+/** Each command that exits with 0 gets its runs, or a reason that people see and that is true. */
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import {
@@ -7,6 +7,7 @@ import {
   mayBeDone,
   originOf,
   runsOf,
+  timesWith,
   writesOf,
   type BookedJob,
   type Books,
@@ -14,8 +15,14 @@ import {
 } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { cancelsOf, type Request } from "../books/requests.ts";
-import { dueTimes, isCovered, isPassedOn, skippedTimes, timesBehind } from "../books/times.ts";
-import { hasTime } from "../timetable.ts";
+import {
+  dueTimes,
+  isBookedElsewhere,
+  isRemovedByEdit,
+  isRemovedUnstarted,
+  skippedTimes,
+  timesBehind,
+} from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
 /** One time that a request has asked of one job. */
@@ -74,12 +81,11 @@ const isStopped = (wanted: Wanted): boolean =>
   );
 
 const isEditedAway = (wanted: Wanted): boolean =>
-  (shownOf(wanted)?.skipped ?? 0) > 0 && isPassedOn(wanted.books, wanted.job, wanted.time);
+  (shownOf(wanted)?.skipped ?? 0) > 0 && isRemovedUnstarted(wanted.books, wanted.job, wanted.time);
 
 /** At some moment between the request and `by`, the time had no success that counts and no try to come. */
 function lacksSuccess(wanted: Wanted, by: number): boolean {
   const { books, request, job, time } = wanted;
-  // Rule 4 checks what a review shows.
   const around = books.reviews.filter(
     ({ name, at }, i, all) =>
       name === job.name &&
@@ -87,7 +93,7 @@ function lacksSuccess(wanted: Wanted, by: number): boolean {
       !all.slice(i + 1).some((one) => one.name === name && one.at < request.at),
   );
   if (
-    around.some(({ periods }) => ["Outdated", "InDoubt"].includes(periods.get(time) ?? "")) &&
+    around.some(({ rows }) => timesWith(rows, new Set(["Outdated", "InDoubt"])).includes(time)) &&
     runsOf(books, job.name, time).findLast(({ createdAt }) => createdAt < by)?.id !== request.id
   )
     return true;
@@ -133,7 +139,7 @@ const isNoLongerOpen = (wanted: Wanted): boolean => {
     ((shownOf(wanted)?.skipped ?? 0) > 0 ||
       shownOf(wanted)?.state === "Refused" ||
       request.command.argv.includes("--all")) &&
-    ((request.command.argv[0] === "retry" && isCovered(books, job, time)) ||
+    ((request.command.argv[0] === "retry" && isBookedElsewhere(books, job, time)) ||
       closingsOf(books, job.name, time).some(({ wroteAt }) => knownBy(books, wroteAt) > request.at))
   );
 };
@@ -189,12 +195,14 @@ const MISSES = new Set(["UpstreamFailed", "UpstreamSkipped", "StopRequested", "B
 
 /** No request may cost the schedule a time. A holiday that is added later leaves no line. */
 function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
-  const { timetables } = originOf(books, job);
   for (const time of dueTimes(books, job, job.closedAt)) {
     if (runsOf(books, job.name, time).length + closingsOf(books, job.name, time).length > 0)
       continue;
-    if (timetables.some((table) => table.since > time && !hasTime(table, time))) continue;
-    if (job.history.some((line) => covers(line, time) && MISSES.has(line.reason ?? ""))) continue;
+    if (isRemovedByEdit(books, job, time)) continue;
+    const lines = job.history.filter((line) => covers(line, time));
+    if (lines.some(({ reason = "" }) => MISSES.has(reason))) continue;
+    if (originOf(books, job).hasDefaults && lines.some(({ job: started }) => started === undefined))
+      continue;
     yield {
       kind: "a scheduled time has no Job and no reason",
       at: time,

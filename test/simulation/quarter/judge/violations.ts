@@ -1,12 +1,18 @@
-/** How a violation names its Job or its command. */
+/** How a violation names its Job, its proof or its command. */
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
-import type { Command, Run } from "../books/books.ts";
+import { flagsOfRange, type Command, type Proof, type Run } from "../books/books.ts";
 
 export const ofRun = (kind: string, { job, time, createdAt }: Run): Violation => ({
   kind,
   at: createdAt,
   text: `Job ${job} for ${stamp(time)}`,
+});
+
+export const ofProof = (kind: string, proof: Proof, detail: string): Violation => ({
+  kind,
+  at: proof.at,
+  text: `${[proof.name, ...flagsOfRange(proof)].join(" ")}: ${detail}`,
 });
 
 export const ofCommand = (

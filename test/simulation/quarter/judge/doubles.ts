@@ -1,0 +1,88 @@
+/** Rule 2: only `backfill`, `--unfinished` and `--downstream` book an instant twice, and they say so first. */
+import type { Violation } from "../../judge/seen.ts";
+import { runsOf, type Books, type Command, type Run } from "../books/books.ts";
+import { entriesOf, isBooked, piecesOf, spanText, type Entry } from "../books/entries.ts";
+import { requestOfRun, type Request } from "../books/requests.ts";
+
+const WARNING = /succeeded before|had succeeded|not known|may be repeated/;
+const WARNING_OF_NEXT_RUN = /next scheduled run overlaps/;
+
+const asksForRepeat = ({ argv }: Command): boolean =>
+  argv[0] === "backfill" || argv.includes("--unfinished") || argv.includes("--downstream");
+
+/** A line of a plan is about the job that it begins with, and any other line about the job of the command. */
+function warnsOf({ jobs }: Books, { argv, output, dryRun = "" }: Command, name: string): boolean {
+  return `${dryRun}\n${output}`.split("\n").some((line) => {
+    const subject = jobs.find((job) => line.startsWith(`${job.name} `))?.name ?? argv[1];
+    return subject === name && WARNING.test(line);
+  });
+}
+
+/** The run that made this entry. For a try, it is the run that failed first. */
+function firstTryOf(books: Books, { job, name, to }: Entry): Run | undefined {
+  const runs = runsOf(books, name, to);
+  const index = runs.findLastIndex((run) => run.job === job);
+  return runs.slice(0, index + 1).findLast(({ cause }) => cause !== "try");
+}
+
+/** A backfill was to bill Monday again, and failed. The retry of that failure is the one repeat that the person has asked for. */
+const isOwedRepeat = (books: Books, requests: Request[], run: Run): boolean =>
+  requests.some(
+    ({ command, parts, at }) =>
+      at < run.createdAt &&
+      asksForRepeat(command) &&
+      warnsOf(books, command, run.name) &&
+      parts.get(run.name)?.may.includes(run.time) === true &&
+      !runsOf(books, run.name, run.time).some(
+        ({ createdAt, outcome }) =>
+          at < createdAt && createdAt < run.createdAt && outcome === "succeeded",
+      ),
+  );
+
+/** A weekly job becomes daily, and a backfill bills Tuesday before the next scheduled run bills the week so far. That double is the backfill's. */
+const wasBookedAhead = (requests: Request[], { name, to, at }: Entry): boolean =>
+  requests.some(
+    ({ command: { output, dryRun = "", startedAt }, parts }) =>
+      startedAt < at &&
+      WARNING_OF_NEXT_RUN.test(dryRun + output) &&
+      parts.get(name)?.may.includes(to) === true,
+  );
+
+/** @param earlier the entries that had booked instants of this run before it */
+function faultOfRepeat(
+  books: Books,
+  requests: Request[],
+  entry: Entry,
+  earlier: Entry[],
+): string | undefined {
+  const run = firstTryOf(books, entry);
+  const command = run && requestOfRun(requests, run)?.command;
+  if (run === undefined || command === undefined)
+    return earlier.every((one) => wasBookedAhead(requests, one))
+      ? undefined
+      : "the schedule books an instant twice";
+  const { argv, advisedBy } = command;
+  if (!asksForRepeat(command) && !isOwedRepeat(books, requests, run))
+    return "a retry books an instant twice";
+  if (argv[0] === "backfill" && advisedBy && !advisedBy.output.includes("To run it anyway"))
+    return "a printed backfill books an instant twice";
+  if (warnsOf(books, command, run.name)) return undefined;
+  const where = run.name === argv[1] ? "" : " of a follower";
+  return `a ${argv[0]} repeats work${where} without a warning`;
+}
+
+export function* doubleBookings(books: Books, requests: Request[]): Iterable<Violation> {
+  for (const { name } of books.jobs) {
+    const entries = entriesOf(books.entries, name);
+    for (const [index, entry] of entries.entries()) {
+      if (entry.kind !== "run") continue;
+      const doubles = piecesOf(entries.slice(0, index), entry).filter(isBooked);
+      if (doubles.length === 0) continue;
+      const earlier = doubles.map(({ bookings }) => bookings[0]!);
+      const kind = faultOfRepeat(books, requests, entry, earlier);
+      const { job = "a confirmation" } = earlier[0]!;
+      const text = `Job ${entry.job} books ${spanText(doubles[0]!)} after ${job}`;
+      if (kind !== undefined) yield { kind, at: entry.at, text };
+    }
+  }
+}

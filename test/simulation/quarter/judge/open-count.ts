@@ -1,0 +1,19 @@
+/** The alert and the proof agree: at each quiet moment, the status counts the times that `history --periods` shows as open. */
+import type { Violation } from "../../judge/seen.ts";
+import { jobOf, OPEN, runsOf, timesWith, type Books } from "../books/books.ts";
+
+export function* wrongOpenCounts(books: Books): Iterable<Violation> {
+  for (const { name, at, rows, count } of books.reviews) {
+    if (jobOf(books, name).hasDefaults) continue;
+    // A scheduled time may come while people read.
+    if (books.runs.some(({ createdAt, endedAt }) => createdAt < at + 1_000 && at < endedAt))
+      continue;
+    const open = timesWith(rows, OPEN);
+    // A try of a repair leaves its time open.
+    const tries = timesWith(rows, new Set(["Waiting"])).filter((time) =>
+      runsOf(books, name, time).some(({ createdAt }) => createdAt <= at),
+    );
+    if (count === undefined || count < open.length || count > open.length + tries.length)
+      yield { kind: "the status counts other open times", at, text: `${name} ${count}` };
+  }
+}

@@ -1,0 +1,26 @@
+/** Rule 1: if `--check` passes, the books have each instant of its span once, or a person's word for it. */
+import type { Violation } from "../../judge/seen.ts";
+import { jobOf, type Books, type Proof } from "../books/books.ts";
+import { entriesOf, isDouble, isGap, piecesOf, spanText, type Span } from "../books/entries.ts";
+import { spanOfTimes } from "../books/times.ts";
+import { ofProof } from "./violations.ts";
+
+/** The rows alone would not do: a proof that lacks Tuesday's row would then claim nothing about Tuesday. */
+function claimedSpans(books: Books, proof: Proof): Span[] {
+  const printed = proof.rows.flatMap(({ periodStart, time }) =>
+    periodStart === undefined ? [] : { from: periodStart, to: time },
+  );
+  const asked = spanOfTimes(books, jobOf(books, proof.name), proof, proof.at);
+  return asked === undefined ? printed : [asked, ...printed];
+}
+
+export function* falseProofs(books: Books): Iterable<Violation> {
+  for (const proof of books.proofs.filter(({ passes }) => passes)) {
+    const entries = entriesOf(books.entries, proof.name, proof.at);
+    const pieces = claimedSpans(books, proof).flatMap((span) => piecesOf(entries, span));
+    const gap = pieces.find(isGap);
+    if (gap) yield ofProof("the check passes over a gap", proof, spanText(gap));
+    const double = pieces.find(isDouble);
+    if (double) yield ofProof("the check passes over a double", proof, spanText(double));
+  }
+}

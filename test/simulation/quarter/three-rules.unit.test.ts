@@ -1,0 +1,140 @@
+/** The checker finds a gap, a double and a dead end, and accepts the same books with a warning or a person's word. */
+import { describe, expect, it } from "vitest";
+import { stamp } from "../world/time.ts";
+import type { Command, Proof } from "./books/books.ts";
+import { entriesOfWord } from "./books/words.ts";
+import { judgeQuarter } from "./judge/index.ts";
+import { BACKFILL, minute, repairedDay, TIME } from "./sample-day.ts";
+import { DAY, HOUR } from "./timetable.ts";
+
+const GAP = "the check passes over a gap";
+const DOUBLE = "the check passes over a double";
+const WARNING = "This period has succeeded before, and runs again.";
+const ROW = { time: TIME, periodStart: TIME - DAY, state: "Done" };
+
+/** `load` books its period in minute 13, and `mail` in minute 15. */
+function bookedDay() {
+  const day = repairedDay();
+  const { books, type, run } = day;
+  return {
+    ...day,
+    verdict: () => judgeQuarter(books).map(({ kind }) => kind),
+    check(at: number, more: Partial<Proof> = {}): void {
+      books.proofs.push({ name: "load", at: minute(at), rows: [ROW], passes: true, ...more });
+    },
+    answer(verb: string, at: number, output = ""): void {
+      const command = type(`${verb} load --run ${stamp(TIME)}`, at, { output, rows: [ROW] });
+      books.entries.push(...entriesOfWord(books, command));
+    },
+    repeat(line: string, at: number, output: string, more: Partial<Command> = {}): void {
+      type(line, at, { output, writtenId: `id-${at}`, ...more });
+      run("load", at + 1, { id: `id-${at}` });
+    },
+  };
+}
+
+describe("a passing check", () => {
+  it("is right only once the period is booked", () => {
+    const { check, verdict } = bookedDay();
+    check(20);
+    check(5, { passes: false });
+    expect(verdict()).toEqual([]);
+    check(5);
+    expect(verdict()).toEqual([GAP]);
+  });
+
+  it("answers for a time of its span that has no row", () => {
+    const { check, verdict } = bookedDay();
+    check(25 * 60, { last: TIME + HOUR });
+    expect(verdict()).toEqual([]);
+    check(25 * 60);
+    expect(verdict()).toEqual([GAP]);
+  });
+
+  it("answers for each hour that a row prints", () => {
+    const { check, verdict } = bookedDay();
+    check(20, { rows: [{ ...ROW, periodStart: TIME - DAY - HOUR }] });
+    expect(verdict()).toEqual([GAP]);
+  });
+
+  it.each([
+    { output: "gave up the time", kinds: [] },
+    { output: "the run is skipped", kinds: [GAP, GAP] },
+  ])("over a gap gives $kinds after a skip that says: $output", ({ output, kinds }) => {
+    const { answer, check, verdict } = bookedDay();
+    answer("skip", 4, output);
+    check(5);
+    check(5, { name: "mail" });
+    expect(verdict()).toEqual(kinds);
+  });
+
+  it.each([
+    { verb: "confirm", at: 30, kinds: [] },
+    { verb: "confirm", at: 18, kinds: [DOUBLE] },
+    { verb: "skip", at: 30, kinds: [DOUBLE] },
+  ])("over a repeat of minute 20 gives $kinds after $verb in minute $at", ({ verb, at, kinds }) => {
+    const { repeat, answer, check, verdict } = bookedDay();
+    repeat(BACKFILL, 20, WARNING);
+    answer(verb, at, "gave up");
+    check(40);
+    expect(verdict()).toEqual(kinds);
+  });
+});
+
+describe("a second booking", () => {
+  const RETRY = `retry load --run ${stamp(TIME)}`;
+
+  it.each([
+    { line: BACKFILL, output: WARNING, kinds: [] },
+    { line: BACKFILL, output: "", kinds: ["a backfill repeats work without a warning"] },
+    { line: `${RETRY} --unfinished`, output: WARNING, kinds: [] },
+    {
+      line: `${RETRY} --unfinished`,
+      output: "",
+      kinds: ["a retry repeats work without a warning"],
+    },
+    { line: RETRY, output: WARNING, kinds: ["a retry books an instant twice"] },
+  ])("by $line with the output $output gives $kinds", ({ line, output, kinds }) => {
+    const { repeat, verdict } = bookedDay();
+    repeat(line, 20, output);
+    expect(verdict()).toEqual(kinds);
+  });
+
+  it("in a follower needs a warning about that follower", () => {
+    const { repeat, run, verdict } = bookedDay();
+    repeat(`${BACKFILL} --downstream`, 20, WARNING);
+    run("mail", 23, { id: "id-20" });
+    expect(verdict()).toEqual(["a backfill repeats work of a follower without a warning"]);
+  });
+
+  it("by a cure that the status prints is wrong, even with a warning", () => {
+    const { repeat, type, verdict } = bookedDay();
+    repeat(BACKFILL, 20, WARNING, { advisedBy: type("status load", 19) });
+    expect(verdict()).toEqual(["a printed backfill books an instant twice"]);
+  });
+
+  it("of one hour by the schedule is wrong", () => {
+    const { run, verdict } = bookedDay();
+    run("load", 24 * 60, { cause: "schedule", time: TIME + DAY, previous: TIME - HOUR });
+    expect(verdict()).toEqual(["the schedule books an instant twice"]);
+  });
+
+  it("by a retry may finish a failed backfill, once", () => {
+    const { repeat, type, run, verdict } = bookedDay();
+    type(`${BACKFILL} --id b`, 20, { output: WARNING });
+    run("load", 21, { id: "b", outcome: "failed" });
+    repeat(RETRY, 30, WARNING);
+    expect(verdict()).toEqual([]);
+    repeat(RETRY, 40, WARNING);
+    expect(verdict()).toEqual(["a retry books an instant twice"]);
+  });
+});
+
+it.each([{ rows: [ROW] }, { rows: [] }])(
+  "a final check that fails with $rows.length rows is a dead end",
+  ({ rows }) => {
+    const { check, verdict } = bookedDay();
+    check(60, { rows, passes: false, isFinal: true });
+    expect(verdict()).toEqual(["the advice ends in a failing check"]);
+  },
+);
