@@ -2,7 +2,7 @@
 import type { KubeClient } from "../../../src/kube/verbs.ts";
 import type { Simulated } from "../world/command-line.ts";
 import { presentPart } from "./books/advice.ts";
-import type { Books, Command } from "./books/books.ts";
+import type { Books, Command, Row } from "./books/books.ts";
 import { spanText } from "./books/entries.ts";
 import { entriesOfWord } from "./books/words.ts";
 import { placeOf } from "./manifests.ts";
@@ -61,11 +61,20 @@ export function createTerminal(cluster: Simulated, books: Books) {
     command.wroteAt = time.now;
   }
 
+  /** A time from before the job's records has a row only if the person asks for it. */
+  async function rowsBefore([verb, name = "", ...flags]: string[]): Promise<Row[]> {
+    const { rows } = await readProof(cluster, books, name);
+    const named = Date.parse(flags.find((word) => word.includes(":")) ?? "");
+    if (verb === "retry" || Number.isNaN(named) || rows.some((row) => row.time === named))
+      return rows;
+    return (await readProof(cluster, books, name, { first: named, last: named })).rows;
+  }
+
   return async (line: string, { killedAt, advisedBy }: Typing = {}): Promise<Command> => {
     const argv = line.split(" ");
     const command: Command = {
       argv,
-      ...(NEEDS_ROWS.test(line) && { rows: (await readProof(cluster, books, argv[1]!)).rows }),
+      ...(NEEDS_ROWS.test(line) && { rows: await rowsBefore(argv) }),
       ...(killedAt !== undefined && { dryRun: (await cluster.command(...argv, "--dry-run")).out }),
       startedAt: time.now,
       endedAt: Infinity,

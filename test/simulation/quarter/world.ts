@@ -138,7 +138,10 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const unsettled = scene.jobs.find(
       (job, i) => !isSettled(books, proofs[i]!) || hasOpenRequest(job),
     );
-    if (unsettled !== undefined && waits < MOST_WAITS) {
+    const isWaiting =
+      scene.jobs.some(hasOpenRequest) ||
+      proofs.some(({ rows }) => rows.some(({ state }) => state === "Waiting"));
+    if (unsettled !== undefined && waits < (isWaiting ? MOST_WAITS : 1)) {
       const next = timeAfter(originOf(books, unsettled).timetables.at(-1)!, stage.time.now);
       agenda.push({ at: next + HOUR / 12, act: () => remove(pipeline, waits + 1) });
       return;
