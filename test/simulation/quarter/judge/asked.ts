@@ -11,6 +11,7 @@ import {
   type Books,
   type Run,
 } from "../books/books.ts";
+import { entriesOf, isBooked, piecesOf } from "../books/entries.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
 import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
 import { isDroppedTime, isRemovedUnstarted, isWaived, timetablesOf } from "../books/times.ts";
@@ -104,6 +105,9 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
       closingsOf(books, name, time, ["confirm"]).some(
         ({ wroteAt }) => since <= wroteAt && wroteAt <= run.createdAt,
       );
+    // After an edit, the job before it may have done these hours under other times.
+    const fresh = entriesOf(books.entries, name, run.createdAt).filter(({ at }) => at >= since);
+    if (piecesOf(fresh, { from: run.previous, to: run.time }).every(isBooked)) return false;
     return times.some((time) => !runsOf(books, name, time).some(counts) && !isConfirmed(time));
   });
 }

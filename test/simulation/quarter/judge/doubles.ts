@@ -25,10 +25,11 @@ function firstTryOf(books: Books, { job, name, to }: Entry): Run | undefined {
   return runs.slice(0, index + 1).findLast(({ cause }) => cause !== "try");
 }
 
-/** A backfill was to bill Monday again, and failed. The retry of that failure is the one repeat that the person has asked for. */
+/** A backfill was to bill Monday again, and failed or was cancelled. The run that makes up for it is the one repeat that the person has asked for. */
 const isOwedRepeat = (books: Books, requests: Request[], run: Run): boolean =>
   requests.some(
-    ({ command, parts, at }) =>
+    ({ command, parts, at, id }) =>
+      id !== run.id &&
       at < run.createdAt &&
       asksForRepeat(command) &&
       warnsOf(books, command, run.name) &&
@@ -62,10 +63,11 @@ function faultOfRepeat(
       ? undefined
       : "the schedule books an instant twice";
   const { argv, advisedBy } = command;
-  if (!asksForRepeat(command) && !isOwedRepeat(books, requests, run))
-    return "a retry books an instant twice";
-  if (argv[0] === "backfill" && advisedBy && !advisedBy.output.includes("To run it anyway"))
-    return "a printed backfill books an instant twice";
+  if (!isOwedRepeat(books, requests, run)) {
+    if (!asksForRepeat(command)) return "a retry books an instant twice";
+    if (argv[0] === "backfill" && advisedBy && !advisedBy.output.includes("To run it anyway"))
+      return "a printed backfill books an instant twice";
+  }
   if (warnsOf(books, command, run.name)) return undefined;
   const where = run.name === argv[1] ? "" : " of a follower";
   return `a ${argv[0]} repeats work${where} without a warning`;
