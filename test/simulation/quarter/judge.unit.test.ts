@@ -31,7 +31,7 @@ const MISTAKES: [kind: string, make: (day: ReturnType<typeof repairedDay>) => un
   ],
   [
     "a follower starts without the result that it needs",
-    ({ loaded }) => (loaded.outcome = "failed"),
+    ({ books, loaded }) => [books.entries.shift(), (loaded.outcome = "failed")],
   ],
   ["a backfill loses a run", ({ type }) => type(`${BACKFILL} --id b`, 20)],
   [
