@@ -44,7 +44,7 @@ it.each<[string, string, LockedCronJob]>([
     jobWith({ decisions: [success(NOON)] }),
   ],
   [
-    "Up to date",
+    "Nothing open",
     `No scheduled time since ${at(NOW)} is open.`,
     jobWith({ decisions: [success(NOON)], openTimes: { count: 0, since: at(NOW) } }),
   ],

@@ -2,21 +2,25 @@
 import { Reason } from "../../api/reasons.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/history/past-run.ts";
+import { Refusal } from "../../domain/manual/change.ts";
 import { isDone, isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
 import { openCount } from "../../domain/open-times/status.ts";
+import { ALL_TIME } from "../../domain/periods/span.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
+import type { Readable } from "../records.ts";
 import { shownJobTime } from "../time/local.ts";
 import { actionsFor, TRIGGER, type Action } from "./actions.ts";
-import { activeIn, goesOnElsewhere, here, lastIn, standsBack } from "./fleet.ts";
+import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
+import { isAccountedFor, periodRows, type PeriodRow } from "./periods.ts";
+import { isLeftToLaterRun } from "./periods/row.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
 import { recentRuns, startedRuns } from "./recent.ts";
 import { runName } from "./run-text.ts";
-import type { Seen } from "./runs.ts";
 import { offered, otherClusters, type State } from "./state.ts";
 import {
   asSentence,
@@ -39,7 +43,16 @@ export interface Headline {
   readonly statements: readonly Statement[];
 }
 
-export function headlineOf(seen: Seen, state: State, now: number, named?: SeenNamed): Headline {
+/** The result of `unprovenRows`. It is asked for only if nothing else speaks against "Up to date". */
+export type Unproven = () => readonly PeriodRow[] | undefined;
+
+export function headlineOf(
+  seen: Readable,
+  state: State,
+  now: number,
+  named?: SeenNamed,
+  unproven: Unproven = () => unprovenRows(seen, now),
+): Headline {
   const facts = { ...seen, state, now, named };
   const problem = problems(facts);
   // The rest of the status is old.
@@ -53,7 +66,7 @@ export function headlineOf(seen: Seen, state: State, now: number, named?: SeenNa
     ({ statements }) => statements.length > 0,
   );
   const isQuiet = current.length === 0;
-  const [result, ready] = [lastResult(facts, isQuiet), readiness(facts, isQuiet)];
+  const [result, ready] = [lastResult(facts, isQuiet, unproven), readiness(facts, isQuiet)];
   const { tone, title } = current[0] ?? (ready.statements.length > 0 ? ready : result);
   const parts = [...current, ...(tone === "Problem" ? [] : [result]), ready];
   const statements = [...parts.flatMap((part) => part.statements), ...inFleet(facts)];
@@ -201,7 +214,7 @@ function readiness(facts: JobFacts, isQuiet: boolean): Headline {
  * The newest scheduled time, and the run that ended last if that says more. Only a list of open times speaks for earlier ones.
  * @param isQuiet no run is active or waits. The list leaves those out
  */
-function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
+function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Headline {
   const { object, ledger } = facts;
   const { lastScheduleTime, lastSuccessfulTime, lastResult: told } = object.status ?? {};
   const past = lastIn(object) === undefined ? recentRuns(facts) : [];
@@ -253,13 +266,9 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
       ? headline("Idle", `Last time ${newest.line.outcome.toLowerCase()}`, unknown)
       : headline("Waiting", "Last time not done", unknown);
   if (outcome === "Succeeded")
-    return headline(
-      "Healthy",
-      isCurrent && object.status?.openTimes?.since !== undefined
-        ? "Up to date"
-        : "Last run succeeded",
-      "The last run succeeded.",
-    );
+    return isQuiet && isCurrent && object.status?.openTimes?.since !== undefined
+      ? withProof(facts, statements, unproven())
+      : headline("Healthy", "Last run succeeded", "The last run succeeded.");
   if (outcome !== undefined)
     return headline("Idle", `Last run ${outcome.toLowerCase()}`, "The last run did not succeed.");
   if (!isQuiet) return { tone: "Idle", title: "Idle", statements };
@@ -267,6 +276,59 @@ function lastResult(facts: JobFacts, isQuiet: boolean): Headline {
   return hasRun
     ? headline("Idle", "Idle", unknown)
     : headline("Idle", "No run yet", "No run has started yet.");
+}
+
+/**
+ * The rows that fail `history --periods --check`, without the work that is under way. undefined if the records at hand cannot tell.
+ * @param seen needs no `past` while the ledger still has each of its lines
+ */
+export function unprovenRows(seen: Readable, now: number): PeriodRow[] | undefined {
+  const { object, ledger, past = recentRuns(seen) } = seen;
+  if (ledger?.past === undefined || isInFleet(object)) return undefined;
+  const { count, lines } = ledger.past;
+  // A History that is deleted or forbidden reads as an empty one.
+  if (count > lines.length && past.length <= lines.length) return undefined;
+  const isUnderWay = (row: PeriodRow): boolean =>
+    row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
+  try {
+    return periodRows({ object, ledger, past }, ALL_TIME, now).filter(
+      (row) => !isAccountedFor(row) && !isUnderWay(row),
+    );
+  } catch (error) {
+    if (error instanceof Refusal) return undefined;
+    throw error;
+  }
+}
+
+/** The reason of the statement about `unprovenRows`. */
+export const UNPROVEN = "Unproven";
+
+/** An empty list of open times does not show a period that ran twice, or whose record is lost. */
+function withProof(
+  { object }: JobFacts,
+  statements: readonly Statement[],
+  rows: readonly PeriodRow[] | undefined,
+): Headline {
+  if (rows === undefined) return { tone: "Healthy", title: "Nothing open", statements };
+  const newest = rows.at(-1);
+  if (newest === undefined) return { tone: "Healthy", title: "Up to date", statements };
+  const [word, verdict] = rows.every(({ state }) => state === "Repeated")
+    ? ["repeated", "done more than once"]
+    : ["not proven", "not proven to be done once"];
+  const [count, time] = [rows.length, shownJobTime(object, newest.tick)];
+  const sentence =
+    count === 1
+      ? `The period that ends on ${time} is ${verdict}.`
+      : `${count} periods are ${verdict}. The last of them ends on ${time}.`;
+  const check = { purpose: "check each period", verb: "history", words: ["--periods", "--check"] };
+  return {
+    tone: "Waiting",
+    title: `${count} ${count === 1 ? "period" : "periods"} ${word}`,
+    statements: [
+      plain(UNPROVEN, `${sentence} Confirm a time when your data has its period once.`, [check]),
+      ...statements,
+    ],
+  };
 }
 
 /** A list that has begun so soon after the creation of its job is the job's first, ms. */

@@ -1,7 +1,7 @@
 /** The state and the next run of a job, for its row and its page. */
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { forecastOf, forecastText, type Forecast } from "../../client/view/forecast.ts";
-import { headlineOf, type Headline } from "../../client/view/headline.ts";
+import { headlineOf, type Headline, type Unproven } from "../../client/view/headline.ts";
 import { stateOf, type State } from "../../client/view/state.ts";
 import { ledgerOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { namedIn } from "../runs/surroundings.ts";
@@ -11,7 +11,12 @@ interface Told extends Headline {
   readonly forecast: Forecast | undefined;
 }
 
-export function useHeadline(object: LockedCronJob, pods: readonly Pod[]): Told {
+/** @param unproven a list of jobs leaves it out, because a proof for each row would slow it down */
+export function useHeadline(
+  object: LockedCronJob,
+  pods: readonly Pod[],
+  unproven: Unproven = () => undefined,
+): Told {
   const cluster = useCluster();
   // It is computed every few seconds, with the exact time.
   const now = Math.max(useSlowNow(), cluster.now.peek());
@@ -19,7 +24,7 @@ export function useHeadline(object: LockedCronJob, pods: readonly Pod[]): Told {
   const named = namedIn(cluster, object);
   const state = stateOf(object, { pods, warnings: [] }, now, cluster.presenceOf(object, now));
   return {
-    ...headlineOf(seen, state, now, named),
+    ...headlineOf(seen, state, now, named, unproven),
     state,
     forecast: forecastOf(seen, now, named),
   };
