@@ -136,7 +136,7 @@ it("the page of the last job repairs the first one", async () => {
   await card.getByText(`${pods[2]}: price is missing`).waitFor();
   await card.getByRole("button", { name: "Retry load" }).click();
   await page.getByLabel("With the jobs after it").click();
-  await page.getByText("starts again, with the present").waitFor();
+  await page.getByText("starts again for its whole period").waitFor();
   await page.getByRole("dialog").getByRole("button", { name: "Retry" }).click();
   await page.getByRole("dialog").getByRole("button", { name: "Close" }).click();
   await card.getByText("is active").waitFor();

@@ -71,8 +71,8 @@ describe("the days of a month", () => {
     expect(daysOf("2026-12", "done")).toContain(4);
   });
 
-  it("are empty before the records begin", () => {
-    expect([daysOf("2026-11", "done")[0], daysOf("2026-11", "unknown")]).toEqual([16, []]);
+  it("before the records are told apart from those whose record is lost", () => {
+    expect(daysOf("2026-11", "unrecorded")).toEqual(Array.from({ length: 15 }, (_, i) => i + 1));
   });
 
   it("are planned unless they are excluded or suspended", () => {

@@ -86,6 +86,12 @@ const button = (name: string | RegExp, within: Page | Locator = page) =>
   within.getByRole("button", { name, exact: true });
 const dialog = () => page.getByRole("dialog");
 const day = (number: number, words = "") => button(new RegExp(`^${number} \\w+ \\d{4}: ${words}`));
+/** The period of a day of last month. */
+const hoursOf = (number: number) =>
+  new RegExp(
+    `Period: \\w+ ${number - 1} [^,]+, 0?${HOUR}:00 to \\w+ ${number} [^,]+, 0?${HOUR}:00`,
+  );
+const PROOF_OF_MONTH = /^Download proof of [A-Z]\w+ \d{4}$/;
 const daysThatAre = (standing: string) =>
   page.locator(`.sheet [data-standing=${standing}] b`).allInnerTexts();
 
@@ -142,26 +148,34 @@ async function expectRetried(name: string) {
 it("shows the open days of last month and retries them all in 3 taps", async () => {
   await letSucceed("retried");
   await tap(job("retried"));
-  await day(4, "1 done$").waitFor();
+  await day(4, "1 done\\.").waitFor();
   expect(await daysThatAre("open")).toEqual(["9", "10", "22"]);
   expect(await day(16).locator("small").getAttribute("data-figure")).toBe("2×");
   expect(await page.getByRole("main").innerText()).not.toMatch(/\d-\d\dT\d|lockedcron \w/);
+  expect(await day(4).getAttribute("title")).toMatch(hoursOf(4));
+  expect(await page.locator(".period-list").innerText()).toMatch(hoursOf(9));
   await tap(button("Retry 3 open"));
+  expect(await dialog().innerText()).toMatch(hoursOf(22));
   await expectUsable();
   await tap(button("Retry", dialog()));
   await button("Close").tap();
   await expectRetried("retried");
-  await day(22, "1 done$").waitFor();
+  await day(22, "1 done\\.").waitFor();
   expect([taps, await daysThatAre("open")]).toEqual([3, []]);
+  await page.getByRole("heading", { name: "1 period repeated" }).waitFor();
 });
 
 it("confirms a day with a note in 4 taps", async () => {
   const note = '=1+1, "by hand" <b>';
   await tap(job("books"), day(10), button("Confirm as done"));
   await page.keyboard.insertText(note);
+  expect(await dialog().innerText()).toMatch(hoursOf(10));
+  expect(await page.locator(".of-choice").innerText()).toContain("Download proof of 10 ");
   await expectUsable();
   await tap(button("Confirm as done", dialog()));
   await button("Close").tap();
+  expect([await button("Clear").count(), await button(PROOF_OF_MONTH).count()]).toEqual([0, 1]);
+  await day(10, "1 confirmed").tap();
   await page.locator(".period-list").getByText(`on-call@example.com: ${note}`).waitFor();
   expect(await periodOf("books", 10)).toMatchObject({ state: "Confirmed", note });
   expect([taps, await daysThatAre("open")]).toEqual([4, ["9", "22"]]);
@@ -170,6 +184,9 @@ it("confirms a day with a note in 4 taps", async () => {
 it("skips tonight's run in 3 taps, and takes that back", async () => {
   const { nextScheduleTime } = await statusOf("books");
   await tap(job("books"), button("Skip next"));
+  await dialog()
+    .getByText(/^Period: .* to /)
+    .waitFor();
   await expectUsable();
   await tap(button("Skip", dialog()));
   await button("Close").tap();
@@ -200,13 +217,17 @@ it("follows a backfill and cancels it in 3 taps", async () => {
 it("downloads the proof of last month in 2 taps, as the command prints it", async () => {
   const [file] = await Promise.all([
     page.waitForEvent("download"),
-    tap(job("books"), button("Download proof")),
+    tap(job("books"), button(PROOF_OF_MONTH)),
   ]);
   expect([taps, file.suggestedFilename()]).toEqual([2, `${SPACE}-books-${MONTH}.csv`]);
   const csv = await text(await file.createReadStream());
   expect(csv).toBe(await proofOf("books", "csv"));
   expect(csv).toContain("Repeated,2");
-  await page.getByText("neither done once nor closed").waitFor();
+  const summary = await page.getByText("neither done once nor closed").innerText();
+  const [, all, left] = /^Saved .*\n(\d+) periods: .* (\d+) are neither .*\nThat is/.exec(summary)!;
+  expect(await page.locator(".choice h3").innerText()).toBe(
+    `${Number(all) - Number(left)} of ${all} done once or closed`,
+  );
   await page.locator(".uplot canvas").waitFor();
   await expectUsable();
 });
@@ -220,6 +241,34 @@ itInAll("retries the failed days of a job without a list of open times in 4 taps
   await expectRetried("plain");
 });
 
+itInAll("asks for a check before it retries a failed repetition, also without a list", async () => {
+  const past: Sample["past"] = (sample, now) =>
+    books("again").past!(sample, now).map((run, i, all) =>
+      all[i - 1]?.tick === run.tick && all[i - 1]?.outcome === "Succeeded"
+        ? { ...run, outcome: "Failed", reason: "BackoffLimitExceeded" }
+        : run,
+    );
+  await createSamples(site.admin, [books("again", { spec: {}, past })], { now: NOW });
+  await letSucceed("again");
+  await page.reload();
+  await tap(
+    job("again"),
+    button("Earlier"),
+    day(16, "1 in doubt"),
+    button("Backfill", page.locator(".choice")),
+  );
+  await dialog().getByText(hoursOf(16)).waitFor();
+  await tap(button("Cancel"), button("Retry"));
+  expect(await dialog().innerText()).toMatch(hoursOf(16));
+  expect(await button("Retry", dialog()).isDisabled()).toBe(true);
+  await tap(
+    dialog().getByLabel("its work is not done"),
+    button("Retry", dialog()),
+    button("Close"),
+  );
+  await day(16, "1 done more than once").waitFor();
+});
+
 itInAll("retries the open days in a whole pipeline", async () => {
   const spec = { concurrencyPolicy: "Queue" as const, after: [{ name: "first" }] };
   await createSamples(site.admin, [books("first"), books("second", { spec })], { now: NOW });
@@ -227,6 +276,11 @@ itInAll("retries the open days in a whole pipeline", async () => {
   await page.reload();
   await tap(job("first"), button("Retry all 3"));
   await dialog().getByText("second: 3 times from").waitFor();
+  expect(
+    await dialog()
+      .getByText(/^Periods: \w+ 8 .* 10 .*; \w+ 21 .* 22 /)
+      .count(),
+  ).toBe(2);
   await tap(button("Retry", dialog()));
   await expectRetried("first");
   await expectRetried("second");
@@ -257,7 +311,7 @@ itInAll("calls nothing open in a job without a schedule, and offers no backfill"
   await createSamples(site.admin, [{ key: `${SPACE}/manual`, schedule: "@manual", minutes: 1 }]);
   await tap(job("manual"), button("Run now"), button("Run now", dialog()), button("Close"));
   await tap(button("Stop the run"), button("Stop the run", dialog()), button("Close"));
-  await tap(button(/: 1 without success$/));
+  await tap(button(/: 1 without success/));
   await button("Clear").waitFor();
   expect(await button("Backfill").count()).toBe(0);
 });

@@ -1,7 +1,10 @@
 /** What a person can do. Each action is offered only to those who may do it. */
+import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { comingTime } from "../../client/requests/skip.ts";
 import { skipsOf } from "../../client/view/coming-times.ts";
+import { findPeriodRow } from "../../client/view/periods.ts";
+import { isLeftToLaterRun } from "../../client/view/periods/row.ts";
 import { lacksQueue } from "../../client/view/requests.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
@@ -10,6 +13,8 @@ import { isLostInRestore } from "../../domain/restore/review.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { openRuns } from "../../client/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { offersBackfill, offersRetry } from "../periods/offered.ts";
+import { useKept } from "../periods/use-kept.ts";
 import type { Run } from "../runs/runs.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { ask, askButton } from "./question.tsx";
@@ -58,6 +63,20 @@ function SkipNext({ object }: { object: LockedCronJob }) {
 const doesNotRun = (object: LockedCronJob, now: number): boolean =>
   suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
 
+/** A time that a skip or an edit has left to a later run may be unable to get a run of its own. */
+function useOffered(object: LockedCronJob, tick: number): { retry: boolean; backfill: boolean } {
+  const [{ now }, kept] = [useCluster(), useKept(object)];
+  return useMemo(() => {
+    const wasLeft = kept?.past.some((line) => line.tick === tick && isLeftToLaterRun({ line }));
+    const row = kept && wasLeft && findPeriodRow(kept, tick, now.peek());
+    if (!kept || !row) return { retry: true, backfill: true };
+    return {
+      retry: offersRetry(kept, row, now.peek()),
+      backfill: offersBackfill(kept, { from: tick, to: tick }),
+    };
+  }, [kept, tick]);
+}
+
 /** For one run: stop, retry or backfill, alone or with the jobs after it. */
 export function RunActions({
   object,
@@ -70,13 +89,14 @@ export function RunActions({
 }) {
   const { client } = useCluster();
   const { ledger } = useRecords(object);
+  const offered = useOffered(object, run.tick);
   if (!mayChange(client, object.metadata.namespace)) return null;
   const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
   if (open !== undefined && open.isEnding !== true) {
     const isRequested = jobsToStop(object).includes(open.job);
     return isRequested ? null : askButton("Stop", <Stop object={object} job={open.job} />);
   }
-  const isRetry = open !== undefined || isBroken(run);
+  const isRetry = open !== undefined || (isBroken(run) && offered.retry);
   const isLost = isLostInRestore(run.reason);
   // Without the ledger, the page cannot tell whether the time has succeeded since.
   if (isRetry && !isLost && run.manual !== "trigger" && ledger !== undefined) {
@@ -92,6 +112,7 @@ export function RunActions({
   const { tick, manual } = run;
   // Only a scheduled time can have a backfill.
   if (manual === "trigger") return askButton("Run now", <RunNow object={object} />);
+  if (!offered.backfill) return null;
   const alone = <Backfill object={object} from={tick} to={tick} />;
   if (run.state !== "Succeeded" || ledger === undefined) return askButton("Backfill", alone);
   return askButton(

@@ -18,6 +18,7 @@ import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/view/moved.ts";
 import { readAllowed, type Readable } from "../../client/records.ts";
+import { periodText } from "../periods/texts.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { historyIn } from "../cluster/histories.ts";
 import { fieldTime } from "./times.ts";
@@ -92,6 +93,11 @@ export function Backfill({ object, ...given }: Props) {
       {text !== undefined && (
         <p>
           {text} <strong>{shown ? repeatText(shown) : WITHOUT_HISTORY}</strong>
+        </p>
+      )}
+      {shown && (
+        <p class="chosen-times">
+          {periodText(object, [{ tick: shown.last, previous: shown.begin }])}
         </p>
       )}
       <StillOpen objects={[object]} />

@@ -2,7 +2,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { timeZoneOf } from "../../client/time/local.ts";
 import type { Change } from "../../domain/manual/change.ts";
-import { batchText } from "./batches.ts";
 import { tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 
@@ -90,19 +89,5 @@ export function Preview({ objects, changeOf }: PreviewProps) {
         })}
       </ul>
     </>
-  );
-}
-
-const MOST_LISTED = 8;
-
-/** The times that a dialog acts on. */
-export function TimeList({ object, ticks }: { object: LockedCronJob; ticks: readonly number[] }) {
-  const lines = ticks.length > MOST_LISTED ? [ticks] : ticks.map((tick) => [tick]);
-  return (
-    <ul class="chosen-times">
-      {lines.map((line) => (
-        <li key={line[0]}>{batchText(object, line)}</li>
-      ))}
-    </ul>
   );
 }

@@ -6,6 +6,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
 import { Refused } from "../requests/notes.tsx";
 import { tree } from "../tree.ts";
+import { reportFinished } from "./finished.ts";
 import { carryOut, type Progress, type Step } from "./steps.ts";
 import { toJob } from "../address.ts";
 
@@ -70,7 +71,11 @@ export function Question(props: QuestionProps) {
   }, []);
   const start = (event: Event): void => {
     event.preventDefault();
-    void carryOut(steps, setProgress, () => dialog.current?.open === true);
+    const tell = (next: Progress): void => {
+      setProgress(next);
+      if (next.done.length > 0) reportFinished();
+    };
+    void carryOut(steps, tell, () => dialog.current?.open === true);
   };
   return (
     <dialog ref={dialog} class="question" aria-labelledby={id} onKeyDown={keepInside} onClose={end}>

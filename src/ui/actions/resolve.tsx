@@ -6,16 +6,18 @@ import { skipRequested, unskipRequested } from "../../client/requests/skip.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
+import { linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
+import { useKept } from "../periods/use-kept.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./batches.ts";
-import { TimeList } from "./fields.tsx";
 import { askButton, Question } from "./question.tsx";
 import { recording } from "./recording.ts";
 import { newId, type Step } from "./steps.ts";
+import { TimeList } from "./time-list.tsx";
 
 const KINDS = {
   Confirm: {
@@ -65,6 +67,8 @@ export const resolveButton = (
 export function Resolve({ object, kind, ticks, job }: Props) {
   const { client, now } = useCluster();
   const { ledger } = useRecords(object);
+  const { past = [] } = useKept(object) ?? {};
+  const ofJob = job && linesOfTimes(object, past).find((line) => line.job === job);
   const [note, setNote] = useNote(`${kind} ${objectKey(object)}`);
   const { verb, done, effect, request } = KINDS[kind];
   const batches = job === undefined ? batchesOf(ledger, ticks) : [[]];
@@ -103,6 +107,7 @@ export function Resolve({ object, kind, ticks, job }: Props) {
           <strong>Job {job}</strong>
         </p>
       )}
+      {ofJob && <TimeList object={object} ticks={[ofJob.tick]} />}
       <p>{effect}</p>
       {kind === "Skip" && object.spec.cronJobRef?.fallback && (
         <p>If the operator is down then, cronJobRef.fallback starts the run anyway.</p>

@@ -2,8 +2,10 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { withCheckedOpenTimes } from "../../client/requests/retry-coverage.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
 import { isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
+import { ALL_TIME } from "../../domain/periods/span.ts";
 import { periodsToRetry } from "../../domain/requests/open-times.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -13,10 +15,11 @@ import { FromHere } from "../pipeline/from-here.tsx";
 import { readRecords } from "../pipeline/records.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchText, retryBatches, retryOfBatch, tooManyText } from "./batches.ts";
-import { Check, TimeList } from "./fields.tsx";
+import { Check } from "./fields.tsx";
 import { askButton, Question, QuestionOption } from "./question.tsx";
 import { Retry, useRunsOfTime } from "./retry.tsx";
 import { changing, newId } from "./steps.ts";
+import { TimeList } from "./time-list.tsx";
 
 interface Props {
   object: LockedCronJob;
@@ -42,14 +45,12 @@ export function RetryButton({ object, ticks, verb = "Retry" }: Props & { verb?: 
 
 /** For the times that the list of open times has, without those in doubt or under way. */
 export function RetryAllButton({ object }: Pick<Props, "object">) {
-  const { ledger } = useRecords(object);
-  const ticks = useMemo(
-    () =>
-      (ledger ? periodsToRetry(object, ledger, { from: -Infinity, to: Infinity }) : []).map(
-        ({ tick }) => tick,
-      ),
-    [object, ledger],
-  );
+  const kept = useKept(object);
+  const ticks = useMemo(() => {
+    if (kept === undefined) return [];
+    const { ledger } = withCheckedOpenTimes(kept);
+    return periodsToRetry(object, ledger, ALL_TIME).map(({ tick }) => tick);
+  }, [kept]);
   const verb = ticks.length === 1 ? "Retry" : `Retry all ${ticks.length}`;
   return ticks.length > 0 && <RetryButton {...{ object, ticks, verb }} />;
 }

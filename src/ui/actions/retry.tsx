@@ -1,6 +1,6 @@
-import { useState } from "preact/hooks";
+import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { shownJobTime } from "../../client/time/local.ts";
+import { findPeriodRow } from "../../client/view/periods.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -11,11 +11,13 @@ import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster.ts";
 import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { useKept } from "../periods/use-kept.ts";
 import type { Run } from "../runs/run.ts";
 import { runsIn, useRecords } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
+import { TimeList } from "./time-list.tsx";
 import { objectKey } from "../../kube/resources.ts";
 
 interface RunsOfTime {
@@ -25,14 +27,17 @@ interface RunsOfTime {
 }
 
 export function useRunsOfTime(object: LockedCronJob, tick: number): RunsOfTime {
-  const runs = runsIn(useCluster(), object).filter(
+  const [cluster, kept] = [useCluster(), useKept(object)];
+  const row = useMemo(() => kept && findPeriodRow(kept, tick, cluster.now.peek()), [kept, tick]);
+  const runs = runsIn(cluster, object).filter(
     (run) => run.tick === tick && run.manual !== "trigger",
   );
   const last = runs.at(-1);
   const listed = openAt(currentList(useRecords(object).ledger), tick);
   const failed = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
+  const ofRow = row?.state === "InDoubt" ? (last?.job ?? rfc3339(tick)) : undefined;
   const inDoubt =
-    failed ?? (listed && !isRepeatable(listed) ? (listed.job ?? rfc3339(tick)) : undefined);
+    failed ?? (listed && !isRepeatable(listed) ? (listed.job ?? rfc3339(tick)) : ofRow);
   return { runs, inDoubt };
 }
 
@@ -75,7 +80,8 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
           : refusal
       }
     >
-      <p>The run of {shownJobTime(object, tick)} starts again, with the present Job template.</p>
+      <TimeList object={object} ticks={[tick]} />
+      <p>This run starts again for its whole period, with the present Job template.</p>
       <p>
         If the old run started, it may have done a part of its work. Check that repeating it does no
         harm.

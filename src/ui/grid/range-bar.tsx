@@ -2,6 +2,7 @@
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesIn } from "../../client/requests/manual-runs.ts";
+import { useAfterAction } from "../actions/finished.ts";
 import { ask } from "../actions/question.tsx";
 import { mayChange } from "../actions/rights.ts";
 import { Backfill } from "../actions/backfill.tsx";
@@ -30,6 +31,7 @@ function Bar({ object, range }: { object: LockedCronJob; range: Range }) {
   const { from } = range;
   const to = Math.min(range.to, dueUpTo(object, now.peek()));
   const open = (): void => ask(<Backfill object={object} from={from} to={to} />);
+  useAfterAction(close);
   useEffect(() => {
     const obey = (event: KeyboardEvent): void => {
       const isInGrid = tree.activeElement?.role === "gridcell";

@@ -1,13 +1,18 @@
 /** The top of a job's page: its state, the causes, and what to do. The first button is the primary one. */
+import { computed } from "@preact/signals";
+import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { Action } from "../../client/view/actions.ts";
+import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
 import { isRetryAll, Offers } from "../actions/offers.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Time } from "../parts/time.tsx";
+import { CalendarLink } from "../periods/calendar.tsx";
+import { useKept } from "../periods/use-kept.ts";
 import { runsIn, useRuns } from "../runs/use-runs.ts";
 import { FailedRuns } from "./failed-run.tsx";
 import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
@@ -16,7 +21,16 @@ import { NextRun, useHeadline } from "./use-headline.ts";
 
 export function StateCard({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
   const cluster = useCluster();
-  const { tone, title, statements, state, forecast } = useHeadline(object, pods);
+  const kept = useKept(object);
+  const unproven = useMemo(
+    () => computed(() => kept && unprovenRows(kept, cluster.now.peek())),
+    [kept],
+  );
+  const { tone, title, statements, state, forecast } = useHeadline(
+    object,
+    pods,
+    () => unproven.value,
+  );
   const runs = useRuns(object);
   const jobNamed = (name: string): JobRuns | undefined => {
     const other = cluster.jobs.found.value.objects.get(keyOf(object.metadata.namespace, name));
@@ -53,7 +67,11 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
               details={details}
               isOpen={needsDetails}
               actions={actions.filter((one) => !isElsewhere(one))}
-            />
+            >
+              {reason === UNPROVEN && (
+                <CalendarLink object={object} tick={unproven.value?.at(-1)?.tick ?? 0} />
+              )}
+            </Offers>
           </div>
         ))}
       {skips !== "" && <p class="statement quiet">Skipped in advance: {skips}.</p>}

@@ -3,8 +3,9 @@ import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { lastOf } from "../../domain/open-times/list.ts";
 import { shownRanges } from "../../domain/open-times/status.ts";
+import { useAfterAction } from "../actions/finished.ts";
 import { tryOut } from "../actions/steps.ts";
-import { setQuery, view } from "../address.ts";
+import { setQuery, to, view } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { knownZone } from "../parts/time.tsx";
@@ -42,6 +43,17 @@ export function PeriodCalendar({ object }: { object: LockedCronJob }) {
   );
 }
 
+/** Leads to the sheet that has this time. */
+export function CalendarLink({ object, tick }: { object: LockedCronJob; tick: number }) {
+  const { namespace, name } = object.metadata;
+  const sheet = sheetAt(unitFor(writtenSchedule(object), tick), tick, knownZone(object));
+  return (
+    <a href={to(["jobs", namespace, name], { periods: sheet.name })}>
+      See {sheet.title} in the calendar
+    </a>
+  );
+}
+
 function Sheets({ kept }: { kept: KeptRecords }) {
   const { object, ledger } = kept;
   const [cluster, now, zone] = [useCluster(), useSlowNow(), knownZone(object)];
@@ -56,10 +68,16 @@ function Sheets({ kept }: { kept: KeptRecords }) {
   const { query } = view.value;
   const name = query.get("periods") ?? query.get("day")?.slice(0, "2026-12".length) ?? "";
   const sheet = useMemo(() => sheetNamed(name, zone) ?? sheetAt(unit, start, zone), [name, zone]);
-  const [choice, choose] = useState<readonly Slot[]>(
-    sheet.slots.filter((slot) => slot.name === query.get("day")),
-  );
-  const chosen = choice.filter(({ from }) => isWithin(sheet, from));
+  const [choice, setChoice] = useState<{ of: string; slots: readonly Slot[] }>({
+    of: sheet.name,
+    slots: sheet.slots.filter((slot) => slot.name === query.get("day")),
+  });
+  const chosen = choice.of === sheet.name ? choice.slots : [];
+  const choose = (slots: readonly Slot[]): void => setChoice({ of: sheet.name, slots });
+  useAfterAction(() => {
+    choose([]);
+    if (query.has("day")) setQuery({ periods: sheet.name, day: "" });
+  });
   const { periods = [], refusal } = useMemo(
     () => tryOut(() => ({ periods: periodsOfSheet(kept, sheet, now, namedIn(cluster, object)) })),
     [kept, sheet, versionsBefore(cluster, object), Math.floor(now / 60_000)],
@@ -77,11 +95,11 @@ function Sheets({ kept }: { kept: KeptRecords }) {
           <div>
             <SheetCells key={sheet.name} {...{ kept, sheet, periods, chosen, choose, now }} />
             <p class="hint">
-              By scheduled time in {zone}. Choose {sheet.unit.toLowerCase()} for details and
-              actions.
+              By scheduled time in {zone}. A period ends at its time. Choose{" "}
+              {sheet.unit.toLowerCase()} for details and actions.
             </p>
           </div>
-          <Choice {...{ kept, sheet, periods, chosen, choose }} />
+          <Choice {...{ kept, sheet, periods, chosen, choose, now }} />
         </>
       ) : (
         <p>

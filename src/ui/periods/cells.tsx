@@ -12,6 +12,7 @@ import {
   type Standing,
 } from "./periods.ts";
 import { isWithin, type Sheet, type Slot, type Unit } from "./sheet.ts";
+import { periodText } from "./texts.ts";
 import type { KeptRecords } from "./use-kept.ts";
 
 export interface SheetProps {
@@ -21,21 +22,16 @@ export interface SheetProps {
   /** In the order of the taps. */
   readonly chosen: readonly Slot[];
   readonly choose: (slots: readonly Slot[]) => void;
+  readonly now: number;
 }
 
 const COLUMNS: Readonly<Record<Unit, number>> = { Hours: 6, Days: 7, Months: 4 };
 const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 
-export function SheetCells({
-  kept,
-  sheet,
-  periods,
-  chosen,
-  choose,
-  now,
-}: SheetProps & { now: number }) {
+export function SheetCells({ kept, sheet, periods, chosen, choose, now }: SheetProps) {
   const { slots, unit, blanks } = sheet;
   const begin = recordsBegin(kept);
+  const shown = periods.filter(({ standing }) => standing !== "unrecorded");
   // The Tab key reaches one cell, and the arrow keys the others.
   const [focused, setFocused] = useState(0);
   const isChosen = (slot: Slot): boolean => chosen.some(({ from }) => isWithin(slot, from));
@@ -69,14 +65,15 @@ export function SheetCells({
           </span>
         ))}
       {slots.map((slot, i) => {
-        const own = periods.filter(({ tick }) => isWithin(slot, tick));
+        const own = shown.filter(({ tick }) => isWithin(slot, tick));
         const counts = countsOf(own);
         const [standing] = counts[0] ?? [];
         const older =
           standing === undefined && slot.to < begin ? dailyCounts(kept, [slot]) : undefined;
-        const words = [slot.title, older?.text, counts.map(standingText).join(", ")]
+        const results = [slot.title, older?.text, counts.map(standingText).join(", ")]
           .filter(Boolean)
           .join(": ");
+        const words = own.length > 0 ? `${results}. ${periodText(kept.object, own)}` : results;
         return (
           <button
             key={slot.name}

@@ -1,11 +1,11 @@
 /** Beside the cells: the chosen periods, or else those of the sheet that need a person, and what to do with them. */
+import { useMemo } from "preact/hooks";
 import { awaitsResolution } from "../../client/requests/close.ts";
 import { unknownIn } from "../../client/requests/retry-all.ts";
 import { shownJobTime } from "../../client/time/local.ts";
 import { skipsOf } from "../../client/view/coming-times.ts";
 import { isInFleet } from "../../client/view/fleet.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
-import { isAccountedFor } from "../../client/view/periods.ts";
 import { needsEachTime } from "../../domain/open-times/list.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
@@ -14,15 +14,21 @@ import { askButton } from "../actions/question.tsx";
 import { resolveButton } from "../actions/resolve.tsx";
 import { RetryButton } from "../actions/retry-open.tsx";
 import { mayChange } from "../actions/rights.ts";
+import { tryOut } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Cells } from "../job/cells.tsx";
 import { Mark } from "../parts/mark.tsx";
+import { namedIn } from "../runs/surroundings.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import type { SheetProps } from "./cells.tsx";
+import { voidSkipTimes } from "./coming.ts";
 import { dailyCounts } from "./daily-counts.ts";
 import { PeriodList } from "./list.tsx";
+import { offersBackfill, offersRetry } from "./offered.ts";
 import {
   countsOf,
+  notablePeriods,
+  periodsOfSheet,
   recordsBegin,
   STANDINGS,
   standingText,
@@ -31,27 +37,48 @@ import {
 } from "./periods.ts";
 import { ProofButton } from "./proof.tsx";
 import { isWithin, type Slot } from "./sheet.ts";
+import { periodText, verdictText } from "./texts.ts";
 import type { KeptRecords } from "./use-kept.ts";
 
-export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps) {
+/** A choice is a span of its own, which may end with another row after it than the sheet does. */
+function usePeriodsOf({ kept, periods: all, chosen, now }: SheetProps): readonly JobPeriod[] {
+  const cluster = useCluster();
+  return useMemo(() => {
+    if (chosen.length === 0) return all;
+    const from = Math.min(...chosen.map((slot) => slot.from));
+    const to = Math.max(...chosen.map((slot) => slot.to));
+    const { periods = [] } = tryOut(() => ({
+      periods: periodsOfSheet(
+        kept,
+        { from, to, slots: chosen },
+        now,
+        namedIn(cluster, kept.object),
+      ),
+    }));
+    return periods.filter(({ tick }) => tick > to || chosen.some((slot) => isWithin(slot, tick)));
+  }, [all, chosen]);
+}
+
+export function Choice(props: SheetProps) {
+  const { kept, sheet, chosen, choose, now } = props;
   const { object } = kept;
   const { client } = useCluster();
   const hasChoice = chosen.length > 0;
   const slots = hasChoice ? chosen.toSorted((a, b) => a.from - b.from) : [sheet];
   const isChosen = ({ tick }: { tick: number }): boolean =>
     slots.some((slot) => isWithin(slot, tick));
-  const periods = all.filter(isChosen);
+  const periods = usePeriodsOf(props);
   const triggered = useRuns(object).filter((run) => run.manual === "trigger" && isChosen(run));
   const [first = sheet, last = first] = [slots[0], slots.at(-1)];
   const hasTimes = !isManual(object.spec);
-  const isNotable = ({ standing }: JobPeriod): boolean =>
-    ["open", "doubt", "failed", "repeated"].includes(standing);
+  const counted = hasChoice ? periods : periods.filter(({ row }) => row);
+  const isAlone = hasChoice && periods.length === 1 && periods.every(isChosen);
   return (
     <div class="choice">
       <div class="title">
         <h3>
           {!hasChoice
-            ? verdictOf(periods, sheet.from < recordsBegin(kept))
+            ? verdictText(kept, periods, sheet, now)
             : first === last
               ? first.title
               : `${slots.length} chosen`}
@@ -70,6 +97,7 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
         ))}
         {hasChoice && periods.length === 0 && "No period is recorded or planned."}
       </p>
+      {hasTimes && !isAlone && <p class="hint">{periodText(object, counted)}</p>}
       <Gaps kept={kept} slots={slots} />
       {!needsEachTime(object.spec) && ticksWith(periods, "open").length > 0 && (
         <p class="hint">
@@ -79,7 +107,10 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
       )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>
         {hasTimes && mayChange(client, object.metadata.namespace) && (
-          <Buttons {...{ kept, periods, hasChoice }} />
+          <Buttons
+            {...{ kept, hasChoice, now }}
+            periods={hasChoice ? periods.filter(isChosen) : periods}
+          />
         )}
         {periods.some(({ row }) => row) && (
           <ProofButton key={first.name + last.name} {...{ object, first, last }} />
@@ -88,11 +119,9 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
       <PeriodList
         key={first.name}
         kept={kept}
-        periods={[
-          ...periods.filter(isNotable),
-          ...periods.filter((one) => hasChoice && !isNotable(one)),
-        ]}
-        choose={hasChoice && periods.length === 1 ? undefined : choose}
+        periods={[...new Set([...notablePeriods(periods, last), ...(hasChoice ? periods : [])])]}
+        end={last.to}
+        choose={isAlone ? undefined : choose}
       />
       {hasChoice && hasTimes && triggered.length > 0 && (
         <div class="hint">
@@ -103,12 +132,6 @@ export function Choice({ kept, sheet, periods: all, chosen, choose }: SheetProps
   );
 }
 
-function verdictOf(periods: readonly JobPeriod[], isPart: boolean): string {
-  const rows = periods.flatMap(({ row }) => row ?? []);
-  if (rows.length === 0) return "No period is recorded";
-  return `${rows.filter(isAccountedFor).length} of ${rows.length} done once or closed${isPart ? ", as far as recorded" : ""}`;
-}
-
 /** What the counts above it leave out. */
 function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
   const { object, ledger } = kept;
@@ -116,6 +139,7 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
   const older = slots.filter(({ from }) => from < begin);
   const counts = dailyCounts(kept, older);
   const unknown = slots.map((slot) => unknownIn(ledger, slot)).find(Boolean);
+  const voided = voidSkipTimes(kept).filter((tick) => slots.some((slot) => isWithin(slot, tick)));
   return (
     <>
       {older.length > 0 && (
@@ -128,6 +152,12 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
       {awaitsResolution(kept) && (
         <p class="hint">A confirmation or a skip waits for the operator.</p>
       )}
+      {voided.map((tick) => (
+        <p key={tick}>
+          The skip of {shownJobTime(object, tick)} is void, because the edited schedule lacks that
+          time. If a run must still be left out, skip its new time.
+        </p>
+      ))}
       {unknown && <p class="broken">{unknownTimesText(object, unknown)}</p>}
       {isInFleet(object) && (
         <p class="hint">This cluster has no record of the other clusters' runs.</p>
@@ -140,17 +170,20 @@ function Buttons({
   kept,
   periods,
   hasChoice,
+  now,
 }: {
   kept: KeptRecords;
   periods: readonly JobPeriod[];
   hasChoice: boolean;
+  now: number;
 }) {
   const { object, ledger } = kept;
   // A time in doubt needs its own check.
-  const open =
-    hasChoice && periods.length === 1
-      ? ticksWith(periods, "open", "doubt")
-      : ticksWith(periods, "open");
+  const isAlone = hasChoice && periods.length === 1;
+  const open = periods
+    .filter(({ standing }) => standing === "open" || (standing === "doubt" && isAlone))
+    .filter(({ row }) => row && offersRetry(kept, row, now))
+    .map(({ tick }) => tick);
   const retry = open.length > 0 && (
     <RetryButton
       object={object}
@@ -180,6 +213,7 @@ function Buttons({
       )}
       {from !== undefined &&
         to !== undefined &&
+        offersBackfill(kept, { from, to }) &&
         askButton(
           from === to ? "Backfill" : "Backfill the range",
           <Backfill {...{ object, from, to }} />,

@@ -1,21 +1,21 @@
 /** Single periods, each with its cause, its person and links to its runs. */
 import { useState } from "preact/hooks";
 import { Reason } from "../../api/reasons.ts";
-import { byText } from "../../client/requests/close.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { jobTime } from "../../client/time/local.ts";
-import type { PeriodState } from "../../client/view/periods.ts";
 import { isResolution } from "../../domain/history/past-run.ts";
-import { isOpenState } from "../../domain/open-times/outcome.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
 import { toJob } from "../address.ts";
 import { useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { knownZone, timeText } from "../parts/time.tsx";
-import { labelOf } from "../runs/run.ts";
+import { labelOf, type Run } from "../runs/run.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { causeOf } from "../why/explain.ts";
 import type { SheetProps } from "./cells.tsx";
-import { STANDINGS, type JobPeriod } from "./periods.ts";
+import { hasRestarted, STANDINGS, type JobPeriod } from "./periods.ts";
+import { jobText, missingPartText, periodText, startText, stateText } from "./texts.ts";
 import type { KeptRecords } from "./use-kept.ts";
 
 const [FIRST, MORE] = [5, 50];
@@ -23,11 +23,13 @@ const [FIRST, MORE] = [5, 50];
 interface Props {
   kept: KeptRecords;
   periods: readonly JobPeriod[];
+  /** Of the sheet or the choice, ms. */
+  end: number;
   /** With it, a tap on a time chooses that period alone. */
   choose: SheetProps["choose"] | undefined;
 }
 
-export function PeriodList({ kept, periods, choose }: Props) {
+export function PeriodList({ kept, periods, end, choose }: Props) {
   const { object } = kept;
   const [count, setCount] = useState(FIRST);
   const [all, now] = [useRuns(object), useSlowNow()];
@@ -40,8 +42,9 @@ export function PeriodList({ kept, periods, choose }: Props) {
     const last = runs.at(-1);
     const hasCause =
       ["open", "doubt", "failed", "dropped", "waiting"].includes(standing) ||
-      row?.line?.reason === Reason.UpstreamSkipped;
-    const cause = last && hasCause ? causeOf({ object, run: last, now }) : undefined;
+      (standing !== "passed" && row?.line?.reason === Reason.UpstreamSkipped);
+    const cause =
+      last && hasCause && !row?.missing ? causeOf({ object, run: last, now }) : undefined;
     return (
       <li key={tick}>
         <Mark state={STANDINGS[standing].mark} />
@@ -57,12 +60,6 @@ export function PeriodList({ kept, periods, choose }: Props) {
           ) : (
             <strong>{title}</strong>
           )}
-          <div>{[stateText(kept, period), cause].filter(Boolean).join(": ")}</div>
-          {!choose && row?.previous !== undefined && (
-            <div class="quiet">
-              Its period begins on {timeText(row.previous, knownZone(object))}.
-            </div>
-          )}
         </div>
         <span class="links">
           {runs.map((run, i) => (
@@ -71,6 +68,19 @@ export function PeriodList({ kept, periods, choose }: Props) {
             </a>
           ))}
         </span>
+        <div class="about">
+          <div>{[stateText(kept, period), cause].filter(Boolean).join(": ")}</div>
+          {standing === "passed" && (
+            <div>It waits until the run that gets its period has succeeded.</div>
+          )}
+          {tick > end && (
+            <div>
+              This later time counts here, because its period may have times that an edit has
+              removed.
+            </div>
+          )}
+          <PeriodFacts {...{ object, period, last }} />
+        </div>
       </li>
     );
   };
@@ -86,31 +96,25 @@ export function PeriodList({ kept, periods, choose }: Props) {
   );
 }
 
-const STATE_TEXTS: Readonly<Partial<Record<PeriodState, string>>> = {
-  Active: "Running",
-  InDoubt: "May be done",
-  MayHaveRun: "May have run",
-  LeftOut: "Left out",
-  PassedOn: "Passed on to the next run by an edit",
-  Repeated: "Its period was also done by another run or by hand",
-  Unknown: "No record",
-};
+interface FactsProps {
+  object: LockedCronJob;
+  period: JobPeriod;
+  /** The newest run of its time. An active run has no line yet. */
+  last: Run | undefined;
+}
 
-function stateText(
-  { ledger }: KeptRecords,
-  { tick, row, standing, isSure, isRequested }: JobPeriod,
-): string {
-  const skip = ledger.openTimes?.skips?.find((one) => one.tick === tick);
-  if (skip !== undefined) return `Skipped${byText(skip.by)}`;
-  if (standing === "suspended") return "In a suspension";
-  if (row === undefined) {
-    if (standing === "skipped") return "Skipped in a job before this one";
-    return isSure ? "Planned" : "Planned, unless a calendar changes it";
-  }
-  const { state, successes, line } = row;
-  if (isRequested) return "A retry or a backfill waits";
-  if (state === "Repeated" && successes > 1) return `Succeeded ${successes} times`;
-  const word = line?.reason === Reason.GivenUp ? "Given up" : (STATE_TEXTS[state] ?? state);
-  if (successes > 0 && isOpenState(state)) return `${word}, after an earlier success`;
-  return state === "Confirmed" || state === "Skipped" ? word + byText(line?.requested) : word;
+function PeriodFacts({ object, period, last }: FactsProps) {
+  const { row } = period;
+  return (
+    <>
+      {row?.missing && <div>{missingPartText(object, [row])}</div>}
+      {hasRestarted(period) && <div>Its program may have run more than once inside the Job.</div>}
+      {!isManual(object.spec) && <div class="hint">{periodText(object, [period])}</div>}
+      <div class="hint">
+        {last?.state === "Running"
+          ? startText(object, last.startedAt)
+          : row && jobText(object, row)}
+      </div>
+    </>
+  );
 }

@@ -5,15 +5,18 @@ import {
   skipsOf,
   type SeenNamed,
 } from "../../client/view/coming-times.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
+import type { Records, Span } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
+import { isLeftToLaterRun } from "../../client/view/periods/row.ts";
 import { openBackfills } from "../../client/view/requests.ts";
+import { writtenTimes } from "../../client/view/runs.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
-import type { Sheet } from "./sheet.ts";
+import { comingBegin, voidSkipTimes } from "./coming.ts";
 
 /** A cell shows the first of these that one of its periods has. */
 export const STANDINGS = {
@@ -22,6 +25,7 @@ export const STANDINGS = {
   failed: { word: "without success", mark: "Failed" },
   active: { word: "running", mark: "Running" },
   waiting: { word: "waiting", mark: "Waiting" },
+  passed: { word: "waiting for a later run", mark: "Waiting" },
   repeated: { word: "done more than once", mark: "Repeated" },
   unknown: { word: "without a record", mark: "Unknown" },
   done: { word: "done", mark: "Done" },
@@ -30,6 +34,7 @@ export const STANDINGS = {
   skipped: { word: "skipped", mark: "Skipped" },
   suspended: { word: "in a suspension", mark: "Skipped" },
   planned: { word: "planned", mark: "Planned" },
+  unrecorded: { word: "before the records", mark: "Unknown" },
 } as const;
 export type Standing = keyof typeof STANDINGS;
 
@@ -51,8 +56,7 @@ const OF_STATE: Readonly<Record<PeriodState, Standing>> = {
   PassedOn: "skipped",
 };
 
-export interface JobPeriod {
-  readonly tick: number;
+export interface JobPeriod extends Readonly<RunPeriod> {
   readonly standing: Standing;
   /** undefined until its time has come. */
   readonly row?: PeriodRow;
@@ -75,10 +79,32 @@ export const recordsBegin = ({ past, ledger }: Records): number =>
     ticksFrom(ledger) + 1,
   );
 
-/** Oldest first. @throws Refusal if the sheet has too many */
+/** The page would stall on the rows of a month of minutes, which all say Unknown. */
+const MOST_UNRECORDED = 2_000;
+
+/** The start of the span, unless too many of its times are older than the records. */
+export function rowsBegin(records: Records, { from, to }: Span): number {
+  const requested = openBackfills(records, Infinity).map(({ next }) => next);
+  const begin = Math.min(recordsBegin(records), ...requested, to + 1);
+  if (begin <= from) return from;
+  const older = writtenTimes(records.object)?.countFires(from, begin, MOST_UNRECORDED) ?? 0;
+  return older < MOST_UNRECORDED ? from : begin;
+}
+
+/** A state of a newer release counts as doubt. @param begin of the records */
+function standingOf(row: PeriodRow, begin: number): Standing {
+  if (row.state === "Waiting" && isLeftToLaterRun(row)) return "passed";
+  if (row.state === "Unknown" && row.tick < begin) return "unrecorded";
+  return OF_STATE[row.state] ?? "doubt";
+}
+
+/**
+ * Oldest first. As in `periodRows`, the last one may lie after the sheet.
+ * @throws Refusal if the sheet has too many
+ */
 export function periodsOfSheet(
   records: Records,
-  { from, to, slots }: Sheet,
+  { from, to, slots }: Span & { slots: readonly Span[] },
   now: number,
   named?: SeenNamed,
 ): JobPeriod[] {
@@ -91,24 +117,25 @@ export function periodsOfSheet(
     for (const { tick, isSkipped, isSure } of comingTimes(known, slot, now, MOST_COMING))
       periods.set(tick, {
         tick,
+        previous: comingBegin(records, known, tick),
         isSure,
         standing: heldAs(tick, isSkipped) ?? "planned",
       });
   // A job that runs only on request owes no period, so nothing is open.
   const isOwed = !isManual(records.object.spec);
   const requests = openBackfills(records, now);
-  const begin = Math.min(recordsBegin(records), ...requests.map(({ next }) => next));
-  for (const row of periodRows(records, { from: Math.max(from, begin), to }, now)) {
-    const { tick, state } = row;
+  const [begin, voided] = [recordsBegin(records), voidSkipTimes(records)];
+  for (const row of periodRows(records, { from: rowsBegin(records, { from, to }), to }, now)) {
+    const { tick, previous, state } = row;
     const isRequested = state !== "Active" && requests.some(({ has }) => has(tick));
     const held =
       state === "Waiting" && isUndecided(records.ledger, tick)
-        ? heldAs(tick, skipsOf(records).includes(tick))
+        ? heldAs(tick, skipsOf(records).includes(tick) && !voided.includes(tick))
         : undefined;
-    // A state of a newer release counts as doubt.
-    const standing = isRequested ? "waiting" : (held ?? OF_STATE[state] ?? "doubt");
+    const standing = isRequested ? "waiting" : (held ?? standingOf(row, begin));
     periods.set(tick, {
       tick,
+      previous,
       row,
       isRequested,
       standing: isOwed || !isOpenState(state) ? standing : "failed",
@@ -116,6 +143,41 @@ export function periodsOfSheet(
   }
   return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
 }
+
+/** Of past or coming times. @param ticks oldest first @throws Refusal if too many times lie between them */
+export function periodsAt(
+  records: Records,
+  ticks: readonly number[],
+  now: number,
+  named?: SeenNamed,
+): Pick<PeriodRow, "tick" | "previous" | "missing">[] {
+  const span = { from: ticks[0] ?? 0, to: ticks.at(-1) ?? 0 };
+  const rows = new Map(periodRows(records, span, now).map((row) => [row.tick, row]));
+  const known = knownTimes(records, now, named);
+  return ticks.map((tick) =>
+    isUndecided(records.ledger, tick)
+      ? { tick, previous: comingBegin(records, known, tick) }
+      : (rows.get(tick) ?? { tick }),
+  );
+}
+
+/** Its Job has succeeded, but has started the program more than once. */
+export const hasRestarted = ({ row }: JobPeriod): boolean =>
+  row?.line?.outcome === "Succeeded" && (row.line.podFailures ?? 0) > 0;
+
+const NOTABLE: readonly (readonly Standing[])[] = [
+  ["open", "doubt", "failed", "repeated"],
+  ["passed", "unknown", "dropped"],
+];
+
+/** Those that are listed without a choice. What needs a person comes first, after a row that has no cell. */
+export const notablePeriods = (periods: readonly JobPeriod[], { to }: Span): JobPeriod[] => [
+  ...new Set([
+    ...periods.filter(({ tick }) => tick > to),
+    ...NOTABLE.flatMap((some) => periods.filter(({ standing }) => some.includes(standing))),
+    ...periods.filter(hasRestarted),
+  ]),
+];
 
 /** In the order of STANDINGS. */
 export function countsOf(periods: readonly JobPeriod[]): [Standing, number][] {

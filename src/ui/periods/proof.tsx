@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import { periodRows } from "../../client/view/periods.ts";
 import { periodEntry, periodsCsv, periodsSummary } from "../../client/view/proof.ts";
+import { useAfterAction } from "../actions/finished.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { saveFile } from "../parts/save.ts";
 import { readRecords } from "../pipeline/records.ts";
@@ -20,6 +21,8 @@ export function ProofButton({
 }) {
   const { client, now } = useCluster();
   const [said, setSaid] = useState<string>();
+  useAfterAction(() => setSaid(undefined));
+  const title = [...new Set([first.title, last.title])].join(" to ");
   async function save(): Promise<string> {
     const records = await readRecords(client, object);
     const chosen = { from: first.from, to: last.to };
@@ -30,7 +33,7 @@ export function ProofButton({
       `${namespace}-${name}-${span}.csv`,
       new Blob([periodsCsv(rows.map(periodEntry))], { type: "text/csv;charset=utf-8" }),
     );
-    return periodsSummary(records.object, rows, chosen, now.peek());
+    return `Saved the proof of ${title}.\n${periodsSummary(records.object, rows, chosen, now.peek())}`;
   }
   const start = (): void =>
     void save().then(setSaid, (error: unknown) =>
@@ -39,7 +42,7 @@ export function ProofButton({
   return (
     <>
       <button type="button" onClick={start}>
-        Download proof
+        Download proof of {title}
       </button>
       {said !== undefined && (
         <p class="hint" role="status">

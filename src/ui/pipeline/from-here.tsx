@@ -1,23 +1,15 @@
 /** The dialog of a retry or a backfill with the jobs after it. It shows the plan before anything is requested. */
 import { useEffect, useState } from "preact/hooks";
-import type { Stage } from "../../client/requests/downstream.ts";
 import { briefOf } from "../../client/requests/retry-refusals.ts";
-import { hasCalendar, openRuns } from "../../client/view/runs.ts";
-import { isStopped } from "../../domain/suspend/pause.ts";
+import { nameOf } from "../../client/view/stage.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { batchText } from "../actions/batches.ts";
 import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import {
-  planRerun,
-  requestedJobs,
-  requestRerun,
-  timesOf,
-  type Rerun,
-  type Wanted,
-} from "./rerun.ts";
-import { isChosenWithoutCalendar, nameOf, repeatsIn } from "../../client/view/stage.ts";
+import { periodText } from "../periods/texts.ts";
+import { planRerun, requestRerun, timesOf, type Rerun, type Wanted } from "./rerun.ts";
+import { warningsOf } from "./warnings.ts";
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
   const { client, now } = useCluster();
@@ -56,6 +48,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
                     , after {stage.upstream.map(({ name }) => name).join(", ")}
                   </span>
                 )}
+                <div>{periodText(stage.records.object, stage.periods)}</div>
                 <div class="warning">{warningsOf(stage, now.peek()).join(" ")}</div>
               </li>
             ))}
@@ -74,19 +67,4 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
       )}
     </Question>
   );
-}
-
-function warningsOf(stage: Stage, now: number): string[] {
-  const [{ records }, times] = [stage, timesOf(stage)];
-  const { object, ledger } = records;
-  const successes = repeatsIn(stage).succeeded;
-  return [
-    successes > 0 && `${times.length === 1 ? "It" : `${successes} of them`} succeeded before.`,
-    openRuns(records).some(({ tick = NaN }) => times.includes(tick)) &&
-      "It is active now, and runs again afterwards.",
-    requestedJobs(stage).length > 0 && "Another request for it waits already.",
-    isStopped(object, ledger, now) && "It runs although the job is suspended.",
-    hasCalendar(object) && "A calendar may exclude it.",
-    isChosenWithoutCalendar(stage) && "The times are chosen without its calendar.",
-  ].filter((text) => typeof text === "string");
 }
