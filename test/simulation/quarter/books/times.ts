@@ -63,7 +63,10 @@ export function spanOfTimes(
 ): Span | undefined {
   const { first = 0, last = now } = range;
   const due = dueTimes(books, job, Math.min(last, now));
-  const to = due.at(-1);
+  const tables = timetablesOf(books, job, 0, now);
+  const { holidays } = tables.at(-1)!;
+  // The work of a holiday belongs to the next period, also if the day was declared one afterwards.
+  const to = due.findLast((time) => tables.some((table) => hasTime({ ...table, holidays }, time)));
   if (to === undefined || to < first) return undefined;
   return { from: Math.max(...timesBefore(books, job, Math.max(first, due[0]!), now)), to };
 }
