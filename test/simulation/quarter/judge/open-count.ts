@@ -18,7 +18,9 @@ export function* wrongOpenCounts(books: Books): Iterable<Violation> {
     // One doubtful run puts each booked period that it overlaps in doubt, and counts once.
     const entries = entriesOf(books.entries, name, at);
     const doubted = rows.filter(
-      (row) => row.state === "InDoubt" && piecesOf(entries, shownSpan(books, jobOf(books, name), row, at)).every(isBooked),
+      (row) =>
+        row.state === "InDoubt" &&
+        piecesOf(entries, shownSpan(books, jobOf(books, name), row, at)).every(isBooked),
     );
     const least = open.length === 0 ? 0 : Math.max(1, open.length - doubted.length);
     if (count === undefined || count < least || count > open.length + tries.length)
