@@ -70,6 +70,6 @@ const manyRuns = (row: number): string => `.row:nth-child(${row}) .cell:nth-chil
 
 await take("ui-runs", "#/", manyRuns(8), (page) => page.getByText("Pod cannot start").waitFor());
 await take("ui-job", "#/jobs/billing/daily-billing", ".period-list li", (page) =>
-  page.setViewportSize({ width: 1280, height: 706 }),
+  page.setViewportSize({ width: 1280, height: 668 }),
 );
 await take("ui-next", "#/next", ".plan .bars");

@@ -3,6 +3,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { readLedger } from "../../client/cluster.ts";
+import { readAllowed } from "../../client/records.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { wasEvicted } from "../../client/view/exit.ts";
 import { recentRuns } from "../../client/view/recent.ts";
@@ -33,6 +34,7 @@ import {
   passedTo,
   standsBack,
 } from "../../client/view/fleet.ts";
+import { historyIn } from "../../kube/history.ts";
 import {
   withCluster,
   jobs,
@@ -133,7 +135,9 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   };
   if (output === "short") {
     const { named, ledger } = await readSurroundings(cluster.client, current);
-    const facts = { object: current, ledger, state, now: io.now(), named };
+    // Only the History shows a period that was done twice.
+    const { past } = current.status?.openTimes ? await readAllowed(client, current, historyIn) : {};
+    const facts = { object: current, ledger, ...(past && { past }), state, now: io.now(), named };
     const { statements } = headlineOf(facts, state, facts.now, named);
     await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
   } else {

@@ -1,4 +1,5 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
@@ -75,6 +76,8 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     return { text: `the time ${time} is skipped already${byText(line.requested)}` };
   if (state === (action === "Confirm" ? "Confirmed" : "Skipped"))
     return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
+  if (state === "Repeated" && action === "GiveUp" && line?.reason === Reason.GivenUp)
+    return { text: `the time ${time} is given up already${byText(line.requested)}` };
   if (state === "Active") throw new Refusal(activeText(object, tick));
   if (isUndecided(ledger, tick))
     throw new Refusal(

@@ -4,12 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import {
-  hasStarted,
-  isResolution,
-  passesPeriodOn,
-  type PastRun,
-} from "../../domain/history/past-run.ts";
+import { isResolution, type PastRun } from "../../domain/history/past-run.ts";
 import { isRepeatable, type OpenRange } from "../../domain/open-times/list.ts";
 import {
   isDone,
@@ -103,10 +98,6 @@ export function refuseDone(
   if (deleted) refuse(`Job ${deleted.job} was deleted, but a pod of it has succeeded`);
   if (same.some(({ reason }) => reason === Reason.OtherCluster))
     refuse(`another cluster of the fleet may have run ${time}. Look there`);
-  if (passesPeriodOn(line) && !same.some(hasStarted))
-    throw new Refusal(
-      `a person has skipped ${time}, so its period belongs to the next run. ${toListPeriods(object)}`,
-    );
   if (state === "Unknown" && isOpenState(stateOfLine(line)))
     refuse(`${time} is not open any more, although the history${here(object)} lacks its repair`);
 }
@@ -131,7 +122,9 @@ export function refuseCovered(records: Records, row: PeriodRow, isChecked: boole
   const time = shownJobTime(object, tick);
   if (state === "InDoubt" && !isChecked) refuseInDoubt(records, { first: tick }, row);
   if (isLeftToLaterRun(row) && (state === "Waiting" || isAccountedFor(row)))
-    throw new Refusal(`the period of ${time} belongs to the next run. ${toListPeriods(object)}`);
+    throw new Refusal(
+      `${time} was skipped, so its period belongs to the next run. ${toListPeriods(object)}`,
+    );
   if (state === "Done" || state === "Repeated" || state === "Confirmed")
     throw new Refusal(`other runs have done the whole period of ${time}. ${toListPeriods(object)}`);
 }

@@ -78,10 +78,12 @@ function answersForSpan(
     timesFrom(object.spec) !== undefined &&
     last !== undefined &&
     (!hasTime(schedule, last.tick) || schedule.previous(last.tick) !== last.previous);
+  // A run that has waited with the dropped times has started after them.
+  const startedAt = row.line?.startedAt ?? Infinity;
   const mayLackTimes =
     (hasUnnamedTimes && previous < ledger.anchor) ||
     isOriginEdited ||
-    rows.slice(next).some(isDropped);
+    rows.slice(next).some((one) => isDropped(one) && one.tick <= startedAt);
   return hasRoomForTime && mayLackTimes;
 }
 

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
-import { jobTime } from "../time/local.ts";
+import { shownJobTime } from "../time/local.ts";
 import type { Span } from "./may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "./moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./periods.ts";
@@ -96,7 +96,9 @@ function someOf(names: readonly string[]): string {
 }
 
 export const spansText = (object: LockedCronJob, spans: readonly TimeSpan[]): string =>
-  someOf(spans.map(({ from, to }) => `${jobTime(object, from)} to ${jobTime(object, to)}`));
+  someOf(
+    spans.map(({ from, to }) => `${shownJobTime(object, from)} to ${shownJobTime(object, to)}`),
+  );
 
 /** undefined unless other runs have done a part of the period. */
 export const missingText = (
@@ -104,7 +106,7 @@ export const missingText = (
   { tick, missing }: PeriodRow,
 ): string | undefined =>
   missing &&
-  `Other runs have done a part of the period of ${jobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
+  `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
 
 /** The span has an end, and a scheduled time may still come before it. */
 export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): boolean {

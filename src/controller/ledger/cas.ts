@@ -5,6 +5,7 @@ import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
 import { isBatch, isResolution, newIn, runsOfLines } from "../../domain/history/past-run.ts";
 import { withMissedInterval } from "../../domain/ledger/period.ts";
 import { needsOlderLines, withOpenTimes } from "../../domain/open-times/record.ts";
+import { withFirstTimeApart } from "../../domain/periods/first.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
@@ -39,7 +40,12 @@ export async function writeLedger<S extends StepInput>(
   const past = needsOlderLines(before, named)
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
-  const ledger = withOpenTimes(withMissedInterval(named, before, schedule), {
+  const recorded = withMissedInterval(
+    withFirstTimeApart(named, before, schedule),
+    before,
+    schedule,
+  );
+  const ledger = withOpenTimes(recorded, {
     owner,
     before,
     schedule,

@@ -26,6 +26,11 @@ import {
 import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import { withList } from "../../domain/open-times/list.ts";
 import { voidSkips, voidSkipText } from "../../domain/open-times/skips.ts";
+import {
+  firstPeriod,
+  withFirstPeriodPassedOn,
+  withoutPeriodsUpTo,
+} from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -97,7 +102,10 @@ export async function rebase(
     const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
     return commit(context, input, recorded, outcome);
   }
-  return (await writeMissed(context, input, next, missed, decided)) ?? done();
+  // A CronJob or another cluster may have run the first times.
+  const isAlone = owner.spec.cronJobRef === undefined && owner.spec.fleet === undefined;
+  const firstBegin = isAlone ? firstPeriod(ledger, old)?.previous : undefined;
+  return (await writeMissed(context, input, next, { ...missed, firstBegin }, decided)) ?? done();
 }
 
 function warnOfEdit(context: Basics, owner: LockedCronJob, ledger: Ledger, edited: Schedule): void {
@@ -244,7 +252,11 @@ export async function resume(
   // Our clock may be behind the one that wrote the time.
   const latest = now + MAX_CLOCK_SKEW_MS;
   const created = parseTime(owner.metadata.creationTimestamp);
-  const resumed = skipTo(marked, Math.min(doneUntil, latest), created);
+  const resumed = skipTo(
+    withoutPeriodsUpTo(marked, doneUntil),
+    Math.min(doneUntil, latest),
+    created,
+  );
   if (owner.spec.onResume !== "FromNow" || keepsTimes === true) {
     return commit(context, input, resumed, "resumed");
   }
@@ -301,12 +313,16 @@ async function writeMissed(
     message,
     event,
     skip,
-  }: Omit<DecisionTo<"miss">, "do"> & { skip?: Pick<PastRun, "requested"> | undefined },
+    firstBegin,
+  }: Omit<DecisionTo<"miss">, "do"> & {
+    skip?: Pick<PastRun, "requested"> | undefined;
+    firstBegin?: number | undefined;
+  },
   decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(context, tick, "Missed", { reason, message });
   const { owner, calendar } = input;
-  const missed = miss(ledger, decided, count, entry);
+  const missed = withFirstPeriodPassedOn(miss(ledger, decided, count, entry), firstBegin);
   const keepsPeriod =
     owner !== undefined && calendar?.ok === true && reason !== Reason.ScheduleChanged;
   const previous = keepsPeriod

@@ -178,7 +178,7 @@ export interface Ledger extends FleetPart, Queue {
   past?: Past;
   /** Scheduled time of the newest run that started, ms. */
   lastLaunched?: number;
-  /** The newest missed time that has kept its period, ms. Its line may leave `past` before the next claim. */
+  /** The newest missed time that has kept its period, ms. Its line may leave `past` before the next claim. See also periods/first.ts. */
   lastMissed?: number;
   lastSuccess?: number;
   /** The newest scheduled time that had succeeded when `lastSuccess` was `at`: see period.ts. */

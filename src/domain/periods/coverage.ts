@@ -5,12 +5,12 @@
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
-import { backlogOf } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { firstPeriod } from "./first.ts";
 import { spannedLines, type PeriodRecords } from "./lines.ts";
 import { overlaps, spanOf, type TimeSpan } from "./span.ts";
 
@@ -120,7 +120,8 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const open = (currentList(ledger)?.ranges ?? []).map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {
-      if (!mayBeDone(tally)) tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
+      if (!isClosed(tally) && !mayBeDone(tally))
+        tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({
@@ -137,6 +138,5 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
 /** The schedule has decided no later instant. The period of a first run begins before its job was created. */
 function undecidedFrom(ledger: Ledger, schedule: Schedule | undefined): number {
   if (ledger.lastTick > 0) return ledger.lastTick;
-  const first = schedule?.next(backlogOf(ledger, schedule).from);
-  return (typeof first === "number" ? schedule?.previous(first) : undefined) ?? ledger.anchor;
+  return firstPeriod(ledger, schedule)?.previous ?? ledger.anchor;
 }

@@ -40,6 +40,8 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
 
   function beginOf(line: PastRun): number | undefined {
     const { tick, previous, count = 1 } = line;
+    // Dropped times have one period, which the next run gets.
+    if (previous !== undefined && line.reason === Reason.ScheduleChanged) return previous;
     if (previous !== undefined && (count === 1 || isResolution(line)))
       return tick - count * (tick - previous);
     if (isScheduled(owner, line)) return beginOfScheduled(line);

@@ -1,5 +1,6 @@
 /** The proof, the open times and the advice, by the minutes that Jobs have really had. */
 import { describe, expect, it } from "vitest";
+import { DONE_UNTIL_ANNOTATION } from "../../../src/api/names.ts";
 import { at, failAt, MINUTELY, openOf, skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -236,3 +237,40 @@ describe("an edit", () => {
       { stepMs: 86_400_000 },
     ));
 });
+
+describe("the first times of a job", () => {
+  it.each([
+    ["go to the first run after an edit", {}, "12:00 12:05"],
+    ["stay with the CronJob that has run them", { [DONE_UNTIL_ANNOTATION]: at(3) }, "12:02 12:05"],
+  ])("%s", (_, annotations, period) =>
+    withJobs({ load: { schedule: "0,1,3 * * * *", suspend: true } }, async (w) => {
+      await w.until("12:03:15");
+      w.edit("load", { schedule: "2,5 * * * *" });
+      await w.wait(5);
+      w.annotate("load", annotations);
+      w.edit("load", { suspend: false });
+      await w.until("12:05:15");
+      expect(w.periods("load")).toEqual([period]);
+    }),
+  );
+
+  it("keep their periods in the proof if they are left out, also after an edit", () =>
+    withJobs({ load: { schedule: "1-3 * * * *", ...DEFAULTS } }, async (w) => {
+      await w.withoutOperator(() => w.until("12:03:01"));
+      await w.wait(20);
+      w.edit("load", { schedule: "9 * * * *" });
+      await w.wait(5);
+      expect((await check(w, "load")).out).toContain(
+        `the work from 2027-01-14T11:03:00Z to ${at(3)}`,
+      );
+    }));
+});
+
+it("the status names a period that was done twice, also if only the History has it", () =>
+  withJobs({ load: MINUTELY }, async (w) => {
+    await w.until("12:01:10");
+    await backfill(w, 1);
+    await skipTo(w, "2027-01-14T12:13:01Z");
+    await w.wait(20);
+    expect(await w.ask("status load -o short")).toContain("1 period repeated");
+  }));
