@@ -325,8 +325,10 @@ async function writeMissed(
   const missed = withFirstPeriodPassedOn(miss(ledger, decided, count, entry), firstBegin);
   const keepsPeriod =
     owner !== undefined && calendar?.ok === true && reason !== Reason.ScheduleChanged;
+  // The time before this one may be known only by `lastMissed`.
+  const records = { ...missed, ...present({ lastMissed: ledger.lastMissed }) };
   const previous = keepsPeriod
-    ? previousTime({ owner, ledger: missed, schedule: calendar.schedule }, tick)
+    ? previousTime({ owner, ledger: records, schedule: calendar.schedule }, tick)
     : undefined;
   const next = skip
     ? withLastLine(

@@ -99,7 +99,7 @@ function withOverlapJudged(list: OpenTimes, line: PastRun, records: PeriodRecord
   if (previous === undefined) return list;
   const span = { from: tick - count * (tick - previous), to: tick };
   const closes = line.outcome === "Succeeded" || isResolution(line);
-  return withDoubts(closes ? withoutCovered(list, records, span) : list, records, span);
+  return withDoubts(closes ? withoutCovered(list, records, line, span) : list, records, span);
 }
 
 /** The name of a Job ends with its kind, so this works without the LockedCronJob. */

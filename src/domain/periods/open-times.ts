@@ -46,17 +46,35 @@ export const withCheckedList = (ledger: Ledger, lines: Lines): Ledger =>
     ? ledger
     : { ...ledger, openTimes: withDoubts(ledger.openTimes, lines) };
 
-/** Closes the open times that overlap the span, and of which no part needs a run any more. */
-export function withoutCovered<T extends SharedTimes>(list: T, lines: Lines, span: TimeSpan): T {
+/** The times whose whole periods lie in these spans. */
+const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): OpenRange[] =>
+  merged(spans).flatMap(({ from, to }) =>
+    ranges.flatMap((range) => between([range], from + Math.max(1, range.ms), to)),
+  );
+
+/**
+ * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
+ * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
+ * @param span of the new line, which `lines` has
+ */
+export function withoutCovered<T extends SharedTimes>(
+  list: T,
+  lines: Lines,
+  { token }: PastRun,
+  span: TimeSpan,
+): T {
   // The lines do not show why these times are open, so only their own run or a person closes them.
   const ranges = overlapping(list.ranges, span).filter(
     ({ state }) => state !== "Outdated" && state !== "MayHaveRun",
   );
-  return merged(piecesOf(lines, ranges).filter(isClosed))
-    .flatMap(({ from, to }) =>
-      ranges.flatMap((range) => between([range], from + Math.max(1, range.ms), to)),
-    )
-    .reduce((next, range) => closed(next, range.first, lastOf(range)), list);
+  const earlier = lines.past.filter((line) => line.token !== token);
+  const gaps = piecesOf({ ...lines, past: earlier }, ranges).filter((piece) => !isClosed(piece));
+  const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
+  const done = piecesOf(lines, ranges).filter(isClosed);
+  return coveredIn([...lacking, ...coveredIn(ranges, [span])], done).reduce(
+    (next, range) => closed(next, range.first, lastOf(range)),
+    list,
+  );
 }
 
 /**
