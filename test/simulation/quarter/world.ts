@@ -131,7 +131,10 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     await review(pipeline);
     stage.say?.("CLOSING the books");
     const commandsBefore = books.commands.length;
-    for (const job of scene.jobs) await closeBooks(scene, job, () => check(job));
+    // The run that has got a skipped period lies after the span, and may need a repair too.
+    const repaired = waits === 0 ? { last: pipeline.to } : {};
+    for (const job of scene.jobs)
+      await closeBooks(scene, job, () => readProof(cluster, books, job.name, repaired));
     if (books.commands.length > commandsBefore) await review(pipeline);
     const proofs: Proof[] = [];
     for (const job of scene.jobs) proofs.push(await check(job));
