@@ -6,10 +6,13 @@ import { hasStarted, passesPeriodOn, type PastRun } from "../../domain/history/p
 import { backlogOf, carryOver, listTimes } from "../../domain/ledger/backlog.ts";
 import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { adjacentPeriods } from "../../domain/ledger/period-ranges.ts";
+import { adjacentPeriods, type RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isScheduled, previousTime } from "../../domain/ledger/period.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
+import { linesOfTimes } from "../../domain/open-times/outcome.ts";
+import { type PeriodRecords } from "../../domain/periods/lines.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Readable } from "../records.ts";
@@ -138,7 +141,11 @@ export function repeatsOf(
         times.map((tick) => ({ tick })),
       );
   const facts = { owner: object, ledger, past, schedule: written };
-  const periods = adjacentPeriods(times, (tick) => previousTime(facts, tick));
+  const periods = withInheritedTimes(
+    adjacentPeriods(times, (tick) => previousTime(facts, tick)),
+    facts,
+    asked,
+  );
   const oldest = schedule.next(asked.from - 1) ?? asked.from;
   const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
   const backlog = backlogOf(ledger, written);
@@ -153,6 +160,23 @@ export function repeatsOf(
     ofNextRun: times.filter((tick) => nextBegin < tick && tick < (next ?? 0) && !skipped.has(tick))
       .length,
   };
+}
+
+/** A follower also repeats the times that it has had under an older schedule of its origin. Oldest first. */
+function withInheritedTimes(
+  written: RunPeriod[],
+  records: PeriodRecords,
+  { from, to }: AskedBackfill,
+): RunPeriod[] {
+  const { owner, ledger, past } = records;
+  if (timesFrom(owner.spec) === undefined) return written;
+  const had = [...linesOfTimes(owner, past), ...(ledger ? runsAtWork(ledger) : [])].filter(
+    (run) => from <= run.tick && run.tick <= to && run.previous !== undefined,
+  );
+  const periods = new Map(
+    [...had, ...written].map(({ tick, previous }) => [tick, { tick, previous }]),
+  );
+  return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
 }
 
 export function repeatText(repeats: Repeats): string {

@@ -5,7 +5,7 @@ import { entriesOf, isBooked, piecesOf, spanText, type Entry } from "../books/en
 import { requestOfRun, type Request } from "../books/requests.ts";
 
 const WARNING = /succeeded before|had succeeded|not known|may be repeated/;
-const WARNING_OF_NEXT_RUN = /next scheduled run overlaps/;
+const WARNING_OF_NEXT_RUN = /next scheduled run overlaps|repeated by a scheduled run/;
 
 const asksForRepeat = ({ argv }: Command): boolean =>
   argv[0] === "backfill" || argv.includes("--unfinished") || argv.includes("--downstream");
@@ -63,7 +63,11 @@ function faultOfRepeat(
       ? undefined
       : "the schedule books an instant twice";
   const { argv, advisedBy } = command;
-  if (!isOwedRepeat(books, requests, run)) {
+  // A plain retry may make up only for a repeat downstream.
+  const owing = requests.filter(
+    (one) => asksForRepeat(command) || one.command.argv[1] !== run.name,
+  );
+  if (!isOwedRepeat(books, owing, run)) {
     if (!asksForRepeat(command)) return "a retry books an instant twice";
     if (argv[0] === "backfill" && advisedBy && !advisedBy.output.includes("To run it anyway"))
       return "a printed backfill books an instant twice";
