@@ -50,6 +50,7 @@ function factsToApprove(
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
   const mayRepeat =
     repeats.succeeded + repeats.unknown + repeats.active + repeats.ofNextRun > 0 ||
+    repeats.mayBeginEarlier ||
     later.some((stage) => repeatNotes(stage).length > 0);
   if (past !== undefined && !mayRepeat && runs <= LARGE_BACKFILL) return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];

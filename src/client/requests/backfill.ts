@@ -12,7 +12,7 @@ import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { manualKindOf } from "../../domain/manual/manual.ts";
 import { linesOfTimes } from "../../domain/open-times/outcome.ts";
-import { type PeriodRecords } from "../../domain/periods/lines.ts";
+import type { PeriodRecords } from "../../domain/periods/lines.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Readable } from "../records.ts";
@@ -117,6 +117,8 @@ export interface Repeats extends RepeatCounts {
   periods: number;
   /** So many of them share hours with the next scheduled run, as after an edit to a shorter interval. */
   ofNextRun: number;
+  /** After an edit, no record has the first period, and it reaches back over holidays that only the operator knows. */
+  mayBeginEarlier: boolean;
   /** The scheduled times at both ends, and where the first period begins, ms. */
   first: number;
   last: number;
@@ -147,14 +149,20 @@ export function repeatsOf(
     asked,
   );
   const oldest = schedule.next(asked.from - 1) ?? asked.from;
+  const begin = previousTime(facts, oldest);
   const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
   const backlog = backlogOf(ledger, written);
   const next = backlog.schedule.next(backlog.from);
   const nextBegin = (next === null ? undefined : previousTime(facts, next)) ?? Infinity;
   return {
     ...countRepeats(facts, periods),
+    mayBeginEarlier:
+      hasCalendar(object) &&
+      oldest <= ledger.anchor &&
+      past.some(({ tick }) => tick < oldest) &&
+      past.every(({ tick }) => tick !== oldest && tick !== begin),
     first: oldest,
-    begin: previousTime(facts, oldest),
+    begin,
     last: periods.at(-1)?.tick ?? asked.to,
     periods: periods.length,
     ofNextRun: times.filter((tick) => nextBegin < tick && tick < (next ?? 0) && !skipped.has(tick))
@@ -189,6 +197,8 @@ export function repeatText(repeats: Repeats): string {
   return [
     (succeeded > 0 || unknown === 0) && successText(repeats),
     unknown > 0 && `Whether ${which} been done is not known, so check your own data.`,
+    repeats.mayBeginEarlier &&
+      "After a holiday, the first period begins earlier, and whether that part has been done is not known.",
     active > 0 &&
       `A run of ${some(active)} is active now, and may be repeated even if it succeeds.`,
     ofNextRun > 0 &&

@@ -29,6 +29,8 @@ export interface Stage extends FollowerPart {
   records: Records;
   /** So many of its periods may be done again by a scheduled run that is still to come. */
   ofNextRun: number;
+  /** As in `Repeats`. */
+  mayBeginEarlier?: boolean;
 }
 
 export interface Pipeline {
@@ -85,7 +87,12 @@ export async function planStages(
       retried: asked.retry || asked.onlyOpen ? periodRecordsOf(records) : undefined,
     };
     const part = partOfFollower(follower, earlier);
-    stages.set(name, { ...part, records, ofNextRun: countOfNextRun(records, origin, part) });
+    stages.set(name, {
+      ...part,
+      records,
+      ofNextRun: countOfNextRun(records, origin, part),
+      mayBeginEarlier: earlier.some((one) => one.job.hasSameTimes && one.mayBeginEarlier),
+    });
   }
   if (asked.downstream) for (const stage of stages.values()) refuseStage(stage, asked.id);
   return [...stages.values()];
@@ -120,8 +127,9 @@ function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule):
       `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${jobTime(owner, real)}`,
     );
   }
-  const ofNextRun = asked.retry || asked.onlyOpen ? 0 : repeatsOf(records, asked).ofNextRun;
-  return { records, periods, token: ledger.token, upstream: [], ofNextRun };
+  const { ofNextRun = 0, mayBeginEarlier = false } =
+    asked.retry || asked.onlyOpen ? {} : repeatsOf(records, asked);
+  return { records, periods, token: ledger.token, upstream: [], ofNextRun, mayBeginEarlier };
 }
 
 function refuseStage({ records, periods }: Stage, id: string): void {

@@ -26,7 +26,7 @@ import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
+import { refuseOtherPeriod, repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
 import {
   backfillOfTime,
   isBroken,
@@ -131,6 +131,7 @@ export function retryRequested(
     now,
     tokenBefore(records, tick),
   );
+  if (row && !listed) refuseOtherPeriod(records, row, change.asked);
   return { ...change, id, job, tick, text, notes };
 }
 
@@ -168,10 +169,12 @@ function runsIn(records: Records, time: number | null, now: number): Run[] {
   return runs.map((run) => ({ ...run, isTriggered: triggered.has(run.job ?? "") }));
 }
 
-/** Times that were missed together have one line, at the last of them. */
+/** Times that were missed together have one line, at the last of them. So has the rest of a period that a backfill has cut. */
 function missedWithOthers(records: Records, tick: number, now: number): Run[] {
   const { line } = findPeriodRow(records, tick, now) ?? {};
-  return line?.count === undefined ? [] : [{ tick, outcome: line.outcome, reason: line.reason }];
+  return line === undefined || hasStarted(line)
+    ? []
+    : [{ tick, outcome: line.outcome, reason: line.reason }];
 }
 
 const ENDS: Readonly<Record<Run["outcome"], string>> = {

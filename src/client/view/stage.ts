@@ -16,6 +16,7 @@ export function repeatNotes(stage: Stage): string[] {
   return [
     succeeded > 0 && `${succeeded} succeeded before`,
     unknown > 0 && `success of ${unknown} not known`,
+    stage.mayBeginEarlier === true && "start of the first period not known",
     active > 0 && `${active} active, and may be repeated`,
     stage.ofNextRun > 0 && `${stage.ofNextRun} may be repeated by a scheduled run`,
   ].filter((note) => note !== false);

@@ -260,7 +260,9 @@ async function judge(
 ): Promise<[How, Evidence] | undefined> {
   const how = howItEnded(run, job, at);
   if (provesSuccess(job)) return [how, {}];
-  if (job.outcome === "Failed" && !needsPodEnds(run, how.outcome))
+  // After a reboot of its node, a program that had finished ends with 255. `retry --all` must not repeat it, as no try does.
+  const isChecked = job.checksPods === true && how.outcome === "Failed" && !isOfTrigger(run.manual);
+  if (job.outcome === "Failed" && !isChecked && !needsPodEnds(run, how.outcome))
     return [how, { exit: await jobs.exitOf(job.namespace, job.uid) }];
   const evidence = await jobs.podEnds.of(job);
   // An autoscaler may remove the node of a finished pod while no replica runs. Only spec.retry asks a person about such a Job.

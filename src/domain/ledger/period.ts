@@ -9,6 +9,7 @@ import { withConfirmation } from "../history/doubt.ts";
 import {
   endOf,
   endsPeriod,
+  hasStarted,
   isResolution,
   lineOf,
   newIn,
@@ -90,7 +91,7 @@ function timeBefore(facts: PeriodFacts, tick: number): number | undefined {
   const stored = known.findLast((run) => run.tick === tick && run.previous !== undefined);
   if (stored !== undefined) return stored.previous;
   if (isRequested) return written ?? (recorded || undefined);
-  if (recorded === 0) return written;
+  if (recorded === 0) return beginOfFirstRun([...past.filter(hasStarted), ...runs], written, tick);
   if (written === undefined || written <= recorded) return recorded;
   const tokenOf = (time: number): number =>
     [...lines, ...runs].find((run) => run.tick === time)?.token ?? NaN;
@@ -102,6 +103,19 @@ function timeBefore(facts: PeriodFacts, tick: number): number | undefined {
   // Each cluster of a fleet records only its own runs.
   const lacksRecords = tick <= anchor && owner.spec.fleet !== undefined;
   return written > anchor || count > 1 || isDecided || lacksRecords ? written : recorded;
+}
+
+/** A new job is backfilled up to Monday 04:00, and then moved to 02:00. Its first run must not do Monday's last two hours again. */
+function beginOfFirstRun(
+  backfills: readonly RunPeriod[],
+  written: number | undefined,
+  tick: number,
+): number | undefined {
+  if (written === undefined) return undefined;
+  const reaching = backfills.filter(
+    (run) => (run.previous ?? Infinity) <= written && run.tick < tick,
+  );
+  return Math.max(written, ...reaching.map((run) => run.tick));
 }
 
 /**

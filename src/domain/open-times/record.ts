@@ -1,4 +1,5 @@
 /** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
+import { Reason } from "../../api/reasons.ts";
 import type { OpenState } from "../../api/status.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
@@ -84,7 +85,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, { owner, past }), list);
   }
-  const next = withoutPastSkips({ ...ledger, openTimes: list });
+  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
   return ledger.turn === undefined
     ? next
     : withChangeNoted(withClaimsNoted(next, before), before, now);
@@ -115,6 +116,8 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const isTriggered = run
     ? isOfTrigger(run.manual)
     : kind === "trigger" || (kind === "retry" && (listed ?? previous) === undefined);
+  if (line.reason === Reason.Confirmed && previous !== undefined)
+    return doubted(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
   const told = stateOfLine(line);
   if (told === "Done")
@@ -188,6 +191,21 @@ function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
   return doubted(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
 }
 
+/**
+ * A month is skipped, the job becomes weekly, and a backfill of the skipped time does the last week. The next run then begins after
+ * that week, so the rest of the month is open.
+ */
+function withRestOfSkipped(list: OpenTimes, { runs }: Ledger, facts: WriteFacts): OpenTimes {
+  const { passedOn, since } = list;
+  const { owner } = facts;
+  if (passedOn === undefined || since === undefined || owner === undefined) return list;
+  const end = runs.find((run) => run.jobUID !== undefined && isSameWork(run, passedOn))?.previous;
+  if (end === undefined || end <= passedOn.previous) return list;
+  const rest = { tick: end, previous: passedOn.previous };
+  const records = { owner, past: olderLines(facts) };
+  return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
+}
+
 function withoutPastSkips(ledger: Ledger): Ledger {
   const { skips, passedOn } = ledger.openTimes ?? {};
   if ((skips ?? passedOn) === undefined) return ledger;
@@ -202,5 +220,7 @@ function withoutPeriodOf(passedOn: OpenTimes["passedOn"], run: Run): OpenTimes["
   if (passedOn === undefined || run.jobUID === undefined || run.tick > passedOn.tick)
     return passedOn;
   if (isSameWork(run, passedOn)) return undefined;
-  return run.previous === passedOn.previous ? { ...passedOn, previous: run.tick } : passedOn;
+  const hasItsBeginning =
+    (run.previous ?? Infinity) <= passedOn.previous && passedOn.previous < run.tick;
+  return hasItsBeginning ? { ...passedOn, previous: run.tick } : passedOn;
 }

@@ -117,11 +117,14 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const asNotDone = (tally: Tally): void => {
     if (tally.is === "unknown") tally.is = "notDone";
   };
-  const open = (currentList(ledger)?.ranges ?? []).map((range): Evidence => ({
+  // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too.
+  const ranges = (currentList(ledger)?.ranges ?? []).toSorted(
+    (a, b) => Number(isRepeatable(a)) - Number(isRepeatable(b)),
+  );
+  const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {
-      if (!isClosed(tally) && !mayBeDone(tally))
-        tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
+      if (!isClosed(tally)) tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({

@@ -65,3 +65,14 @@ it.each([5, 600])(
       expect(await statesOf(w, "load")).toEqual(["Done"]);
     }),
 );
+
+it("with Queue, a run whose node has rebooted is in doubt, and retry --all leaves it out", () =>
+  withJobs(
+    { load: { schedule: "1 12 * * *" } },
+    async (w) => {
+      await w.until("12:04:00");
+      expect(await statesOf(w, "load")).toEqual(["InDoubt"]);
+      expect(await w.ask("retry load --all")).toContain("nothing to retry");
+    },
+    { workOf: () => ({ ...QUITS, disruption: { how: "reboot", afterMs: 5_000 } }) },
+  ));
