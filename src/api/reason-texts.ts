@@ -57,7 +57,7 @@ export const LATE: Rows = {
     "Run less often, or raise `queueLimit`.",
   ],
   RetryCancelled: [
-    "A newer time is due, `retry` was removed, or the job was restored or created again. So the next try of a failed run does not start.",
+    "A newer time is due, `retry` was removed, another run has done a part of the period, or the job was restored or created again. So the next try of a failed run does not start.",
     "To retry the time: `lockedcron retry NAME`.",
   ],
   RetryDelay: [

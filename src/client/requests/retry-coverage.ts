@@ -6,8 +6,8 @@ import { isCompleteAt, spanOfRange } from "../../domain/open-times/list.ts";
 import { isOpenState, stateOfLine } from "../../domain/open-times/outcome.ts";
 import { coverage, isClosed, type Piece } from "../../domain/periods/coverage.ts";
 import { withCheckedList } from "../../domain/periods/open-times.ts";
-import { countRepeats } from "../../domain/periods/repeats.ts";
-import { merged, without } from "../../domain/periods/span.ts";
+import { countRepeats, wasDone } from "../../domain/periods/repeats.ts";
+import { merged, spanOf, without } from "../../domain/periods/span.ts";
 import { periodsOfAsked } from "../../domain/requests/accept.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { actionsText } from "../view/actions.ts";
@@ -25,26 +25,40 @@ export const withCheckedOpenTimes = (records: Records): Records => ({
   ledger: withCheckedList(records.ledger, { owner: records.object, past: records.past }),
 });
 
-/** A time without a stored period gets it from the present schedule. After an edit, that may be other hours than those that are missing. */
-export function refuseOtherPeriod(
-  records: Records,
-  { tick, previous }: RunPeriod,
-  asked: AskedBackfill,
-): void {
-  const { object, ledger, past } = records;
-  // Only the operator knows the holidays, and the times of a job before this one.
-  if (previous === undefined || (hasHiddenTimes(object) && tick > ledger.anchor)) return;
-  const [period] = periodsOfAsked(
-    { owner: object, ledger, past, schedule: scheduleOf(object) },
-    asked,
-  );
-  if (period?.previous === undefined || period.previous === previous) return;
+/** No retry can do this period. */
+export function refuseLostPeriod({ object }: Records, row: RunPeriod): never {
+  const { tick } = row;
   const choices = [
     { purpose: "confirm it, once you have done its work by hand", verb: "confirm", tick },
     { purpose: "give it up", verb: "skip", tick },
   ];
   throw new Refusal(
-    `the present schedule cannot give a run the period from ${spansText(object, [{ from: previous, to: tick }])}.${actionsText(object, choices)}`,
+    `the present schedule cannot give a run the period from ${spansText(object, [spanOf(row)])}.${actionsText(object, choices)}`,
+  );
+}
+
+/**
+ * Checks the period that the run of a time would get which is not listed as open. If none is stored, it follows the present schedule,
+ * so after an edit it may have other hours than the row. A given-up or cancelled time may have hours that others have done since.
+ * @param isChecked `--unfinished` allows a repetition
+ */
+export function refuseWrongPeriod(
+  records: Records,
+  row: RunPeriod | undefined,
+  asked: AskedBackfill,
+  isChecked: boolean,
+): void {
+  const { object, ledger, past } = records;
+  const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
+  const [period] = periodsOfAsked(facts, asked);
+  if (period?.previous === undefined) return;
+  // Only the operator knows the holidays, and the times of a job before this one.
+  const isExact = !hasHiddenTimes(object) || period.tick <= ledger.anchor;
+  if (isExact && row?.previous !== undefined && row.previous !== period.previous)
+    refuseLostPeriod(records, row);
+  if (isChecked || !coverage(facts, spanOf(period)).some(wasDone)) return;
+  throw new Refusal(
+    `other runs or a person have done work of the period from ${spansText(object, [spanOf(period)])}, so a retry would do it twice. ${toListPeriods(object)}`,
   );
 }
 

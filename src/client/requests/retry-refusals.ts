@@ -126,7 +126,7 @@ export function refuseCovered(records: Records, row: PeriodRow, isChecked: boole
       `${time} was skipped, so its period belongs to the next run. ${toListPeriods(object)}`,
     );
   if (state === "Done" || state === "Repeated" || state === "Confirmed")
-    throw new Refusal(`other runs have done the whole period of ${time}. ${toListPeriods(object)}`);
+    throw new Refusal(`the whole period of ${time} is done. ${toListPeriods(object)}`);
 }
 
 /** Without the list of open times, the history and the schedule have to show that the time needs a run. */

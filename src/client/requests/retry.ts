@@ -22,11 +22,17 @@ import { findPeriodRow, outcomeIn } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal, refusalOf } from "../../domain/manual/change.ts";
+import { isPassedOn } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
 import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { refuseOtherPeriod, repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
+import {
+  refuseLostPeriod,
+  refuseWrongPeriod,
+  repeatWarning,
+  withCheckedOpenTimes,
+} from "./retry-coverage.ts";
 import {
   backfillOfTime,
   isBroken,
@@ -102,6 +108,7 @@ export function retryRequested(
   );
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
+  if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
@@ -131,7 +138,7 @@ export function retryRequested(
     now,
     tokenBefore(records, tick),
   );
-  if (row && !listed) refuseOtherPeriod(records, row, change.asked);
+  if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
   return { ...change, id, job, tick, text, notes };
 }
 

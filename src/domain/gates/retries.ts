@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
 import { choicesText } from "../history/doubt.ts";
+import { runsOfLines } from "../history/past-run.ts";
 import { isInDoubt, type WorkOfRun } from "../job/pod-end.ts";
 import type { Retry, Run } from "../ledger/ledger.ts";
 import {
@@ -13,6 +14,8 @@ import {
   tryOf,
 } from "../ledger/retries.ts";
 import { jobsToStop, manualJobName } from "../manual/manual.ts";
+import { coverage, mayBeDone } from "../periods/coverage.ts";
+import { spanOf } from "../periods/span.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -71,12 +74,26 @@ export function afterFailure(
   return { retry, note: `. Try ${tryOf(run.manual) + 1} follows at ${rfc3339(retry.at)}` };
 }
 
+/** Saturday 02:00 waits for its try. After an edit, a backfill of Saturday 04:00 does most of those hours. */
+function isOvertaken({ owner, ledger }: Facts, retry: Retry): boolean {
+  if (retry.previous === undefined) return false;
+  const lines = runsOfLines(ledger.past?.lines);
+  const past = lines.slice(lines.findLastIndex(({ tick }) => tick === retry.tick) + 1);
+  return past.length > 0 && coverage({ owner, past }, spanOf(retry)).some(mayBeDone);
+}
+
 /** A try that a person does not want any more goes at once, also during a suspension. */
-export function retryWanted({ retry, request, tick }: Candidate, { owner }: GateInput): Answer {
+export function retryWanted({ retry, request, tick }: Candidate, input: GateInput): Answer {
   if (retry === undefined || request === undefined) return OPEN;
+  const { owner } = input;
   const job = manualJobName(owner.metadata.name, request, tick);
   if (jobsToStop(owner).includes(job)) {
     return { is: "skip", reason: Reason.StopRequested, message: `a person stopped Job ${job}` };
+  }
+  if (isOvertaken(input, retry)) {
+    const message =
+      "a run of another time, or a person, may have done a part of its period meanwhile";
+    return { is: "skip", reason: Reason.RetryCancelled, message };
   }
   if (tryOf(request) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
   const message = "retry was removed, or its limit was lowered";

@@ -12,10 +12,9 @@ it("a billing team gets the runs that it asks for, and a proof that agrees with 
   expect(seeds, "see node test/simulation/main.ts --quarter --seed N").toEqual({});
 });
 
-/** A whole quarter costs as much as several shrunk plans. */
-const RARE = Object.entries(QUARTER_RARE).filter(
-  ([name]) => !IS_QUICK || !name.startsWith("whole quarter"),
-);
+/** The other plans would add their seconds to each run of `make test`. */
+const QUICK_PLANS = 8;
+const RARE = Object.entries(QUARTER_RARE).slice(0, IS_QUICK ? QUICK_PLANS : undefined);
 
 it.each(RARE)("also in a rare plan: %s", async (name, plan) => {
   expect(await faultsInPlans([[name, plan]])).toBe("");

@@ -3,6 +3,7 @@ import { parseTime } from "../../../base/text.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
 import { openAt } from "../../../domain/open-times/list.ts";
+import { endOfLastPeriod } from "../../../domain/open-times/missed.ts";
 import { outcomesOf } from "../../../domain/open-times/outcome.ts";
 import { shownRanges } from "../../../domain/open-times/status.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/periods/lines.ts";
@@ -76,6 +77,8 @@ function dueRows(
   const to = Math.min(Math.max(span.to, first ?? 0), dueUpTo(object, now));
   return listTimes(schedule, first, { to, most: MOST_ROWS }).map((tick) => ({
     tick,
+    // The written schedule may have times before it that the job has never had.
+    previous: tick === told ? endOfLastPeriod(ledger) : undefined,
     state: "Waiting",
     successes: 0,
   }));

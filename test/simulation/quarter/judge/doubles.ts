@@ -4,7 +4,7 @@ import { runsOf, type Books, type Command, type Run } from "../books/books.ts";
 import { entriesOf, isBooked, piecesOf, spanText, type Entry } from "../books/entries.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 
-const WARNING = /succeeded before|had succeeded|not known|may be repeated/;
+const WARNING = /succeeded before|not known|may be repeated|that work runs again/;
 const WARNING_OF_NEXT_RUN = /next scheduled run overlaps|repeated by a scheduled run/;
 
 const asksForRepeat = ({ argv }: Command): boolean =>
