@@ -273,7 +273,7 @@ describe("lockedcron", () => {
     const { code, out } = await command("backfill", "asked", "-n", "team", "--id=jan", ...range);
     expect([code, out]).toEqual([
       0,
-      "team/asked: backfill requested for the runs from 2026-01-01T00:00:00Z on (id jan)\nThe history has no success of these periods.\n",
+      "team/asked: backfill requested for the runs from 2026-01-01T00:00:00Z on (id jan)\nWhether 2 of these periods have been done is not known, so check your own data.\n",
     ]);
     await statusOf("asked", (s) => s.backfill?.cursor === "2026-01-02T00:00:00Z");
     // The status tells of a run when it is claimed, which is before its Job is there.

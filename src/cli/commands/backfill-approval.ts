@@ -48,11 +48,12 @@ function factsToApprove(
   const { object, past } = seen;
   const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
-  const mayRepeat =
-    repeats.succeeded + repeats.unknown + repeats.active + repeats.ofNextRun > 0 ||
+  const needsCheck =
+    repeats.succeeded + repeats.unknown + repeats.active + repeats.ofNextRun + repeats.cutsOpen >
+      0 ||
     repeats.mayBeginEarlier ||
     later.some((stage) => repeatNotes(stage).length > 0);
-  if (past !== undefined && !mayRepeat && runs <= LARGE_BACKFILL) return undefined;
+  if (past !== undefined && !needsCheck && runs <= LARGE_BACKFILL) return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
   return [
     `${objectKey(object)}: this runs ${timesText(repeats.periods, first, last)}.`,

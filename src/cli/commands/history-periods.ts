@@ -17,6 +17,7 @@ import {
   type PeriodEntry,
 } from "../../client/view/proof.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
+import { timesFrom } from "../../domain/after/graph.ts";
 import { isRepeatable, openAt } from "../../domain/open-times/list.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
@@ -99,9 +100,15 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   const left = rows.filter(
     (row) => !isAccountedFor(row) && row.state !== "Active" && row.state !== "Waiting",
   );
-  const all = left.some(isRetried)
-    ? [{ purpose: "retry all open times", verb: "retry", words: ["--all"] }]
-    : [];
+  const name = timesFrom(records.object.spec);
+  const missed = left.find((row) => isRetried(row) && row.state === "Missed");
+  const all: Action[] = [];
+  if (name !== undefined && missed !== undefined) {
+    const purpose = `retry a time that ${name} lacks too`;
+    all.push({ purpose, verb: "retry", name, tick: missed.tick, words: ["--downstream"] });
+  }
+  if (left.some(isRetried))
+    all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { tick, state } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;

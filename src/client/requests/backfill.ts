@@ -199,6 +199,8 @@ export function repeatText(repeats: Repeats): string {
     unknown > 0 && `Whether ${which} been done is not known, so check your own data.`,
     repeats.mayBeginEarlier &&
       "After a holiday, the first period begins earlier, and whether that part has been done is not known.",
+    repeats.cutsOpen > 0 &&
+      `It does only a part of ${repeats.cutsOpen === 1 ? "an open period" : `${repeats.cutsOpen} open periods`}, whose rest you then have to do by hand. A retry would do all of it.`,
     active > 0 &&
       `A run of ${some(active)} is active now, and may be repeated even if it succeeds.`,
     ofNextRun > 0 &&

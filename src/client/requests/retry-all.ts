@@ -1,5 +1,6 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import type { TimeRange } from "../../domain/history/past-run.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/manual/change.ts";
@@ -82,9 +83,12 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
         ...notes,
       ].join("\n"),
     };
+  const earlier = namesAfter(object.spec).join(", ");
   const text = [
     `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
     ...repeatWarning(records, periods),
+    earlier !== "" &&
+      `A time starts only if ${earlier} has succeeded for it. Otherwise retry it there, with --downstream.`,
     ...notes,
     waitsForTurn(object),
   ];
@@ -144,7 +148,7 @@ function leftOut(records: Records, selection: Selection, requested: number, now:
   return [
     rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
     doubts[0] &&
-      `Left out, because the work may be done: ${rangesText(object, doubts)}. ${next}${actionsText(object, choicesAt(doubts[0]))}`,
+      `Left out, because the work may be done: ${rangesText(object, doubts)}. ${next}${actionsText(object, choicesAt(doubts[0], row?.missing !== undefined))}`,
     unknown && unknownTimesText(object, unknown),
   ].filter((text) => typeof text === "string");
 }

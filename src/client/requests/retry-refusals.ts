@@ -111,7 +111,7 @@ export function refuseInDoubt(
   refuseRestored(records, open.first);
   const next = (row && missingText(object, row)) ?? "Check its results.";
   throw new Refusal(
-    `a run may have done the work of ${shownJobTime(object, open.first)}. ${next}${actionsText(object, choicesAt(open))}`,
+    `a run may have done the work of ${shownJobTime(object, open.first)}. ${next}${actionsText(object, choicesAt(open, row?.missing !== undefined))}`,
   );
 }
 

@@ -34,9 +34,21 @@ export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]):
     jobTime(object, Math.max(0, ...ranges.map(lastOf))),
   );
 
-/** For an open time whose work may be done. */
-export const choicesAt = ({ first: tick, job }: Pick<OpenRange, "first" | "job">): Action[] =>
-  choicesFor(job ?? "", false).map((action) => ({ ...action, job, tick }));
+/**
+ * For an open time whose work may be done. Without a Job that may have finished, other runs may have done a part of it.
+ * @param isPartlyDone that is certain, so a retry would do that part twice
+ */
+export function choicesAt(
+  { first: tick, job }: Pick<OpenRange, "first" | "job">,
+  isPartlyDone = false,
+): Action[] {
+  return choicesFor(job ?? "", false).flatMap((action) => {
+    if (action.verb !== "retry") return { ...action, job, tick };
+    if (isPartlyDone) return [];
+    const purpose = job === undefined ? "retry it, if none of its work is done" : action.purpose;
+    return { ...action, purpose, job, tick };
+  });
+}
 
 /**
  * For the open times that a retry has missed again because of a job before this one. That job has given the time up, or may be unable

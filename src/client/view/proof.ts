@@ -132,12 +132,14 @@ export function periodsSummary(
       ? "Each is done once or closed"
       : `${left} ${left === 1 ? "is" : "are"} neither done once nor closed`;
   const periods = merged(rows.filter(({ previous }) => previous !== undefined).map(spanOf));
+  const repeated = merged(rows.flatMap((row) => row.repeated ?? []));
   const restarted = rows
     .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
     .map(({ line }) => `${line?.job} (${line?.podFailures})`);
   const lines = [
     `${rows.length} ${rows.length === 1 ? "period" : "periods"}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
+    repeated.length > 0 && `Done more than once: ${spansText(object, repeated)}.`,
     ...rows.flatMap((row) => missingText(object, row) ?? []).slice(0, MOST_NAMED),
     rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
       "A time that was skipped or dropped by an edit waits until the run that gets its period has succeeded.",

@@ -12,11 +12,12 @@ export const repeatsIn = ({ records, periods }: Stage): RepeatCounts =>
 
 /** Such as `2 succeeded before`. Empty if the new runs surely repeat nothing. */
 export function repeatNotes(stage: Stage): string[] {
-  const { succeeded, unknown, active } = repeatsIn(stage);
+  const { succeeded, unknown, active, cutsOpen } = repeatsIn(stage);
   return [
     succeeded > 0 && `${succeeded} succeeded before`,
     unknown > 0 && `success of ${unknown} not known`,
     stage.mayBeginEarlier === true && "start of the first period not known",
+    cutsOpen > 0 && `leaves ${cutsOpen} open in part`,
     active > 0 && `${active} active, and may be repeated`,
     stage.ofNextRun > 0 && `${stage.ofNextRun} may be repeated by a scheduled run`,
   ].filter((note) => note !== false);

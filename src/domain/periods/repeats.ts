@@ -1,11 +1,12 @@
 /** What the coverage means for new runs of past periods. Pure. */
 import { passesPeriodOn } from "../history/past-run.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { isRepeatable, overlapping } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import { mayBeSkipped } from "../open-times/skips.ts";
 import { coverage, mayBeDone, type Piece } from "./coverage.ts";
 import type { PeriodRecords } from "./lines.ts";
-import { ALL_TIME, overlaps, spanOf, within } from "./span.ts";
+import { ALL_TIME, merged, overlaps, spanOf, within } from "./span.ts";
 
 /** The pieces of each period that is asked for. The records are read once. */
 export function piecesByPeriod(records: PeriodRecords): (period: RunPeriod) => Piece[] {
@@ -25,6 +26,8 @@ export interface RepeatCounts {
   unknown: number;
   /** They have a run that may still succeed. */
   active: number;
+  /** Open times of which the new runs do only a part, so that no retry can repair them any more. */
+  cutsOpen: number;
 }
 
 export function countRepeats(records: PeriodRecords, periods: readonly RunPeriod[]): RepeatCounts {
@@ -32,11 +35,19 @@ export function countRepeats(records: PeriodRecords, periods: readonly RunPeriod
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
   const isUnknown = ({ is }: Piece): boolean => is === "unknown" || is === "inDoubt";
   return {
+    cutsOpen: countCut(records, periods),
     succeeded: succeeded.length,
     partly: succeeded.filter((pieces) => !pieces.every(wasDone)).length,
     unknown: all.filter((pieces) => !pieces.some(wasDone) && pieces.some(isUnknown)).length,
     active: all.filter((pieces) => pieces.some(({ isAtWork }) => isAtWork)).length,
   };
+}
+
+function countCut({ ledger }: PeriodRecords, periods: readonly RunPeriod[]): number {
+  const open = ledger?.openTimes?.ranges?.filter(isRepeatable) ?? [];
+  const ends = merged(periods.map(spanOf)).flatMap(({ from, to }) => [from, to]);
+  const cut = ends.flatMap((end) => overlapping(open, { from: end, to: end }));
+  return new Set(cut.map(({ first }) => first)).size;
 }
 
 /** A request takes the place of a try of the same time. That of a skipped time waits for the try that has its period. */

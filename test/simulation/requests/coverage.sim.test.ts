@@ -75,13 +75,17 @@ describe("an open period of which other runs have done", () => {
 
   it.each([{}, DEFAULTS])("a part is in doubt, and says what it lacks, with %j", (spec) =>
     withFinerTimes(spec, async (w) => {
-      await backfill(w, 2, 3);
+      expect((await backfill(w, 2, 3)).includes("only a part of an open period")).toBe(
+        spec !== DEFAULTS,
+      );
       const lacks = `It lacks 2027-01-14T11:52:00Z to ${at(1)}, ${at(3)} to ${at(4)}.`;
       expect(await check(w, "load")).toMatchObject({
         code: 1,
         out: expect.stringContaining(lacks),
       });
-      expect((await w.run(`retry load --run ${at(4)}`)).error).toContain(lacks);
+      const { error } = await w.run(`retry load --run ${at(4)}`);
+      expect(error).toContain(lacks);
+      expect(error).not.toContain("--unfinished");
       await w.run("retry load --all --wait");
       await askAndWait(w, `confirm load --run ${at(4)}`);
       expect(w.times("load")).toEqual(["12:04", "12:02", "12:03"]);
@@ -165,6 +169,9 @@ describe("a follower that needs each time", () => {
         await w.wait(20);
         expect(await statesOf(w, "load")).toEqual(["Done", "LeftOut", "LeftOut", "Done"]);
         expect(await statesOf(w, "mail")).toEqual(["Done", "Missed", "Missed", "Done"]);
+        expect((await check(w, "mail")).error).toContain(
+          `retry load -n team --run ${at(2)} --downstream`,
+        );
         for (const minute of [3, 2])
           await askAndWait(w, `retry load --run ${at(minute)} --downstream`);
         for (const name of ["load", "mail", "file"]) {
@@ -273,4 +280,5 @@ it("the status names a period that was done twice, also if only the History has 
     await skipTo(w, "2027-01-14T12:13:01Z");
     await w.wait(20);
     expect(await w.ask("status load -o short")).toContain("1 period repeated");
+    expect((await check(w, "load")).out).toContain(`Done more than once: ${at(0)} to ${at(1)}.`);
   }));

@@ -19,6 +19,8 @@ export interface PeriodRow extends RunPeriod {
   line?: PastRun | undefined;
   /** What its period lacks, if other runs have done a part of it. */
   missing?: TimeSpan[] | undefined;
+  /** The parts of its period that were done more than once. */
+  repeated?: TimeSpan[] | undefined;
 }
 
 /** One more than a report may have, so that a cut shows. */

@@ -1,5 +1,6 @@
 /** The state of a row follows from what has become of its whole period, and not only from its own runs. */
 import { Reason } from "../../../api/reasons.ts";
+import { orNone, present } from "../../../base/present.ts";
 import { hasStarted, passesPeriodOn } from "../../../domain/history/past-run.ts";
 import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
@@ -61,7 +62,8 @@ export function withCoverage(
     const missing = isPartlyDone
       ? merged(parts.filter((piece) => !wasDone(piece) && !isClosed(piece)))
       : [];
-    return { ...row, state, ...(missing.length > 0 && { missing }) };
+    const repeated = merged(parts.filter(({ is }) => is === "doneAgain"));
+    return { ...row, state, ...present({ missing: orNone(missing), repeated: orNone(repeated) }) };
   });
 }
 
