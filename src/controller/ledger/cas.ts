@@ -36,7 +36,7 @@ export async function writeLedger<S extends StepInput>(
   const stop = stopIn(before, wanted);
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
-  // Without the History, a time stays open or in doubt. The end of a run must not wait for it.
+  // A run has to end also if the History cannot be read. A time then stays open or in doubt.
   const past = needsOlderLines(before, named)
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;

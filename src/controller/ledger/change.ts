@@ -266,11 +266,7 @@ export async function resume(
   return startFromNow(context, input, known, end);
 }
 
-export const recordMiss: Step<"miss", Writes | "jobs" | "relations"> = async (
-  context,
-  input,
-  missed,
-) => {
+export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, missed) => {
   const { behind } = missed;
   // A miss is final, and the watch may be seconds behind, as after a restart of the API server.
   const live = behind && (await context.jobs.read(behind.namespace, behind.name));

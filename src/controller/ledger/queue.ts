@@ -18,7 +18,7 @@ import { commit, writeLedger } from "./cas.ts";
 import { isUpstreamNewer, liveOwner } from "./change.ts";
 import { personOf } from "./persons.ts";
 
-type Queue = Writes | "relations" | "owners";
+type Queue = Writes | "owners";
 
 /** With the lines of the History. */
 export const readPast = async (

@@ -42,7 +42,7 @@ export async function passRequest(
 
 /** The last check before a time of a request gets its Job or is missed. @returns undefined if it still needs a run */
 export async function passIfNeedless(
-  context: Needs<Writes | "relations">,
+  context: Needs<Writes>,
   input: StepInput,
   manual: Manual,
   tick: number,
@@ -67,7 +67,7 @@ export const dropRequest: Step<"dropRequest", Writes> = async (
 };
 
 /** A gate has skipped a try, or one time of a backfill. */
-export const skipRun: Step<"skipRun", Writes | "relations"> = async (
+export const skipRun: Step<"skipRun", Writes> = async (
   context,
   input,
   { request, tick, upstream, reason, message },

@@ -1,7 +1,7 @@
 /** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { OpenState } from "../../api/status.ts";
-import { orNone, present } from "../../base/present.ts";
+import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { mayHaveFinished } from "../history/doubt.ts";
 import {
@@ -12,8 +12,8 @@ import {
   runsOfLines,
   type PastRun,
 } from "../history/past-run.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
-import { isOfTrigger, isSameWork } from "../ledger/retries.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
 import { manualKindOf } from "../manual/manual.ts";
 import { coverage, isClosed } from "../periods/coverage.ts";
 import type { PeriodRecords } from "../periods/lines.ts";
@@ -29,13 +29,13 @@ import {
   opened,
   overlapping,
   spanOfRange,
-  withList,
   withoutSpan,
   withUnknown,
   type OpenTimes,
 } from "./list.ts";
 import { periodsOfLine, withTimesNotInherited, type TimesFacts } from "./missed.ts";
 import { isOpenState, stateOfLine } from "./outcome.ts";
+import { withoutPastSkips, withRestOfSkipped } from "./passed-on.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
 
 export interface WriteFacts extends TimesFacts {
@@ -85,7 +85,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, { owner, past }), list);
   }
-  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
+  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, owner) });
   return ledger.turn === undefined
     ? next
     : withChangeNoted(withClaimsNoted(next, before), before, now);
@@ -189,38 +189,4 @@ function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
   const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
   const rest = isWhole ? closed(list, line.tick) : list;
   return doubted(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
-}
-
-/**
- * A month is skipped, the job becomes weekly, and a backfill of the skipped time does the last week. The next run then begins after
- * that week, so the rest of the month is open.
- */
-function withRestOfSkipped(list: OpenTimes, { runs }: Ledger, facts: WriteFacts): OpenTimes {
-  const { passedOn, since } = list;
-  const { owner } = facts;
-  if (passedOn === undefined || since === undefined || owner === undefined) return list;
-  const end = runs.find((run) => run.jobUID !== undefined && isSameWork(run, passedOn))?.previous;
-  if (end === undefined || end <= passedOn.previous) return list;
-  const rest = { tick: end, previous: passedOn.previous };
-  const records = { owner, past: olderLines(facts) };
-  return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
-}
-
-function withoutPastSkips(ledger: Ledger): Ledger {
-  const { skips, passedOn } = ledger.openTimes ?? {};
-  if ((skips ?? passedOn) === undefined) return ledger;
-  return withList(ledger, {
-    skips: skips && orNone(skips.filter(({ tick }) => tick > ledger.lastTick)),
-    passedOn: ledger.runs.reduce(withoutPeriodOf, passedOn),
-  });
-}
-
-/** A backfill of a skipped time takes its period back from the next run. */
-function withoutPeriodOf(passedOn: OpenTimes["passedOn"], run: Run): OpenTimes["passedOn"] {
-  if (passedOn === undefined || run.jobUID === undefined || run.tick > passedOn.tick)
-    return passedOn;
-  if (isSameWork(run, passedOn)) return undefined;
-  const hasItsBeginning =
-    (run.previous ?? Infinity) <= passedOn.previous && passedOn.previous < run.tick;
-  return hasItsBeginning ? { ...passedOn, previous: run.tick } : passedOn;
 }

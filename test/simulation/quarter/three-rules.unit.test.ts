@@ -119,13 +119,11 @@ describe("a second booking", () => {
     expect(verdict()).toEqual(["the schedule books an instant twice"]);
   });
 
-  it("by a retry may finish a failed backfill, once", () => {
+  it("by a plain retry is wrong, also after a failed backfill", () => {
     const { repeat, type, run, verdict } = bookedDay();
     type(`${BACKFILL} --id b`, 20, { output: WARNING });
     run("load", 21, { id: "b", outcome: "failed" });
     repeat(RETRY, 30, WARNING);
-    expect(verdict()).toEqual([]);
-    repeat(RETRY, 40, WARNING);
     expect(verdict()).toEqual(["a retry books an instant twice"]);
   });
 });
