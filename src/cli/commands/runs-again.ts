@@ -149,7 +149,9 @@ function planText(stages: readonly Stage[], now: number): string {
         `local time ${ends.map((time) => jobTime(object, time)).join(" to ")}`,
     ];
     const note =
-      times.length === 0 ? "no past time depends on these" : notes.filter(Boolean).join("; ");
+      times.length === 0 && !stage.mayHaveMore
+        ? "no past time depends on these"
+        : notes.filter(Boolean).join("; ");
     return [
       nameOf(stage),
       String(times.length),

@@ -20,6 +20,7 @@ import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo } from "../view/moved.ts";
 import { periodRecordsOf } from "../view/periods/row.ts";
 import { outcomeText } from "../view/requests.ts";
+import { hasCalendar } from "../view/runs.ts";
 import { repeatsOf } from "./backfill.ts";
 import { MANY_TIMES, refuseStuck, scheduleOf } from "./manual-runs.ts";
 import { refuseFull } from "./queue.ts";
@@ -31,6 +32,8 @@ export interface Stage extends FollowerPart {
   ofNextRun: number;
   /** As in `Repeats`. */
   mayBeginEarlier?: boolean;
+  /** After a holiday, a result stays the latest one for longer. Only the operator knows holidays, so it may choose further times. */
+  mayHaveMore?: boolean;
 }
 
 export interface Pipeline {
@@ -91,6 +94,11 @@ export async function planStages(
       ...part,
       records,
       ofNextRun: countOfNextRun(records, origin, part),
+      mayHaveMore: earlier.some(
+        ({ job, periods, mayHaveMore }) =>
+          mayHaveMore === true ||
+          (!job.hasSameTimes && periods.length > 0 && hasCalendar((job.origin ?? job).owner)),
+      ),
       mayBeginEarlier: earlier.some((one) => one.job.hasSameTimes && one.mayBeginEarlier),
     });
   }

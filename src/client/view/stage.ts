@@ -18,6 +18,7 @@ export function repeatNotes(stage: Stage): string[] {
     unknown > 0 && `success of ${unknown} not known`,
     stage.mayBeginEarlier === true && "start of the first period not known",
     cutsOpen > 0 && `leaves ${cutsOpen} open in part`,
+    stage.mayHaveMore === true && "after a holiday, further times may be repeated",
     active > 0 && `${active} active, and may be repeated`,
     stage.ofNextRun > 0 && `${stage.ofNextRun} may be repeated by a scheduled run`,
   ].filter((note) => note !== false);
