@@ -153,6 +153,9 @@ export function repeatsOf(
   const skipped = new Set(past.filter(passesPeriodOn).map(({ tick }) => tick));
   const backlog = backlogOf(ledger, written);
   const next = backlog.schedule.next(backlog.from);
+  // The schedule leaves a time that waits to the backfill. A new time between two such times lies in the period of the later one.
+  const isWaiting = (tick: number): boolean =>
+    tick > backlog.from && backlog.schedule.lastFire(backlog.from, tick) === tick;
   const nextBegin = (next === null ? undefined : previousTime(facts, next)) ?? Infinity;
   return {
     ...countRepeats(facts, periods),
@@ -165,7 +168,7 @@ export function repeatsOf(
     begin,
     last: periods.at(-1)?.tick ?? asked.to,
     periods: periods.length,
-    ofNextRun: times.filter((tick) => nextBegin < tick && tick < (next ?? 0) && !skipped.has(tick))
+    ofNextRun: times.filter((tick) => nextBegin < tick && !isWaiting(tick) && !skipped.has(tick))
       .length,
   };
 }
