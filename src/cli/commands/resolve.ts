@@ -1,10 +1,10 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
 import { randomUUID } from "node:crypto";
-import { awaitsResolution, type Word } from "../../client/requests/close.ts";
+import { awaitsResolution, type Word, type WordChange } from "../../client/requests/close.ts";
 import { pastTimes, runNamed } from "../../client/time/run.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { toListPeriods } from "../../client/view/periods.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
@@ -43,13 +43,12 @@ export function wordProblems(call: Call, now: number): Mistake[] {
 /**
  * A run may be faster than the request, so the result is printed only after the operator's answer.
  * @param timesOf those that a day may name
- * @param changeOf has no body once the records have what the person wants
  */
 export async function recordWord(
   cluster: Cluster,
   { operands: [name = ""], values }: Call,
   io: Io,
-  changeOf: (records: Records, word: Word, now: number) => Change,
+  changeOf: (records: Records, word: Word, now: number) => WordChange,
   timesOf = pastTimes,
 ): Promise<ExitCode> {
   const now = io.now();
@@ -62,12 +61,17 @@ export async function recordWord(
   };
   const read = (): Promise<Records> =>
     recordsOf({ ...cluster, name }, "The command finds the time in the history");
-  const { object, text, body } = await writeDecided(cluster.client, io, read, (records) => {
-    word.run &&= runNamed(records, word.run, now, timesOf(records, now));
-    return changeOf(records, word, now);
-  });
+  const { object, text, body, isRecorded } = await writeDecided(
+    cluster.client,
+    io,
+    read,
+    (records) => {
+      word.run &&= runNamed(records, word.run, now, timesOf(records, now));
+      return changeOf(records, word, now);
+    },
+  );
   const isUnheard = await warnIfUnheard(cluster, [object], io, awaitsResolution);
-  if (body && !isUnheard && changeOf(await read(), word, now).body)
+  if (isRecorded && !isUnheard && !isRecorded(await read()))
     throw new Refusal(
       `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
     );

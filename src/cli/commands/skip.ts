@@ -1,10 +1,9 @@
 /** `lockedcron skip`: leaves out a coming run, or gives up past times. */
 import { rfc3339 } from "../../base/text.ts";
-import type { Word } from "../../client/requests/close.ts";
+import type { Word, WordChange } from "../../client/requests/close.ts";
 import { comingTime, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
 import { pastAndComingTimes } from "../../client/time/run.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
-import type { Change } from "../../domain/manual/change.ts";
 import { withCluster } from "../cluster/cluster.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
@@ -46,7 +45,7 @@ ${TIME_DETAILS}`,
   run: withCluster((cluster, call, io) => {
     const changeOf = call.switches.has("undo") ? unskipRequested : skipRequested;
     let next: string | undefined;
-    const withRun = (records: Records, word: Word, now: number): Change => {
+    const withRun = (records: Records, word: Word, now: number): WordChange => {
       if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
       return changeOf(records, { ...word, run: next ?? word.run }, now);
     };

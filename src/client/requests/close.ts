@@ -1,5 +1,4 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
@@ -15,15 +14,20 @@ import {
   type Resolution,
 } from "../../domain/manual/queued-request.ts";
 import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/open-times/list.ts";
-import { closableIn, isUndecided } from "../../domain/open-times/resolve.ts";
+import { closableIn, closableUnknown, isUndecided } from "../../domain/open-times/resolve.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import { movedInNote } from "../time/run.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
-import { isAccountedFor, periodRowAt, timeNamed, toListPeriods } from "../view/periods.ts";
-import { isLeftToLaterRun } from "../view/periods/row.ts";
+import {
+  belongsToNextRun,
+  outcomeIn,
+  periodRowAt,
+  timeNamed,
+  toListPeriods,
+} from "../view/periods.ts";
 import { knownLedger, lacksQueue } from "../view/requests.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
@@ -33,6 +37,11 @@ export interface Word extends SpanTexts {
   /** The name of a Job, or a scheduled time. */
   run?: string | undefined;
   note?: string | undefined;
+}
+
+export interface WordChange extends Change {
+  /** Whether the records after the operator's answer have the word. Absent if the write alone settles it. */
+  isRecorded?: (after: Records) => boolean;
 }
 
 /** @throws Refusal if the operator would not read it */
@@ -64,20 +73,23 @@ const TEXTS: Readonly<Record<Closing, (times: string) => string>> = {
 };
 
 /** @throws Refusal if a run has done the work, or may still do it */
-export function closeRequested(records: Records, action: Closing, word: Word, now: number): Change {
+export function closeRequested(
+  records: Records,
+  action: Closing,
+  word: Word,
+  now: number,
+): WordChange {
   if (word.run === undefined) return spanClosed(records, action, word, now);
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run);
   const row = periodRowAt(records, tick, now);
   const { state, line, previous } = row;
   const time = jobTime(object, tick);
-  const awaitsLaterRun = state === "Waiting" && isLeftToLaterRun(row);
-  if (awaitsLaterRun && action === "GiveUp" && line && passesPeriodOn(line))
+  const wanted = action === "Confirm" ? "Confirmed" : "Skipped";
+  if (state === "Waiting" && action === "GiveUp" && line && passesPeriodOn(line))
     return { text: `the time ${time} is skipped already${byText(line.requested)}` };
-  if (state === (action === "Confirm" ? "Confirmed" : "Skipped"))
+  if (state === wanted)
     return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
-  if (state === "Repeated" && action === "GiveUp" && line?.reason === Reason.GivenUp)
-    return { text: `the time ${time} is given up already${byText(line.requested)}` };
   if (state === "Active") throw new Refusal(activeText(object, tick));
   if (isUndecided(ledger, tick))
     throw new Refusal(
@@ -87,7 +99,7 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
     throw new Refusal(
       `the run of ${time} has succeeded${line?.job ? `, as Job ${line.job}` : " under another time"}, so it is not open. ${toListPeriods(object)}`,
     );
-  if (awaitsLaterRun || (isLeftToLaterRun(row) && isAccountedFor(row)))
+  if (belongsToNextRun(row))
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
@@ -101,6 +113,10 @@ export function closeRequested(records: Records, action: Closing, word: Word, no
   return {
     text: TEXTS[action](`the time ${time}`) + period + early,
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
+    isRecorded(after) {
+      const outcome = outcomeIn(after, tick);
+      return outcome?.state === wanted && (outcome.line.token ?? 0) > ledger.token;
+    },
   };
 }
 
@@ -119,8 +135,8 @@ export const byText = ({ unverifiedUser: user, note }: Requested = {}): string =
 export const activeText = (object: LockedCronJob, tick: number): string =>
   `the run of ${jobTime(object, tick)} is active. Wait for its result, or end it first: ${commandFor(object.metadata, "stop", "--run", jobTime(object, tick), "--wait")}`;
 
-function spanClosed(records: Records, action: Closing, word: Word, now: number): Change {
-  const { unknown, ranges: all } = requireList(records);
+function spanClosed(records: Records, action: Closing, word: Word, now: number): WordChange {
+  const { ranges: all } = requireList(records);
   const { object } = records;
   const { from, to } = spanIn(object, word, now);
   const ranges = closableIn(records.ledger, from, to);
@@ -137,7 +153,8 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
     .map((note) => (note ? `\n${note}` : ""))
     .join("");
   const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
-  if (unknown && from <= unknown.first && unknown.last <= to) spans.push(unknown);
+  const unknown = closableUnknown(records.ledger, from, to);
+  if (unknown) spans.push(unknown);
   if (spans.length === 0) return { text: `this span has no open time to close${rest}` };
   // The request must not close a later time, which fails while it waits.
   const seen = {
@@ -157,6 +174,9 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   return {
     text: TEXTS[action](times) + doubt + rest,
     body: resolutionBody(records, word, { action, ...seen }, now),
+    isRecorded: ({ ledger }) =>
+      closableIn(ledger, seen.from, seen.to).length === 0 &&
+      !closableUnknown(ledger, seen.from, seen.to),
   };
 }
 

@@ -4,7 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
@@ -14,7 +14,7 @@ import { lacksQueue, openBackfills } from "../view/requests.ts";
 import { openRuns } from "../view/runs.ts";
 import { waitingTriggers } from "../view/waiting.ts";
 import { commandFor } from "../reader.ts";
-import { closeRequested, oneTime, resolutionBody, type Word } from "./close.ts";
+import { closeRequested, oneTime, resolutionBody, type Word, type WordChange } from "./close.ts";
 
 /** The operator reads no more of the longest names. */
 const MOST_CONFIRMED = 250;
@@ -23,7 +23,7 @@ const MOST_CONFIRMED = 250;
  * @param word default: the newest run that may have finished, also if it is confirmed already
  * @throws Refusal when the run has succeeded, or is being repeated
  */
-export function confirmRequested(records: Records, word: Word, now: number): Change {
+export function confirmRequested(records: Records, word: Word, now: number): WordChange {
   const { object, past, ledger } = records;
   const { run: wanted, from, note } = word;
   if (from !== undefined) return closeRequested(records, "Confirm", word, now);

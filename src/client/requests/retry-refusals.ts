@@ -17,8 +17,8 @@ import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
-import { isAccountedFor, toListPeriods } from "../view/periods.ts";
-import { isLeftToLaterRun, type PeriodRow } from "../view/periods/row.ts";
+import { belongsToNextRun, toListPeriods } from "../view/periods.ts";
+import type { PeriodRow } from "../view/periods/row.ts";
 import { missingText } from "../view/proof.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
@@ -121,7 +121,7 @@ export function refuseCovered(records: Records, row: PeriodRow, isChecked: boole
   const { tick, state } = row;
   const time = shownJobTime(object, tick);
   if (state === "InDoubt" && !isChecked) refuseInDoubt(records, { first: tick }, row);
-  if (isLeftToLaterRun(row) && (state === "Waiting" || isAccountedFor(row)))
+  if (belongsToNextRun(row))
     throw new Refusal(
       `${time} was skipped, so its period belongs to the next run. ${toListPeriods(object)}`,
     );

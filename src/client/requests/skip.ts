@@ -2,26 +2,25 @@
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/history/past-run.ts";
-import { backlogOf, hasTime } from "../../domain/ledger/backlog.ts";
-import { isResolved, wasDoneBefore } from "../../domain/ledger/requests-done.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { Refusal } from "../../domain/manual/change.ts";
 import { queuedResolutions } from "../../domain/manual/queued-request.ts";
 import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
-import { voidSkips } from "../../domain/open-times/skips.ts";
-import { asManual } from "../../domain/requests/request.ts";
+import { skipAt, voidSkips } from "../../domain/open-times/skips.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../view/moved.ts";
-import { periodRowAt, timeNamed } from "../view/periods.ts";
+import { outcomeIn, periodRowAt, timeNamed } from "../view/periods.ts";
 import { openBackfills } from "../view/requests.ts";
 import { hasHiddenTimes, writtenTimes } from "../view/runs.ts";
-import { byText, closeRequested, resolutionBody, type Word } from "./close.ts";
+import { byText, closeRequested, resolutionBody, type Word, type WordChange } from "./close.ts";
 import { scheduleOf } from "./manual-runs.ts";
 import { cancelCommand } from "./queue.ts";
 
 /** @throws Refusal if the time is none of the schedule, or has a run */
-export function skipRequested(records: Records, word: Word, now: number): Change {
+export function skipRequested(records: Records, word: Word, now: number): WordChange {
   const { object, ledger } = records;
   const tick = word.run === undefined ? undefined : timeNamed(records, word.run);
   if (tick === undefined || !isUndecided(ledger, tick))
@@ -29,7 +28,7 @@ export function skipRequested(records: Records, word: Word, now: number): Change
   const time = jobTime(object, tick);
   if (isPlanned(records, tick))
     return {
-      text: `the run of ${time} is skipped already${byText(ledger.openTimes?.skips?.find((one) => one.tick === tick)?.by)}`,
+      text: `the run of ${time} is skipped already${byText(skipAt(ledger, tick)?.by)}`,
     };
   refuseSkip(records, tick);
   const next = scheduleOf(object).next(tick);
@@ -46,28 +45,27 @@ export function skipRequested(records: Records, word: Word, now: number): Change
   return {
     text: text.filter(Boolean).join("\n"),
     body: resolutionBody(records, word, { action: "Skip", from: tick, to: tick }, now),
+    isRecorded: (after) =>
+      skipAt(after.ledger, tick) !== undefined || outcomeIn(after, tick)?.state === "Skipped",
   };
 }
 
 /** @throws Refusal if the time has passed */
-export function unskipRequested(records: Records, word: Word, now: number): Change {
+export function unskipRequested(records: Records, word: Word, now: number): WordChange {
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
   const time = jobTime(object, tick);
-  // The command asks again after the operator's answer. By then, nothing shows that the time of a void skip was one of the job.
-  if (wasDoneBefore(object, ledger, asManual(word)) && !hasTime(scheduleOf(object), tick))
-    return { text: `the run of ${time} is not skipped` };
+  const removal = (text: string): WordChange => ({
+    text,
+    body: resolutionBody(records, word, { action: "Unskip", from: tick, to: tick }, now),
+    isRecorded: (after) =>
+      skipAt(after.ledger, tick) === undefined &&
+      !isSkippedByPerson(outcomeIn(after, tick)?.line.reason),
+  });
   if (voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick))
-    return {
-      text: `the void skip of ${time} is removed`,
-      body: resolutionBody(records, word, { action: "Unskip", from: tick, to: tick }, now),
-    };
+    return removal(`the void skip of ${time} is removed`);
   if (isUndecided(ledger, tick)) {
-    if (isPlanned(records, tick))
-      return {
-        text: `the run of ${time} starts as scheduled`,
-        body: resolutionBody(records, word, { action: "Unskip", from: tick, to: tick }, now),
-      };
+    if (isPlanned(records, tick)) return removal(`the run of ${time} starts as scheduled`);
     refuseOtherTime(records, tick);
     return { text: `the run of ${time} is not skipped` };
   }
@@ -85,9 +83,7 @@ function isPlanned({ object, ledger }: Records, tick: number): boolean {
   const last = queuedResolutions(object).findLast(
     (one) => one.from === tick && !isResolved(object, ledger, one),
   );
-  return last
-    ? last.action === "Skip"
-    : ledger.openTimes?.skips?.some((one) => one.tick === tick) === true;
+  return last ? last.action === "Skip" : skipAt(ledger, tick) !== undefined;
 }
 
 function refuseOtherTime({ object, ledger }: Records, tick: number): void {

@@ -17,7 +17,13 @@ import { jobTime } from "../time/local.ts";
 import type { Records, Span } from "./may-have-run.ts";
 import { withGaps } from "./periods/gaps.ts";
 import { knownRows } from "./periods/recorded.ts";
-import { MOST_ROWS, periodRecordsOf, type PeriodRow, type PeriodState } from "./periods/row.ts";
+import {
+  isLeftToLaterRun,
+  MOST_ROWS,
+  periodRecordsOf,
+  type PeriodRow,
+  type PeriodState,
+} from "./periods/row.ts";
 import { withCoverage } from "./periods/states.ts";
 import { writtenTimes } from "./runs.ts";
 
@@ -26,6 +32,10 @@ export type { PeriodRow, PeriodState };
 /** Each instant of its period was done once, or has a person's word. */
 export const isAccountedFor = ({ state }: Pick<PeriodRow, "state">): boolean =>
   ["Done", "Confirmed", "Skipped", "PassedOn"].includes(state);
+
+/** The time was skipped or dropped, and a later run has done its period or is going to. */
+export const belongsToNextRun = (row: PeriodRow): boolean =>
+  isLeftToLaterRun(row) && (row.state === "Waiting" || isAccountedFor(row));
 
 export const outcomeIn = (
   { object: owner, ledger, past }: Records,

@@ -10,6 +10,7 @@ import {
   runsOfLines,
   type PastRun,
   type Requested,
+  type TimeRange,
 } from "../history/past-run.ts";
 import { ticksFrom, type Entry, type Ledger } from "../ledger/ledger.ts";
 import { digestOf, isResolved, withDone } from "../ledger/requests-done.ts";
@@ -54,6 +55,16 @@ export const closableIn = (ledger: Ledger, from: number, to: number): OpenRange[
     between(ledger.openTimes?.ranges, from, to),
   );
 
+/** The times that the list only counts can be closed only together. */
+export function closableUnknown(
+  { openTimes }: Ledger,
+  from: number,
+  to: number,
+): TimeRange | undefined {
+  const { unknown } = openTimes ?? {};
+  return unknown && from <= unknown.first && unknown.last <= to ? unknown : undefined;
+}
+
 export interface Resolved {
   ledger: Ledger;
   /** For an event. */
@@ -75,8 +86,7 @@ export function withResolution(before: Ledger, asked: Resolution, signature: Sig
   if (action === "Skip" || action === "Unskip")
     return withSkip(ledger, asked, signature.by, person);
   const verb = action === "Confirm" ? "confirmed" : "given up";
-  const { unknown } = before.openTimes ?? {};
-  const closesUnknown = unknown !== undefined && from <= unknown.first && unknown.last <= to;
+  const unknown = closableUnknown(before, from, to);
   const [range = unlistedTime(before, asked), ...rest] = closableIn(before, from, to);
   const said = (count: number, first: number, last: number): string =>
     `${person} has ${verb} ${timesText(count, rfc3339(first), rfc3339(last))}`;
@@ -84,7 +94,7 @@ export function withResolution(before: Ledger, asked: Resolution, signature: Sig
     const message = said(range.count, range.first, lastOf(range));
     const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
     return {
-      ledger: withClosed(rest.length > 0 || closesUnknown ? before : ledger, range, {
+      ledger: withClosed(rest.length > 0 || unknown ? before : ledger, range, {
         ...signature,
         reason,
         message,
@@ -92,7 +102,7 @@ export function withResolution(before: Ledger, asked: Resolution, signature: Sig
       message,
     };
   }
-  if (closesUnknown)
+  if (unknown)
     return {
       ledger: withList(ledger, { unknown: undefined }),
       message: said(unknown.count, unknown.first, unknown.last),

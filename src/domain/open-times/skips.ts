@@ -8,6 +8,9 @@ import type { Ledger } from "../ledger/ledger.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import type { PlannedSkip } from "./list.ts";
 
+export const skipAt = ({ openTimes }: Ledger, tick: number): PlannedSkip | undefined =>
+  openTimes?.skips?.find((skip) => skip.tick === tick);
+
 /**
  * A skip names an instant, so an edit of the hour or the zone can leave it without a run. It stays in the ledger until its time, and
  * counts again if the edit is taken back.

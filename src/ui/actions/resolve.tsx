@@ -76,12 +76,9 @@ export function Resolve({ object, kind, ticks, job }: Props) {
     const id = newId();
     return recording(client, object, (records) => {
       const times = job === undefined ? batchFlags(records.ledger, batch) : { run: job };
-      const { body } = request(
-        records,
-        { id, note: note.trim() || undefined, ...times },
-        now.peek(),
-      );
-      if (body === undefined) return { text: "nothing to do, because that is settled already." };
+      const change = request(records, { id, note: note.trim() || undefined, ...times }, now.peek());
+      if (change.body === undefined)
+        return { text: "nothing to do, because that is settled already." };
       // The same request gives up a time that has failed since the dialog was opened.
       if (kind === "Skip" && !batch.every((tick) => isUndecided(records.ledger, tick)))
         throw new Refusal(
@@ -89,7 +86,7 @@ export function Resolve({ object, kind, ticks, job }: Props) {
         );
       if (runsAtWork(records.ledger).some(({ tick }) => batch.includes(tick)))
         throw new Refusal("A run of these times is active now. Wait for its result, or stop it.");
-      return { body, text: `${done} ${job ?? batchText(object, batch)}.` };
+      return { ...change, text: `${done} ${job ?? batchText(object, batch)}.` };
     });
   };
   return (
