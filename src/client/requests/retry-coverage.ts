@@ -4,17 +4,17 @@ import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { isCompleteAt, spanOfRange } from "../../domain/open-times/list.ts";
 import { isOpenState, stateOfLine } from "../../domain/open-times/outcome.ts";
-import { coverage, isClosed, type Piece } from "../../domain/periods/coverage.ts";
+import { isClosed, type Piece } from "../../domain/periods/coverage.ts";
 import { withCheckedList } from "../../domain/periods/open-times.ts";
-import { countRepeats, wasDone } from "../../domain/periods/repeats.ts";
-import { merged, spanOf, without } from "../../domain/periods/span.ts";
+import { countDone, wasDone } from "../../domain/periods/repeats.ts";
+import { merged, spanOf, within, without } from "../../domain/periods/span.ts";
 import { periodsOfAsked } from "../../domain/requests/accept.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { actionsText } from "../view/actions.ts";
 import type { Records, Span } from "../view/may-have-run.ts";
 import { toListPeriods } from "../view/periods.ts";
 import { recordsFrom } from "../view/periods/gaps.ts";
-import { periodRecordsOf } from "../view/periods/row.ts";
+import { coverageOf } from "../view/periods/row.ts";
 import { spansText } from "../view/proof.ts";
 import { hasHiddenTimes } from "../view/runs.ts";
 import { scheduleOf } from "./manual-runs.ts";
@@ -56,7 +56,7 @@ export function refuseWrongPeriod(
   const isExact = !hasHiddenTimes(object) || period.tick <= ledger.anchor;
   if (isExact && row?.previous !== undefined && row.previous !== period.previous)
     refuseLostPeriod(records, row);
-  if (isChecked || !coverage(facts, spanOf(period)).some(wasDone)) return;
+  if (isChecked || !within(coverageOf(records), spanOf(period)).some(wasDone)) return;
   throw new Refusal(
     `other runs or a person have done work of the period from ${spansText(object, [spanOf(period)])}, so a retry would do it twice. ${toListPeriods(object)}`,
   );
@@ -64,7 +64,7 @@ export function refuseWrongPeriod(
 
 /** Only `--unfinished` and the retry of an outdated time get this far with such a period. */
 export function repeatWarning(records: Records, periods: readonly RunPeriod[]): string[] {
-  const { succeeded, partly, unknown } = countRepeats(periodRecordsOf(records), periods);
+  const { succeeded, partly, unknown } = countDone(coverageOf(records), periods);
   const some = (count: number): string =>
     periods.length === 1 ? "this period" : `${count} of these periods`;
   return [
@@ -88,7 +88,7 @@ export function notKnownText(records: Records, span: Span): string | undefined {
     !isClosed(piece) &&
     !isCompleteAt(list, piece.line.tick);
   const listed = (list?.ranges ?? []).map(spanOfRange);
-  const pieces = coverage(periodRecordsOf(records), { from: -Infinity, to: span.to })
+  const pieces = within(coverageOf(records), { from: -Infinity, to: span.to })
     .filter((piece) => piece.to >= first && (piece.is === "unknown" || isOlderThanList(piece)))
     .map(({ from, to }) => ({ from: from > -Infinity ? from : first, to }));
   const spans = merged(pieces).flatMap((one) => without(one, listed));

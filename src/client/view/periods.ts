@@ -8,8 +8,6 @@ import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_LISTED_TIMES } from "../../domain/open-times/list.ts";
 import { linesOfTimes, outcomeAt, type TimeOutcome } from "../../domain/open-times/outcome.ts";
-import { coverage } from "../../domain/periods/coverage.ts";
-import { ALL_TIME } from "../../domain/periods/span.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import { commandFor } from "../reader.ts";
@@ -18,9 +16,9 @@ import type { Records, Span } from "./may-have-run.ts";
 import { withGaps } from "./periods/gaps.ts";
 import { knownRows } from "./periods/recorded.ts";
 import {
+  coverageOf,
   isLeftToLaterRun,
   MOST_ROWS,
-  periodRecordsOf,
   type PeriodRow,
   type PeriodState,
 } from "./periods/row.ts";
@@ -48,7 +46,7 @@ export const outcomeIn = (
  * @throws Refusal if it has too many times
  */
 export function periodRows(records: Records, span: Span, now: number): PeriodRow[] {
-  const pieces = coverage(periodRecordsOf(records), ALL_TIME);
+  const pieces = coverageOf(records);
   const all = withGaps(records, knownRows(records, span, now), pieces, span);
   const end = bisect(all, ({ tick }) => tick > span.to);
   const extra = Number(answersForSpan(records, all, end, span));

@@ -30,12 +30,23 @@ export interface RepeatCounts {
   cutsOpen: number;
 }
 
-export function countRepeats(records: PeriodRecords, periods: readonly RunPeriod[]): RepeatCounts {
-  const all = periods.map(piecesByPeriod(withoutHarmlessTries(records, periods)));
+export const countRepeats = (
+  records: PeriodRecords,
+  periods: readonly RunPeriod[],
+): RepeatCounts => ({
+  ...countDone(coverage(withoutHarmlessTries(records, periods), ALL_TIME), periods),
+  cutsOpen: countCut(records, periods),
+});
+
+/** @param covered the coverage of all time */
+export function countDone(
+  covered: readonly Piece[],
+  periods: readonly RunPeriod[],
+): Omit<RepeatCounts, "cutsOpen"> {
+  const all = periods.map((period) => within(covered, spanOf(period)));
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
   const isUnknown = ({ is }: Piece): boolean => is === "unknown" || is === "inDoubt";
   return {
-    cutsOpen: countCut(records, periods),
     succeeded: succeeded.length,
     partly: succeeded.filter((pieces) => !pieces.every(wasDone)).length,
     unknown: all.filter((pieces) => !pieces.some(wasDone) && pieces.some(isUnknown)).length,

@@ -4,8 +4,9 @@ import type { PastRun } from "../../../domain/history/past-run.ts";
 import type { RunPeriod } from "../../../domain/ledger/period-ranges.ts";
 import { MAX_LISTED_TIMES } from "../../../domain/open-times/list.ts";
 import type { OutcomeState } from "../../../domain/open-times/outcome.ts";
+import { coverage, type Piece } from "../../../domain/periods/coverage.ts";
 import type { PeriodRecords } from "../../../domain/periods/lines.ts";
-import type { TimeSpan } from "../../../domain/periods/span.ts";
+import { ALL_TIME, type TimeSpan } from "../../../domain/periods/span.ts";
 import type { Records } from "../may-have-run.ts";
 import { writtenTimes } from "../runs.ts";
 
@@ -38,3 +39,12 @@ export const periodRecordsOf = ({ object, ledger, past }: Records): PeriodRecord
   past,
   schedule: writtenTimes(object),
 });
+
+const coverages = new WeakMap<Records, readonly Piece[]>();
+
+/** The coverage of all time. The rows, refusals and warnings of one command share it. */
+export function coverageOf(records: Records): readonly Piece[] {
+  const pieces = coverages.get(records) ?? coverage(periodRecordsOf(records), ALL_TIME);
+  coverages.set(records, pieces);
+  return pieces;
+}
