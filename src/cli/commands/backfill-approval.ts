@@ -1,18 +1,13 @@
 /** The question of `backfill` on a terminal. */
 import { commandFor } from "../../client/reader.ts";
-import {
-  LARGE_BACKFILL,
-  repeatsOf,
-  repeatText,
-  WITHOUT_HISTORY,
-} from "../../client/requests/backfill.ts";
+import { LARGE_BACKFILL, WITHOUT_HISTORY } from "../../client/requests/backfill.ts";
+import type { BackfillRepeats } from "../../client/requests/repeats.ts";
 import { jobTime } from "../../client/time/local.ts";
-import { knownLedger } from "../../client/view/requests.ts";
+import { repeatText, repeatWarnings } from "../../client/view/repeats.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
 import type { Readable } from "../../client/records.ts";
 import { nameOf, repeatNotes } from "../../client/view/stage.ts";
-import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { objectKey } from "../../kube/resources.ts";
 import type { Io } from "../framework/command.ts";
@@ -23,15 +18,15 @@ import type { Io } from "../framework/command.ts";
  */
 export type Approval = (
   seen: Readable,
-  asked: QueuedBackfill,
+  repeats: BackfillRepeats,
   later: readonly Stage[],
 ) => Promise<void>;
 
 /** After a conflict of the write, it asks again only if the facts have changed. */
 export function createApproval(ask: NonNullable<Io["ask"]>): Approval {
   let approved: string | undefined;
-  return async (seen, asked, later) => {
-    const facts = factsToApprove(seen, asked, later);
+  return async (seen, repeats, later) => {
+    const facts = factsToApprove(seen, repeats, later);
     if (facts === undefined || facts === approved) return;
     if (!/^y(es)?$/i.test((await ask(`${facts}\nGo on? [y/N] `)).trim()))
       throw new Refusal("nothing is requested");
@@ -42,17 +37,13 @@ export function createApproval(ask: NonNullable<Io["ask"]>): Approval {
 /** undefined if the backfill is small, and surely repeats no success. */
 function factsToApprove(
   seen: Readable,
-  asked: QueuedBackfill,
+  repeats: BackfillRepeats,
   later: readonly Stage[],
 ): string | undefined {
   const { object, past } = seen;
-  const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, asked);
   const runs = later.reduce((sum, { periods }) => sum + periods.length, repeats.periods);
   const needsCheck =
-    repeats.succeeded + repeats.unknown + repeats.active + repeats.ofNextRun + repeats.cutsOpen >
-      0 ||
-    repeats.mayBeginEarlier ||
-    later.some((stage) => repeatNotes(stage).length > 0);
+    repeatWarnings(repeats).length > 0 || later.some((stage) => repeatNotes(stage).length > 0);
   if (past !== undefined && !needsCheck && runs <= LARGE_BACKFILL) return undefined;
   const [first, last] = [jobTime(object, repeats.first), jobTime(object, repeats.last)];
   return [

@@ -12,7 +12,6 @@ import { knownLedger, lacksQueue, openBackfills } from "../../client/view/reques
 import { hasCalendar, type Seen } from "../../client/view/runs.ts";
 import { cursorOf } from "../../domain/ledger/requests-done.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import type { QueuedBackfill } from "../../domain/manual/queued-request.ts";
 import { findRequest, type RunRequest } from "../../domain/requests/request.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/cluster.ts";
@@ -51,10 +50,7 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
 ): Promise<Result> {
   async function planned(seen: Read): Promise<Result & { stages: Stage[]; plan: string }> {
     const change = changeOf(seen);
-    const stages =
-      change.asked && needsPlan(call)
-        ? await readPlan(named, seen as Read & Records, change.asked)
-        : [];
+    const stages = needsPlan(call) ? await readPlan(named, seen as Read & Records, change) : [];
     return {
       ...change,
       stages,
@@ -70,7 +66,7 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
   }
   const done = await carryOut(named, io, read, async (seen) => {
     const change = await planned(seen);
-    if (change.asked) await approve?.(seen, change.asked, change.stages.slice(1));
+    if (change.repeats) await approve?.(seen, change.repeats, change.stages.slice(1));
     return change;
   });
   const { object, asked, plan } = done;
@@ -85,8 +81,9 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
 async function readPlan(
   named: Cluster & Named,
   first: Records,
-  asked: QueuedBackfill,
+  { asked, repeats }: RunsChange,
 ): Promise<Stage[]> {
+  if (asked === undefined) return [];
   const { client, namespace, now } = named;
   const needsOthers = asked.downstream ?? first.object.spec.after !== undefined;
   const items = needsOthers
@@ -95,7 +92,7 @@ async function readPlan(
   const objects = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
   return planStages(
     first,
-    asked,
+    { asked, repeats },
     { objects, recordsOf: (name) => recordsOf({ ...named, name }, FOR_PLAN) },
     now(),
   );

@@ -4,11 +4,8 @@ import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor } from "../../domain/after/upstream.ts";
 import { lineOf } from "../../domain/history/past-run.ts";
-import { hasTime } from "../../domain/ledger/backlog.ts";
-import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { endOfLastPeriod } from "../../domain/open-times/missed.ts";
 import { periodsOfAsked, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
 import { partOfFollower, type FollowerPart } from "../../domain/requests/downstream.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
@@ -21,19 +18,13 @@ import { dueUpTo } from "../view/moved.ts";
 import { periodRecordsOf } from "../view/periods/row.ts";
 import { outcomeText } from "../view/requests.ts";
 import { hasCalendar } from "../view/runs.ts";
-import { repeatsOf } from "./backfill.ts";
 import { MANY_TIMES, refuseStuck, scheduleOf } from "./manual-runs.ts";
 import { refuseFull } from "./queue.ts";
+import { comingRunsOfFollower, countOfNextRun, type RepeatRisks } from "./repeats.ts";
 
 /** What one job of the pipeline runs again. A calendar may take some periods away. */
-export interface Stage extends FollowerPart {
+export interface Stage extends FollowerPart, RepeatRisks {
   records: Records;
-  /** So many of its periods may be done again by a scheduled run that is still to come. */
-  ofNextRun: number;
-  /** As in `Repeats`. */
-  mayBeginEarlier?: boolean;
-  /** After a holiday, a result stays the latest one for longer. Only the operator knows holidays, so it may choose further times. */
-  mayHaveMore?: boolean;
 }
 
 export interface Pipeline {
@@ -48,7 +39,7 @@ export interface Pipeline {
  */
 export async function planStages(
   first: Records,
-  asked: AskedBackfill,
+  { asked, repeats }: { asked: AskedBackfill; repeats?: RepeatRisks | undefined },
   { objects, recordsOf }: Pipeline,
   now: number,
 ): Promise<Stage[]> {
@@ -73,7 +64,7 @@ export async function planStages(
     const { object, ledger, past } = read.get(name) ?? first;
     return resultsOf(object, ledger, timesOf(name), past.map(lineOf));
   }
-  const stages = new Map<string, Stage>([[root, firstStage(first, asked, timesOf(root))]]);
+  const stages = new Map<string, Stage>([[root, firstStage(first, asked, timesOf(root), repeats)]]);
   for (const name of names.slice(1)) {
     const records = read.get(name) ?? first;
     const { object, ledger } = records;
@@ -93,7 +84,10 @@ export async function planStages(
     stages.set(name, {
       ...part,
       records,
-      ofNextRun: countOfNextRun(records, origin, part),
+      ofNextRun: countOfNextRun(
+        comingRunsOfFollower(ledger, origin, part.periods),
+        part.periods.map(({ tick }) => tick),
+      ),
       mayHaveMore: earlier.some(
         ({ job, periods, mayHaveMore }) =>
           mayHaveMore === true ||
@@ -106,21 +100,12 @@ export async function planStages(
   return [...stages.values()];
 }
 
-/**
- * A follower has run up to Thursday. Its coming runs cover all since then, so they repeat a later period unless the schedule leaves
- * that very time to the request. It does not if only a backfill has the time, or if the time is skipped and the next run starts first.
- */
-function countOfNextRun({ ledger }: Records, origin: Results, { periods }: FollowerPart): number {
-  const end = endOfLastPeriod(ledger) ?? ledger.anchor;
-  const cured = origin.ledger && withDroppedTime(origin.ledger, periods).carried;
-  const isOwn = (tick: number): boolean =>
-    hasTime(origin.inherited, tick) || cured?.includes(tick) === true;
-  const isSkipped = (tick: number): boolean =>
-    ledger.openTimes?.skips?.some((skip) => skip.tick === tick) === true;
-  return periods.filter(({ tick }) => tick > end && (!isOwn(tick) || isSkipped(tick))).length;
-}
-
-function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule): Stage {
+function firstStage(
+  records: Records,
+  asked: AskedBackfill,
+  schedule: Schedule,
+  { ofNextRun = 0, mayBeginEarlier = false }: RepeatRisks = {},
+): Stage {
   const { object: owner, ledger, past } = records;
   const periods = periodsOfAsked({ owner, ledger, past, schedule }, asked, undefined, MANY_TIMES);
   const begin = periods[0]?.tick ?? Infinity;
@@ -135,8 +120,6 @@ function firstStage(records: Records, asked: AskedBackfill, schedule: Schedule):
       `@every counts from --from, so the runs would get other times than they had. Begin at a time of the history: --from ${jobTime(owner, real)}`,
     );
   }
-  const { ofNextRun = 0, mayBeginEarlier = false } =
-    asked.retry || asked.onlyOpen ? {} : repeatsOf(records, asked);
   return { records, periods, token: ledger.token, upstream: [], ofNextRun, mayBeginEarlier };
 }
 

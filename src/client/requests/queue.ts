@@ -32,12 +32,15 @@ import {
 } from "../view/requests.ts";
 import type { Seen } from "../view/runs.ts";
 import type { Annotations } from "./manual-runs.ts";
+import type { BackfillRepeats } from "./repeats.ts";
 
 export type WantedRuns = Omit<QueuedBackfill, "uid" | "schedule" | "token" | "upstream">;
 
 export interface RunsChange extends Change {
   /** Absent if it was asked for before. */
   asked?: QueuedBackfill;
+  /** Only a new backfill has them. */
+  repeats?: BackfillRepeats;
 }
 
 const rangeFields = ({ id, from, to, policy, recorded }: WantedRuns): object => ({
@@ -75,7 +78,7 @@ export function queueRequested(
   wanted: WantedRuns,
   now: number,
   token = seen.ledger?.token,
-): Required<Omit<RunsChange, "text">> {
+): Required<Pick<RunsChange, "asked" | "body">> {
   const { object } = seen;
   const { id, retry, downstream, onlyOpen, times, unfinished } = wanted;
   if (backfillOfFields({ ...rangeFields(wanted) }) === undefined)

@@ -1,15 +1,10 @@
 import { useEffect, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
-import {
-  backfillRequested,
-  backfillSpan,
-  repeatsOf,
-  repeatText,
-} from "../../client/requests/backfill.ts";
+import { backfillRequested, backfillSpan } from "../../client/requests/backfill.ts";
 import { MANY_TIMES, timesIn, type Times } from "../../client/requests/manual-runs.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import { knownLedger } from "../../client/view/requests.ts";
+import { repeatText } from "../../client/view/repeats.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check, TimeField, TimeHint } from "./fields.tsx";
@@ -55,9 +50,8 @@ export function Backfill({ object, ...given }: Props) {
   const changeOf = (seen: Readable) => {
     const span = backfillSpan(seen, { from, to }, openedAt, LABELS);
     const range = { ...span, to: Math.min(span.to, dueUpTo(seen.object, openedAt)) };
-    const { asked, ...change } = backfillRequested(seen, { id, ...range, policy }, now.peek());
-    const { past } = seen;
-    const repeats = asked && past && repeatsOf({ ...seen, ledger: knownLedger(seen), past }, asked);
+    const change = backfillRequested(seen, { id, ...range, policy }, now.peek());
+    const repeats = seen.past && change.repeats;
     // The history may have a time that the present schedule lacks.
     const times = timesIn(seen.object, range.from, range.to) ?? {
       first: range.from,

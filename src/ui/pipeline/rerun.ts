@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { fromFor } from "../../client/requests/manual-runs.ts";
 import { queueRequested, type RunsChange } from "../../client/requests/queue.ts";
+import { repeatsOf } from "../../client/requests/repeats.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { openRuns } from "../../client/view/runs.ts";
@@ -43,7 +44,7 @@ function changeOf(records: Records, { id, ticks, isRetry }: Wanted, now: number)
   // The plan checks the time. backfillRequested would refuse one that is inherited from a trigger.
   const range = { from: fromFor(records.object, tick), to: tick };
   const change = queueRequested(records, { id, ...range, policy: "Forbid", downstream: true }, now);
-  return { ...change, text: "backfill requested" };
+  return { ...change, repeats: repeatsOf(records, change.asked), text: "backfill requested" };
 }
 
 /** Reads everything anew, because the page of a phone may be hours behind. @throws Refusal */
@@ -57,9 +58,9 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     return readRecords(client, withReference(object));
   }
   const first = await recordsOf(name);
-  const { asked, ...change } = changeOf(first, wanted, now);
+  const { asked, repeats, ...change } = changeOf(first, wanted, now);
   if (asked === undefined) throw new Refusal(change.text);
-  const all = await planStages(first, asked, { objects, recordsOf }, now);
+  const all = await planStages(first, { asked, repeats }, { objects, recordsOf }, now);
   const stages = all.filter(({ periods }) => periods.length > 0);
   if (stages.length === 0) throw new Refusal(`${name} has no such scheduled time any more`);
   const obstacles: string[] = [];
