@@ -6,6 +6,7 @@ import { passesPeriodOn, type PastRun } from "../history/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { PlannedSkip } from "../open-times/list.ts";
+import { skipAt } from "../open-times/skips.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -34,12 +35,11 @@ export function beforeSkip(ledger: Ledger, due: Due, tick: number): number {
 
 /** The person whose skip, here or in a job with the same times, is the cause of a miss; undefined for another cause. */
 export function skipBehind(
-  { openTimes }: Ledger,
+  ledger: Ledger,
   { tick, reason, count }: { tick: number; reason: Reason; count: number },
   upstream: Upstreams | undefined,
 ): Pick<PastRun, "requested"> | undefined {
-  if (reason === Reason.SkipRequested)
-    return present({ requested: openTimes?.skips?.find((one) => one.tick === tick)?.by });
+  if (reason === Reason.SkipRequested) return present({ requested: skipAt(ledger, tick)?.by });
   if (reason !== Reason.UpstreamSkipped || count > 1 || upstream?.ok !== true) return undefined;
   const line = upstream.jobs
     .flatMap(({ hasSameTimes, lines }) => (hasSameTimes && lines.get(tick)) || [])

@@ -1,0 +1,45 @@
+/** `confirm` and `skip` report a success only if the operator has recorded what the person said. */
+import { expect, it } from "vitest";
+import { confirmRequested } from "../../src/client/requests/confirm.ts";
+import { skipRequested, unskipRequested } from "../../src/client/requests/skip.ts";
+import type { Records } from "../../src/client/view/may-have-run.ts";
+import { runsOfLines } from "../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Resolution } from "../../src/domain/manual/queued-request.ts";
+import { withResolution } from "../../src/domain/open-times/resolve.ts";
+import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";
+
+const NOW = NOON + 1_000;
+const recordsOf = (ledger: Ledger): Records => ({
+  object: {
+    ...aLockedCronJob({ concurrencyPolicy: "Queue" }),
+    status: { observedGeneration: 1, requests: [] },
+  },
+  ledger,
+  past: runsOfLines(ledger.past?.lines),
+});
+const BEFORE = recordsOf(
+  aLedger({
+    lastTick: NOON,
+    token: 1,
+    openTimes: {
+      since: 0,
+      lines: 0,
+      ranges: [{ first: NOON, ms: HOUR, count: 1, state: "Failed" }],
+      skips: [{ tick: NOON + 2 * HOUR, by: {} }],
+    },
+  }),
+);
+
+it.each([
+  ["a confirmation", confirmRequested, { run: at(NOON) }],
+  ["the confirmation of a span", confirmRequested, { from: at(NOON - HOUR), to: at(NOON) }],
+  ["giving a time up", skipRequested, { run: at(NOON) }],
+  ["a skip", skipRequested, { run: at(NOON + HOUR) }],
+  ["the undo of a skip", unskipRequested, { run: at(NOON + 2 * HOUR) }],
+])("%s counts as recorded only once the ledger has it", (_, request, times) => {
+  const { body, isRecorded } = request(BEFORE, { id: "a", ...times }, NOW);
+  const asked = JSON.parse(Object.values(body!.annotations)[0]!) as Resolution;
+  const { ledger } = withResolution(BEFORE.ledger, asked, { by: {}, now: NOW, replica: "a" });
+  expect([BEFORE, recordsOf(ledger)].map(isRecorded!)).toEqual([false, true]);
+});
