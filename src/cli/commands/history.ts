@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { jobTime, differsFromUtc, spanIn } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
 import { movedInNote } from "../../client/time/run.ts";
+import { csvText } from "../../client/view/csv.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
 import type { Kept } from "../../domain/history/object.ts";
 import { DAY_COLUMNS, MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
@@ -129,8 +130,7 @@ async function showRuns(
     : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line)))];
   const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run));
   if (values.output === "csv") {
-    const rows = [head, ...lines.map((line) => cellsOf(head, line))];
-    await io.out(rows.map((row) => `${row.join(",")}\n`).join(""));
+    await io.out(csvText([head, ...lines.map((line) => cellsOf(head, line))]));
   } else if (values.output === "json") {
     const objects = lines.map((line) => ({
       ...objectOf(head, line),
@@ -197,14 +197,12 @@ function beginningText(
 const dayOf = (line: string): number => Date.parse(line.split(",", 1)[0] ?? "");
 
 /** The line of a manual run has one more cell. Programs rely on the number of columns. */
-const cellsOf = (head: readonly string[], line: string): string[] => line.split(",", head.length);
+const cellsOf = (head: readonly string[], line: string): (string | number)[] =>
+  line.split(",", head.length).map((cell) => (/^-?\d+$/.test(cell) ? Number(cell) : cell));
 
-/** Without the empty cells. Numbers become numbers. */
+/** Without the empty cells. */
 function objectOf(head: readonly string[], line: string): object {
-  const cells = cellsOf(head, line).map((cell, i) => [
-    head[i],
-    /^-?\d+$/.test(cell) ? Number(cell) : cell,
-  ]);
+  const cells = cellsOf(head, line).map((cell, i) => [head[i], cell]);
   return Object.fromEntries(cells.filter(([, cell]) => cell !== ""));
 }
 

@@ -5,6 +5,7 @@ import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
 import { shownJobTime } from "../time/local.ts";
+import { csvText } from "./csv.ts";
 import type { Span } from "./may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "./moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./periods.ts";
@@ -76,16 +77,8 @@ export function periodEntry({
   });
 }
 
-/** RFC 4180. The apostrophe keeps a spreadsheet from reading a note or a name as a formula. */
-function csvCell(value: string | number | boolean = ""): string {
-  const text = String(value).replace(/^\s*[=+@-]/, "'$&");
-  return /[",;\t\r\n]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
-}
-
-export function periodsCsv(entries: readonly PeriodEntry[]): string {
-  const rows = entries.map((entry) => PERIOD_COLUMNS.map((name) => csvCell(entry[name])));
-  return [PERIOD_COLUMNS, ...rows].map((row) => `${row.join(",")}\n`).join("");
-}
+export const periodsCsv = (entries: readonly PeriodEntry[]): string =>
+  csvText([PERIOD_COLUMNS, ...entries.map((entry) => PERIOD_COLUMNS.map((name) => entry[name]))]);
 
 /** So many runs, rows or spans are named in one sentence. */
 const MOST_NAMED = 5;
