@@ -39,7 +39,7 @@ interface World {
   histories?: KubeObject[];
   ledgers?: object[];
   events?: object[];
-  log?: (source: string, response: ServerResponse) => void;
+  log?: (source: string, response: ServerResponse, tail: string | null) => void;
 }
 
 const run = (minutes: number, status: Job["status"] = ended("Complete")): Job => {
@@ -71,7 +71,8 @@ async function logs(world: World, ...argv: string[]) {
     const [plural = "", name, log] = pathname.replace(/^.*\/namespaces\/team\//, "").split("/");
     if (log !== undefined) {
       const source = `${name}/${searchParams.get("container")}`;
-      if (world.log !== undefined) return world.log(source, response);
+      if (world.log !== undefined)
+        return world.log(source, response, searchParams.get("tailLines"));
       return void response.end(`of ${source}\n`);
     }
     if (plural === "lockedcronjobs")
@@ -105,6 +106,7 @@ test.each([
   ["the newest run", [], "[pod/report-2-x/main] of report-2-x/main\n[pod/report-2-x/proxy] of"],
   ["the run before", ["--previous"], "of report-1-x/main\n"],
   ["the run of a Job", ["--run=report-1"], "of report-1-x/main\n"],
+  ["the run of a time of day", ["--run=12:01"], "of report-1-x/main\n"],
   ["the run of a time", ["--run=2026-01-01T12:01:00Z"], "of report-1-x/main\n"],
 ])("prints the log of %s", async (_, argv, says) => {
   const { code, out, error } = await logs(TWO, ...argv);
@@ -135,11 +137,26 @@ test("when the pods are gone, it says since when, and prints the recorded end", 
   expect(without.error).toContain("while keepFailedLogs is set");
   // The Job is still there.
   expect(without.error).not.toContain("failedJobsHistoryLimit");
-  const log = { job: "report-1", container: "main", text: "no disk" };
+  const log = { job: "report-1", container: "main", text: "start\nno disk" };
   const kept = { runs: [], days: [], logs: [log] };
   const history = await objectWith(kept, "team/report", "owner-1", undefined);
   const { code, out } = await logs({ ...failed, histories: [history] });
-  expect([code, out]).toEqual([0, "no disk\n"]);
+  expect([code, out]).toEqual([0, "start\nno disk\n"]);
+  for (const [tail, lines] of ["", "no disk\n", out, out].entries())
+    expect((await logs({ ...failed, histories: [history] }, `--tail=${tail}`)).out).toBe(lines);
+});
+
+test("--tail cuts each log, but not that of a container which starts during --follow", async () => {
+  const world: World = {
+    jobs: [run(1, {})],
+    pods: [aPod("report-1", ["first"])],
+    log(_, response, tail) {
+      Object.assign(world, { jobs: [run(1)], pods: [aPod("report-1", ["first", "second"])] });
+      response.end(`${tail ?? "all"}\n`);
+    },
+  };
+  expect((await logs(world, "--tail", "5", "--follow")).out).toMatch(/5\n.*second\] all\n$/);
+  expect((await logs(world, "--tail", "0")).out).toMatch(/first\] 0\n.*second\] 0\n$/);
 });
 
 test("a pod on a lost node does not hide the log of the next one", async () => {

@@ -183,6 +183,8 @@ describe("lockedcron next", () => {
     expect((await call(["next", "--help"])).out).toContain("--time-zone ZONE");
     expect((await call([])).code).toBe(2);
     expect((await call(["nxt"])).error).toContain('"nxt" is not a command');
+    expect((await call(["get", "lcj"])).error).toContain("Did you mean list?");
+    expect((await call(["describe", "report"])).error).toContain("Did you mean status?");
   });
 
   test("a prototype's name is no command", async () => {

@@ -1,6 +1,8 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { looksLikeTime, readTypedTime } from "../../src/client/time/read.ts";
+import { runNamed } from "../../src/client/time/run.ts";
+import { aLockedCronJob } from "../../tools/samples/objects.ts";
 import { call, lockedCronJob } from "../../tools/lab/call.ts";
 
 /** It is 1 January in Berlin already. */
@@ -68,6 +70,19 @@ it.each([
   expect(looksLikeTime(text)).toBe(true);
   expect(() => read(text)).toThrow(`--from: "${text}" `);
   expect(() => read(text)).toThrow(advice);
+});
+
+it.each([
+  ["16:28", "2026-10-20T14:28:20Z", "2026-10-20T16:28:00+02:00"],
+  ["23:59", "2026-10-20T22:01:00Z", "2026-10-20T23:59:00+02:00"],
+  ["02:30", "2026-10-25T08:00:00Z", /several.*02:30:00\+02:00.*02:30:00\+01:00/s],
+  ["02:30", "2027-03-28T08:00:00Z", /no run within 24 hours/],
+])("of a run in each minute, --run %s at %s gives %s", (text, time, result) => {
+  const [object, at] = [aLockedCronJob({ timeZone: "Europe/Berlin" }), Date.parse(time)];
+  const named = () =>
+    runNamed({ object }, text, at, ({ from }) => (from <= at ? [{ tick: from }] : []));
+  if (typeof result === "string") expect(named()).toBe(result);
+  else expect(named).toThrow(result);
 });
 
 it("no day is read in UTC because the job's zone is not known", () => {

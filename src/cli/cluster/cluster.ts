@@ -4,7 +4,6 @@ import type { Scopes } from "../../api/names.ts";
 import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
-import { messageOf } from "../../base/text.ts";
 import type { KubeClient, KubeObject, ResourceType, Selection } from "../../kube/index.ts";
 import { createSkewMeter } from "../../kube/transport/clock-skew.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -17,6 +16,7 @@ import {
   type Io,
   isMissingObject,
 } from "../framework/command.ts";
+import { missingText } from "./missing.ts";
 
 export const { lockedCronJobs, ledgers, mutexes, jobs, cronJobs, leases } = resources;
 
@@ -42,8 +42,7 @@ export function withCluster(
       return await work(cluster, call, io);
     } catch (error) {
       if (!isMissingObject(error)) throw error;
-      const where = `${messageOf(error)} in namespace ${cluster.namespace}. For another one, add -n NAMESPACE`;
-      throw new Error(where, { cause: error });
+      throw new Error(await missingText(cluster, error), { cause: error });
     }
   };
 }

@@ -1,24 +1,29 @@
-/** Keeps `status` from recommending `logs` for an evicted run that has no log. */
-import type { LockedCronJob, Pod } from "../../api/types.ts";
+/** Keeps `status` from recommending `logs` for a run whose end has deleted its log. */
+import type { LockedCronJob } from "../../api/types.ts";
 import { readKept } from "../../client/records.ts";
+import { readTemplate } from "../../client/template.ts";
 import type { Action } from "../../client/view/actions.ts";
-import { runsOfLines, wasEvicted } from "../../domain/history/past-run.ts";
-import { podsOfJob } from "../../domain/job/pods.ts";
+import { whyDeletedAtEnd, whyNotKept } from "../../domain/history/container-log.ts";
+import { runsOfLines } from "../../domain/history/past-run.ts";
+import { podsOfJob, type Found } from "../../domain/job/pods.ts";
 import { historyIn } from "../../kube/history.ts";
 import type { Cluster } from "../cluster/cluster.ts";
 
-/** An eviction deletes the pod with its log. An earlier pod of the Job, or keepFailedLogs, may still have lines. */
+/** An earlier pod of the Job, or keepFailedLogs, may still have lines. A person who may not list pods sees none, so only a known cause counts. */
 export async function whyLogIsLost(
   { client }: Cluster,
   object: LockedCronJob,
-  pods: readonly Pod[],
+  found: Found,
   { job = "" }: Action,
 ): Promise<string | undefined> {
-  if (podsOfJob({ pods }, job).length > 0) return undefined;
+  if (podsOfJob(found, job).length > 0) return undefined;
   // The status must also work for people who may not read the History.
-  const kept = await readKept(client, object, historyIn).catch(() => undefined);
-  if (kept?.logs.some((log) => log.job === job && log.container !== "")) return undefined;
-  return wasEvicted(runsOfLines(kept?.runs), job)
-    ? "it was deleted with the evicted pod."
-    : undefined;
+  const { logs = [], runs } =
+    (await readKept(client, object, historyIn).catch(() => undefined)) ?? {};
+  const line = runsOfLines(runs).findLast((one) => one.job === job);
+  if (line === undefined || logs.some((log) => log.job === job && log.container !== ""))
+    return undefined;
+  const own = found.jobs.find(({ metadata }) => metadata.name === job);
+  const run = { ...line, job, logs, spec: (own ?? (await readTemplate(client, object)))?.spec };
+  return whyDeletedAtEnd(run) && whyNotKept(run).join(" ");
 }

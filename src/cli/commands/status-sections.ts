@@ -1,10 +1,12 @@
 /** The sections of `lockedcron status` about what people have asked for, or have still to decide. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
-import { jobTime } from "../../client/time/local.ts";
+import { jobTime, shownJobTime } from "../../client/time/local.ts";
 import { commandOf, type Action } from "../../client/view/actions.ts";
+import { forecastOf, forecastText } from "../../client/view/forecast.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
+import type { JobFacts } from "../../client/view/statement.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
 import { parseTime } from "../../base/text.ts";
 import { table } from "../cluster/cluster.ts";
@@ -22,6 +24,15 @@ export const behindNote = ({ metadata, status }: LockedCronJob): string =>
   (status?.observedGeneration ?? 0) < (metadata.generation ?? 0)
     ? "The operator has not seen your last change yet. This status is older.\n\n"
     : "";
+
+/** undefined while no operator is there to start it. */
+export function nextRunText(facts: JobFacts): string | undefined {
+  const { object, state, now, named } = facts;
+  if (state.problems[0]?.effect === "Unattended") return undefined;
+  const forecast = forecastOf(facts, now, named);
+  const which = forecast ? ` (the run of ${shownJobTime(object, forecast.tick)})` : "";
+  return forecastText(forecast, now) + which;
+}
 
 /** By the command that would be refused. */
 export type Refusals = ReadonlyMap<string, string | undefined>;

@@ -8,7 +8,6 @@ import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { offsetsOf, readableTime } from "../../client/time/readable.ts";
 import { commandOf } from "../../client/view/actions.ts";
 import { membersText } from "../../client/view/fleet.ts";
-import { forecastOf, forecastText } from "../../client/view/forecast.ts";
 import { headlineOf } from "../../client/view/headline.ts";
 import { recentRuns } from "../../client/view/recent.ts";
 import { progressText, shownRequests } from "../../client/view/requests.ts";
@@ -25,7 +24,7 @@ import { isLostInRestore } from "../../domain/restore/review.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { scheduleText, table } from "../cluster/cluster.ts";
 import { withReader } from "../framework/reader.ts";
-import { actionRows, behindNote, type Refusals } from "./status-sections.ts";
+import { actionRows, behindNote, nextRunText, type Refusals } from "./status-sections.ts";
 
 const WIDTH = 80;
 /** Of runs, requests and skips. */
@@ -98,12 +97,9 @@ function warningsOf(object: LockedCronJob, statements: readonly Statement[]): st
 }
 
 function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
-  const { object, now, named } = facts;
-  const isOld = facts.state.problems[0]?.effect === "Unattended";
-  const forecast = forecastOf(facts, now, named);
-  const which = forecast ? ` (the run of ${shownJobTime(object, forecast.tick)})` : "";
+  const { object } = facts;
   const rows = [
-    ["Next run:", !isOld && forecastText(forecast, now) + which],
+    ["Next run:", nextRunText(facts)],
     ["Skips:", skipsText(object)],
     ["Schedule:", scheduleWords(object)],
     ["Fleet:", membersText(object)],

@@ -2,10 +2,10 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { readLedger } from "../../client/cluster.ts";
 import { readAllowed } from "../../client/records.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { wasEvicted } from "../../client/view/exit.ts";
+import type { Surroundings } from "../../client/view/forecast.ts";
 import { recentRuns } from "../../client/view/recent.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { endSentence } from "../../client/view/run-text.ts";
@@ -18,12 +18,13 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, parseWritten, waitingTries } from "../../client/view/runs.ts";
+import { isRun, parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/view/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
+import type { JobFacts } from "../../client/view/statement.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago, parseTime } from "../../base/text.ts";
 import {
@@ -64,6 +65,7 @@ import { describeShort } from "./status-short.ts";
 import {
   actionRows,
   behindNote,
+  nextRunText,
   openTimesSection,
   requestsSection,
   section,
@@ -83,7 +85,7 @@ const OPERATOR: Readonly<Record<Presence, string>> = {
 export const status: CommandSpec = {
   example: "lockedcron status report --namespace team",
   details:
-    "On a terminal, it shows the state of the job, the causes and the commands for them, the next run, open requests and the last runs. Times are in the job's zone.\n\nWith -o wide, and in a pipe, it shows the next five scheduled times, the lock, the conditions, the last runs, and who holds the slots of its semaphores. The decisions say why the operator started a run or did not.",
+    "On a terminal, it shows the state of the job, the causes and the commands for them, the next run, open requests and the last runs. Times are in the job's zone.\n\nWith -o wide, and in a pipe, it shows the next run, the next five scheduled times, the lock, the conditions, the last runs, and who holds the slots of its semaphores. The decisions say why the operator started a run or did not.",
   operand: NAME,
   flags: [
     {
@@ -128,13 +130,13 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
       refusals.set(
         commandOf(current, action),
         action.verb === "logs"
-          ? await whyLogIsLost(cluster, current, ofPods, action)
+          ? await whyLogIsLost(cluster, current, found, action)
           : await refusalOfRetry({ ...cluster, name }, action, io.now()),
       );
     return refusals;
   };
+  const { named, ledger } = await readSurroundings(client, current);
   if (output === "short") {
-    const { named, ledger } = await readSurroundings(cluster.client, current);
     // Only the History shows a period that was done twice.
     const { past } = current.status?.openTimes ? await readAllowed(client, current, historyIn) : {};
     const facts = { object: current, ledger, ...(past && { past }), state, now: io.now(), named };
@@ -145,24 +147,23 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
       actionsOf(current, state, upstreamChoices(upstream, io.now())),
     );
     await io.out(
-      describe(current, { ...found, refusals }, io.now(), presence, slots) +
-        (await evictionNote(cluster, current)),
+      describe(current, { ...found, refusals, named, ledger }, io.now(), presence, slots) +
+        evictionNote({ object: current, ledger }),
     );
   }
   return 0;
 }
 
 /** The pod is gone, and only the ledger says why. */
-async function evictionNote({ client }: Cluster, object: LockedCronJob): Promise<string> {
+function evictionNote({ object, ledger }: Seen): string {
   if (object.status?.lastResult !== "Failed") return "";
-  const ledger = await readLedger(client, object).catch(() => undefined);
   const run = recentRuns({ object, ledger }).findLast(({ outcome }) => outcome === "Failed");
   return run && wasEvicted(run) ? `\n${endSentence(object, run)}\n` : "";
 }
 
 export function describe(
   object: LockedCronJob,
-  found: Found & { upstream?: LockedCronJob | undefined; refusals?: Refusals },
+  found: Found & Surroundings & { upstream?: LockedCronJob | undefined; refusals?: Refusals },
   now: number,
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
@@ -170,7 +171,8 @@ export function describe(
   const { status: told = {} } = object;
   const [others, back] = [otherRuns(object), standsBack(object)];
   const state = stateOf(object, found, now, presence);
-  const facts = table(factRows(object, state.clauses.join("; "), presence, now));
+  const { ledger, named } = found;
+  const facts = table(factRows({ object, ledger, state, now, named }, presence));
   const actions = actionRows(
     object,
     actionsOf(object, state, upstreamChoices(found.upstream, now)),
@@ -235,12 +237,8 @@ function wordRows(object: LockedCronJob): string[][] {
 }
 
 /** A row without a value is left out. */
-function factRows(
-  object: LockedCronJob,
-  state: string,
-  presence: Presence,
-  now: number,
-): string[][] {
+function factRows(facts: JobFacts, presence: Presence): string[][] {
+  const { object, state, now } = facts;
   const { metadata, spec, status: told = {} } = object;
   const { after, maxActiveRuns, retry, lock, startingDeadlineSeconds: deadline } = spec;
   const resolved = told.resolvedSchedules?.map(
@@ -250,7 +248,8 @@ function factRows(
   const zone = timesFrom(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`;
   return [
     ["Name:", `${metadata.namespace}/${metadata.name}`],
-    ["State:", state],
+    ["State:", state.clauses.join("; ")],
+    ["Next run:", nextRunText(facts)],
     ["Fleet:", membersText(object)],
     ["Schedule:", scheduleText(object) + zone],
     ["Resolved:", resolved?.join("; ") || undefined],

@@ -17,7 +17,7 @@ export const RUN: Flag = {
   name: "run",
   selects: true,
   value: "RUN",
-  help: "Name of its Job, or its day or scheduled time in the job's zone, such as yesterday or 2026-01-31T06:00.",
+  help: "Name of its Job, or its day or scheduled time in the job's zone, such as 16:28, yesterday or 2026-01-31T06:00.",
 };
 
 export const ALL_NAMESPACES: Flag = {

@@ -108,13 +108,21 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   return 2;
 }
 
+/** Our commands for kubectl's verbs. */
+const FOR_KUBECTL: ReadonlyMap<string, string> = new Map([
+  ["get", "list"],
+  ["describe", "status"],
+]);
+
 function unknownCommand([first = ""]: readonly string[]): string {
   const more = commandsOf(first).map(({ name, summary }) => `  ${name}  ${summary}\n`);
   if (more.length > 0) return `These commands begin with ${first}:\n${more.join("")}`;
-  const near = closest(
-    first,
-    COMMANDS.map(({ name }) => name),
-  );
+  const near =
+    FOR_KUBECTL.get(first) ??
+    closest(
+      first,
+      COMMANDS.map(({ name }) => name),
+    );
   const hint = near === undefined ? "" : ` Did you mean ${near}?`;
   return `${quote(first)} is not a command of lockedcron.${hint}\nlockedcron --help shows all commands.\n`;
 }

@@ -104,7 +104,7 @@ function daysIn(text: string, today: number): { first: number; next: number } | 
 }
 
 /** When the clocks of a zone show a reading: never, once or twice. Seconds. */
-function instantsAt(reading: number, zone: Zone): number[] {
+export function instantsAt(reading: number, zone: Zone): number[] {
   const instants = new Set([false, true].map((later) => instantOf(reading, zone, later)));
   return [...instants].filter((at) => at + zone.spanAt(at).offset === reading);
 }

@@ -9,6 +9,7 @@ import { periodRows, toListPeriods } from "../view/periods.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { clockOf, jobTime, timeZoneOf } from "./local.ts";
 import { looksLikeTime, readTypedTime, type TypedSpan } from "./read.ts";
+import { isTimeOfDay, spansAtTimeOfDay } from "./time-of-day.ts";
 
 export interface NamedRun {
   tick?: number | undefined;
@@ -23,10 +24,10 @@ const MOST_CHOICES = 12;
 
 /** `runNamed` returns any other text as it is, so no records have to be read for it. */
 export const needsLookup = (text: string): boolean =>
-  looksLikeTime(text) && parseInstant(text) === null;
+  isTimeOfDay(text) || (looksLikeTime(text) && parseInstant(text) === null);
 
 /**
- * A day or a month names the one run that was scheduled for it, or that spec.businessDays has moved into it.
+ * A time of day, a day or a month names the one run that was scheduled for it, or that spec.businessDays has moved into it.
  * @param kind what the runs are, for a message
  * @returns the name of a Job, or a scheduled time in RFC 3339
  * @throws Refusal with the choices
@@ -42,18 +43,22 @@ export function runNamed(
   const { name } = object.metadata;
   const isJob = text.startsWith(`${name}-`) && /^\w{8,}$/.test(text.slice(name.length + 1));
   if (isJob || !needsLookup(text)) return text;
-  const span = readTypedTime("--run", text, clockOf(object, now));
-  if (span.from === span.to) return jobTime(object, span.from);
+  const dated = isTimeOfDay(text) ? undefined : readTypedTime("--run", text, clockOf(object, now));
+  if (dated && dated.from === dated.to) return jobTime(object, dated.from);
+  const spans = dated ? [dated] : spansAtTimeOfDay(seen, text, now);
   const moves = knownMoves(seen);
-  const isIn = (time = NaN): boolean => span.from <= time && time <= span.to;
+  const isIn = (time = NaN): boolean => spans.some(({ from, to }) => from <= time && time <= to);
   const movedIn = [...moves.keys()].filter((tick) => !isIn(tick) && isIn(moves.get(tick)));
-  const found = [span, ...movedIn.map((tick) => ({ from: tick, to: tick }))].flatMap(runsIn);
+  const found = [...spans, ...movedIn.map((tick) => ({ from: tick, to: tick }))].flatMap(runsIn);
   const states = new Map(found.map(({ tick = NaN, state }) => [tick, state]));
   const times = [...states.keys()]
     .filter((tick) => isIn(tick) || movedIn.includes(tick))
     .toSorted((a, b) => a - b);
   const lead = `--run: for ${quote(text)} in ${timeZoneOf(object)}, ${name} has`;
-  if (times[0] === undefined) throw new Refusal(`${lead} no ${kind}. ${toListPeriods(object)}`);
+  if (times[0] === undefined)
+    throw new Refusal(
+      `${lead} no ${kind}${dated ? "" : " within 24 hours of now. Add its day"}. ${toListPeriods(object)}`,
+    );
   if (times.length === 1) return jobTime(object, times[0]);
   const choices = times.slice(0, MOST_CHOICES).map((tick) => {
     const moved = moves.get(tick) ?? tick;
@@ -64,10 +69,9 @@ export function runNamed(
     ];
     return `\n  ${facts.filter(Boolean).join("   ")}`;
   });
+  const range = dated ? ` --from ${text.trim()} --to ${text.trim()}` : "";
   const more =
-    times.length > MOST_CHOICES
-      ? `\nThere are more. ${toListPeriods(object)} --from ${text.trim()} --to ${text.trim()}`
-      : "";
+    times.length > MOST_CHOICES ? `\nThere are more. ${toListPeriods(object)}${range}` : "";
   throw new Refusal(`${lead} several runs. Choose one:${choices.join("")}${more}`);
 }
 

@@ -16,7 +16,7 @@ import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { podFailuresOf } from "../../domain/job/pod-failures.ts";
-import { API_EVICTION, POD_FAILURES } from "../../domain/job/pods.ts";
+import { API_EVICTION, POD_FAILURES, TIME_LIMITS } from "../../domain/job/pods.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
@@ -33,7 +33,6 @@ import { putLabel } from "./record.ts";
 /** Between two looks for pods that outlive their Job, ms. */
 const PODS_POLL_MS = { least: 100, most: 2_000 };
 const POD_ENDS_POLL_MS = 500;
-const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
 interface Ended
   extends Evidence, Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {

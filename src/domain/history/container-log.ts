@@ -1,6 +1,7 @@
 /** Which logs the containers of a run have, for the command line and the page. */
-import type { ContainerStatus, Pod } from "../../api/types.ts";
-import { containersOf } from "../job/pods.ts";
+import type { ContainerStatus, Job, Pod } from "../../api/types.ts";
+import { valueAt } from "../../base/is-record.ts";
+import { API_EVICTION, containersOf, TIME_LIMITS } from "../job/pods.ts";
 
 /** A container that has started. After a restart it is another one. */
 export interface LogSource {
@@ -49,31 +50,50 @@ export interface Logless {
   outcome: string | undefined;
   /** The Job is still there, so no history limit has taken its pods. */
   hasJob?: boolean;
-  isEvicted?: boolean;
+  reason?: string | undefined;
+  exitReason?: string | undefined;
+  /** Of its Job, or else of today's template; undefined if neither can be read. */
+  spec?: Job["spec"] | undefined;
   /** All that the operator keeps for this LockedCronJob. */
   logs: readonly { job: string; container: string; text: string }[];
 }
 
-/** Why no lines of this run are kept, and what helps the next time. */
-export function whyNotKept({
-  job,
-  outcome,
-  hasJob = false,
-  isEvicted = false,
-  logs,
-}: Logless): string[] {
+const ON_FAILURE =
+  "With restartPolicy: OnFailure, Kubernetes deletes the pod when its Job fails. To keep the log, set restartPolicy: Never in the Job template.";
+
+/** The Job controller deletes the pods that are active when their Job fails, so no history limit keeps them. */
+export function whyDeletedAtEnd({ reason = "", exitReason, spec }: Logless): string | undefined {
+  if (exitReason === API_EVICTION) return "The log was deleted with the evicted pod.";
+  if (TIME_LIMITS.includes(reason)) return "Kubernetes deletes a pod that runs into a time limit.";
+  const restarts = valueAt(spec, "template.spec.restartPolicy") === "OnFailure";
+  return reason === "BackoffLimitExceeded" && restarts ? ON_FAILURE : undefined;
+}
+
+/** Each setting that may have taken the pods. */
+function whyDeleted(run: Logless): string[] {
+  const { outcome, reason, spec, hasJob } = run;
+  const cause = whyDeletedAtEnd(run);
+  if (cause !== undefined) return [cause];
+  if (hasJob === true || outcome === "Stopped") return [];
   const limit = `spec.${outcome === "Failed" ? "failed" : "successful"}JobsHistoryLimit`;
-  const raise =
-    hasJob || isEvicted || outcome === "Stopped"
-      ? []
-      : [`Old Jobs are deleted with their pods. To keep more of them, raise ${limit}.`];
-  if (outcome !== "Failed" && outcome !== "Stopped") return raise;
+  const ttl = spec?.["ttlSecondsAfterFinished"] === undefined ? "" : " and ttlSecondsAfterFinished";
+  return [
+    `Old Jobs are deleted with their pods. To keep more of them, raise ${limit}${ttl}.`,
+    ...(spec === undefined && reason === "BackoffLimitExceeded" ? [ON_FAILURE] : []),
+  ];
+}
+
+/** Why no lines of this run are kept, and what helps the next time. */
+export function whyNotKept(run: Logless): string[] {
+  const { job, outcome, logs } = run;
+  const causes = whyDeleted(run);
+  if (outcome !== "Failed" && outcome !== "Stopped") return causes;
   const why = logs.find((log) => log.job === job)?.text;
-  if (why !== undefined) return [`The operator could keep no lines of it: ${why}.`];
+  if (why !== undefined) return [...causes, `The operator could keep no lines of it: ${why}.`];
   // With keepFailedLogs, each such run leaves an entry. People who read this may not see the settings of the operator.
   const rule =
     logs.length > 0
       ? "The operator keeps the last lines of the newest failed or stopped runs only, a moment after their end."
       : "No lines of it are kept so far. The operator keeps them for runs that end while keepFailedLogs is set in the Helm chart.";
-  return [...raise, rule];
+  return [...causes, rule];
 }

@@ -29,6 +29,11 @@ export function endOfLog(log: string): string {
   return Buffer.from(lines.slice(tooMuch + 1).join("\n")).toString();
 }
 
+export function tailOf({ text }: FailedLog, count = Infinity): string {
+  const lines = text.split("\n").map((line) => `${line}\n`);
+  return lines.slice(Math.max(0, lines.length - count)).join("");
+}
+
 /** The newest come last. A run without a log takes no place from those with one. */
 export function addLogs(
   before: readonly FailedLog[],

@@ -5,7 +5,6 @@
 import { Reason } from "../../api/reasons.ts";
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { API_EVICTION } from "../job/pods.ts";
 
 export interface PastRun {
   /** The scheduled time, ms. */
@@ -273,6 +272,3 @@ export function isBatch(before: Past | undefined, after: Past | undefined): bool
 /** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
 export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
   reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
-
-export const wasEvicted = (runs: readonly PastRun[], job: string): boolean =>
-  runs.some((run) => run.job === job && run.exitReason === API_EVICTION);

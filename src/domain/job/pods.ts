@@ -1,4 +1,5 @@
 /** Why the pods of a run wait, or how they ended, in the words of Kubernetes. */
+import { Reason } from "../../api/reasons.ts";
 import { keyOf } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus, Event, Job, Pod } from "../../api/types.ts";
@@ -13,6 +14,9 @@ const STARTING = ["ContainerCreating", "PodInitializing"];
 
 /** The reasons of a Job that a failed pod has ended. */
 export const POD_FAILURES: readonly string[] = ["BackoffLimitExceeded", "PodFailurePolicy"];
+
+/** The reasons of a run that has lasted too long. */
+export const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];
 
 /** What the cluster knows of the runs. */
 export interface Found {
@@ -174,10 +178,10 @@ function sidecarOf(pod: DetailedPod): string | undefined {
 /** Of a failed Job without pods. Kubernetes keeps a pod that has failed by itself, unless it restarts in place. */
 export function whyPodsAreGone({ spec, status = {} }: Job): string {
   const { reason } = conditionOf({ status }, "Failed") ?? {};
-  const restarts = valueAt(spec, "template.spec.restartPolicy") === "OnFailure";
-  return reason === "BackoffLimitExceeded" && !restarts
-    ? "its pods were deleted, for example by an eviction"
-    : "its pods are gone";
+  if (reason !== "BackoffLimitExceeded") return "its pods are gone";
+  return valueAt(spec, "template.spec.restartPolicy") === "OnFailure"
+    ? "its pods were deleted, because restartPolicy is OnFailure"
+    : "its pods were deleted, for example by an eviction";
 }
 
 function troubleOfContainer({ name, state, lastState }: ContainerStatus): string | undefined {

@@ -3,7 +3,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import { LOG_RIGHTS, whyNotKept, type LogSource } from "../../domain/history/container-log.ts";
-import { API_EVICTION, podTrouble } from "../../domain/job/pods.ts";
+import { podTrouble } from "../../domain/job/pods.ts";
 import { hasReason } from "../../kube/errors.ts";
 import { setQuery, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -15,6 +15,7 @@ import { Lines } from "./lines.tsx";
 import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
 import { useKeptLogs } from "./use-kept-logs.ts";
+import { useTemplate } from "./use-template.ts";
 import type { WatchedJob } from "./watch-job.ts";
 
 interface LogProps {
@@ -143,9 +144,10 @@ function NoLog({ object, job, run, watched }: LogProps) {
 function KeptLog({
   object,
   job,
-  run: { state, exitReason },
+  run: { state, reason, exitReason },
 }: Pick<LogProps, "object" | "job" | "run">) {
   const logs = useKeptLogs(object);
+  const spec = useTemplate(object)?.spec;
   const kept = logs.find((log) => log.job === job && log.container !== "");
   const tail = useMemo(() => addLines(EMPTY, kept?.text.split("\n") ?? []), [kept?.text]);
   if (kept === undefined) {
@@ -153,9 +155,7 @@ function KeptLog({
       <>
         <p>The log is gone. Kubernetes deletes it together with the pod.</p>
         <p class="quiet">
-          {whyNotKept({ job, outcome: state, logs, isEvicted: exitReason === API_EVICTION }).join(
-            " ",
-          )}
+          {whyNotKept({ job, outcome: state, logs, reason, exitReason, spec }).join(" ")}
         </p>
       </>
     );

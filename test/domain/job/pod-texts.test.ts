@@ -115,6 +115,20 @@ it("names keepFailedLogs only while nothing shows that it is set, and a history 
 });
 
 it.each([
+  ["BackoffLimitExceeded", { template: { spec: { restartPolicy: "OnFailure" } } }, ["Never"]],
+  ["BackoffLimitExceeded", {}, ["HistoryLimit"]],
+  ["BackoffLimitExceeded", { ttlSecondsAfterFinished: 0 }, ["HistoryLimit", "ttlSeconds"]],
+  ["BackoffLimitExceeded", undefined, ["HistoryLimit", "Never"]],
+  ["DeadlineExceeded", { template: { spec: { restartPolicy: "OnFailure" } } }, []],
+])("after %s with %j, the advice for a lost log names %j", (reason, spec, settings) => {
+  const text = whyNotKept({ job: "j", outcome: "Failed", reason, spec, logs: [] }).join();
+  expect(text.match(/HistoryLimit|ttlSeconds|Never|keepFailedLogs/g)).toEqual([
+    ...settings,
+    "keepFailedLogs",
+  ]);
+});
+
+it.each([
   ["Forbid", 1, " The 2 runs before it will not start: only the newest one waits."],
   ["Queue", 3, ""],
 ] as const)("of three runs that are due with %s, %i wait", (concurrencyPolicy, waiting, others) => {

@@ -8,7 +8,7 @@ import { pastRunsOf } from "../../../src/domain/status/last-runs.ts";
 import { historyIn, objectWith } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { seenIn } from "../forecast/world.ts";
-import { withJobs, type World } from "./world.ts";
+import { jobTemplate, withJobs, type World } from "./world.ts";
 
 const LOAD = { schedule: "1 * * * *", concurrencyPolicy: "Forbid", failedJobsHistoryLimit: 0 };
 
@@ -75,3 +75,40 @@ it("status names watchNamespaces for a job that no operator has ever served", ()
       }
     }),
   ));
+
+it.each([0, 1])(
+  "status and logs name OnFailure as the cause of a lost log, with %i Jobs kept",
+  (failedJobsHistoryLimit) =>
+    withJobs({ load: { ...LOAD, failedJobsHistoryLimit } }, async (w) => {
+      w.edit("load", {
+        jobTemplate: { spec: { template: { spec: { restartPolicy: "OnFailure" } } } },
+      });
+      w.pods("load", { fails: true });
+      await w.until("12:01:50");
+      for (const line of ["status load -o short", "status load -o wide", "logs load"]) {
+        const { out, error } = await w.run(line);
+        expect(out + error).toMatch(/restartPolicy:\s+Never.*keepFailedLogs/s);
+        expect(out + error).not.toMatch(/lockedcron logs|HistoryLimit/);
+      }
+    }),
+);
+
+it("the wide status announces the run that starts on resume", () =>
+  withJobs({ bill: { schedule: "10 12 * * *" } }, async (w) => {
+    await w.ask("suspend bill --until 2027-01-14T12:20Z");
+    await w.wait();
+    expect(await w.ask("status bill -o wide")).toMatch(
+      /^Next run: +on resume, in 19m \(the run of 2027-01-14T12:10:00Z\)$/m,
+    );
+  }));
+
+it("the name of a CronJob leads to migrate, or to the job that has taken it over", () =>
+  withJobs({}, async (w) => {
+    const said = async () => (await w.run("status backup")).error;
+    expect(await said()).toContain("add -n NAMESPACE");
+    const spec = { schedule: "0 2 * * *", jobTemplate };
+    w.api.create(resources.cronJobs, { metadata: w.keyOf("backup"), spec } as never);
+    expect(await said()).toContain("lockedcron migrate backup -n team --dry-run");
+    w.create("nightly", { cronJobRef: { name: "backup" }, jobTemplate: undefined });
+    expect(await said()).toContain("belongs to LockedCronJob nightly");
+  }));

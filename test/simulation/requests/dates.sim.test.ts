@@ -191,3 +191,28 @@ it("a backfill of a pipeline may follow its creation at once", () =>
     await w.wait();
     expect(w.periods("mail")).toEqual(["09-30T22:00 10-31T23:00"]);
   }));
+
+it("a time of day names the run of the last 24 hours, unless an earlier or a coming one may be meant", () =>
+  withJobs(
+    { book: { schedule: "0 0 * * *", ...BERLIN } },
+    async (w) => {
+      const choices = async (line: string) =>
+        (await w.run(line)).error.match(/(?<=--run 2027-01-)\d+/g);
+      for (const day of [15, 16, 17]) {
+        w.pods("book", { fails: day > 15 });
+        await skipTo(w, `2027-01-${day}T08:00Z`);
+      }
+      for (const verb of ["retry", "confirm", "logs", "restored --start"])
+        expect(await choices(`${verb} book --run 00:00`)).toEqual(["16", "17"]);
+      await w.ask("confirm book --run yesterday");
+      await w.wait();
+      expect(await choices("skip book --run 00:00")).toEqual(["17", "18"]);
+      w.pods("book", { seconds: 100 });
+      expect(await w.ask("retry book --run 0:00")).toContain("2027-01-17T00:00:00+01:00");
+      await w.wait();
+      expect(await w.ask("stop book --run 00:00:00")).toContain("stop requested");
+      expect((await w.run("retry book --run 23:00")).error).toContain("no run within 24 hours");
+      expect((await w.run("retry book --run 24:00")).error).toContain('"24:00" is no time of day');
+    },
+    { stepMs: 86_400_000 },
+  ));

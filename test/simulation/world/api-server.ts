@@ -38,8 +38,8 @@ const BUMP = 1_000_000_000;
 const COLLECT_AGAIN_MS = 5_000;
 
 const keyOf = ({ namespace, name }: Place): string => `${namespace}/${name}`;
-const refusal = (code: number, reason: string, message: string) =>
-  errorOfStatus({ code, reason, message });
+const refusal = (code: number, reason: string, message: string, details = {}) =>
+  errorOfStatus({ code, reason, message, details });
 
 export type ApiServer = ReturnType<typeof createApiServer>;
 
@@ -67,7 +67,11 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
 
   function get(plural: string, place: Place): Stored {
     const object = find(plural, place);
-    if (object === undefined) throw refusal(404, "NotFound", `${plural} "${place.name}" not found`);
+    if (object === undefined)
+      throw refusal(404, "NotFound", `${plural} "${place.name}" not found`, {
+        kind: plural,
+        name: place.name,
+      });
     return object;
   }
 

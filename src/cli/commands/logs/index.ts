@@ -2,13 +2,14 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
 import { NAME_LABEL } from "../../../api/names.ts";
-import type { LockedCronJob } from "../../../api/types.ts";
+import type { Job, LockedCronJob } from "../../../api/types.ts";
+import { readTemplate } from "../../../client/template.ts";
 import { needsLookup, runNamed } from "../../../client/time/run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
-import type { FailedLog } from "../../../domain/history/failed-log.ts";
+import { tailOf, type FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
-import { runsOfLines, wasEvicted, type PastRun } from "../../../domain/history/past-run.ts";
+import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
 import { isRun, type Seen } from "../../../client/view/runs.ts";
 import { pendingRuns } from "../../../client/view/awaited.ts";
@@ -48,7 +49,8 @@ interface Run {
   token: number;
   outcome: string | undefined;
   endedAt: number | undefined;
-  hasJob: boolean;
+  /** Absent once the Job is deleted. */
+  stored?: Job;
 }
 
 interface Known extends Seen {
@@ -72,6 +74,13 @@ Unlike in kubectl, --previous means the run before, and not the container before
       name: "follow",
       short: "f",
       help: "Wait for a run that is queued, and continue until its Job has ended.",
+    },
+    {
+      name: "tail",
+      value: "N",
+      range: [0, 999_999_999],
+      help: "Print only the last N lines of each container, and with --follow the new ones.",
+      fallback: "all lines",
     },
     ...CLUSTER,
   ],
@@ -100,8 +109,9 @@ async function logsOfRun(cluster: Cluster, typed: Call, io: Io): Promise<ExitCod
   }
   const isActive = run.outcome === undefined;
   const print = isActive && call.switches.has("follow") ? followLogs : printLogs;
-  if (await print(cluster, run.job, io)) return 0;
-  if (!isActive) return recordedEnd(cluster, known, run, io);
+  const tail = call.values.tail === undefined ? undefined : Number(call.values.tail);
+  if (await print(cluster, run.job, io, tail)) return 0;
+  if (!isActive) return recordedEnd(cluster, known, run, io, tail);
   const why = await whyNoLog(cluster, run.job, io);
   io.error(`Job ${run.job} has no log yet: ${why}\n--follow waits for it.\n`);
   return 1;
@@ -177,12 +187,11 @@ async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<
   const runs = new Map<string, Run>();
   for (const { job, tick, token = 0, outcome, startedAt, seconds = 0 } of past) {
     const endedAt = startedAt === undefined ? undefined : startedAt + seconds * 1000;
-    if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt, hasJob: false });
+    if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt });
   }
-  for (const { name: job, tick, token = 0, outcome, finishedAt } of items
-    .filter(isRun)
-    .map(viewOf)) {
-    runs.set(job, { job, tick, token, outcome, endedAt: finishedAt, hasJob: true });
+  for (const stored of items.filter(isRun)) {
+    const { name: job, tick, token = 0, outcome, finishedAt } = viewOf(stored);
+    runs.set(job, { job, tick, token, outcome, endedAt: finishedAt, stored });
   }
   // A run of the CronJob controller has no token. It follows the runs of earlier times.
   const native = new Set(
@@ -253,11 +262,12 @@ function whyNoRun(object: LockedCronJob): string {
 /** No pod has a log. */
 async function recordedEnd(
   cluster: Cluster,
-  { logs, past }: Known,
+  { object, logs, past }: Known,
   run: Run,
   io: Io,
+  tail?: number,
 ): Promise<ExitCode> {
-  const { job, endedAt } = run;
+  const { job, endedAt, outcome, stored } = run;
   const since =
     endedAt === undefined
       ? ""
@@ -267,10 +277,12 @@ async function recordedEnd(
   if (log?.eviction !== undefined) io.error(`Its ${log.eviction}.\n`);
   if (log !== undefined && log.container !== "") {
     io.error(`The operator has kept the last lines of container ${log.container}:\n`);
-    await io.out(`${log.text}\n`);
+    await io.out(tailOf(log, tail));
     return 0;
   }
-  const isEvicted = wasEvicted(past, job);
-  for (const line of whyNotKept({ ...run, logs, isEvicted })) io.error(`${line}\n`);
+  const { reason, exitReason } = past.findLast((one) => one.job === job) ?? {};
+  const { spec } = stored ?? (await readTemplate(cluster.client, object)) ?? {};
+  const facts = { job, outcome, reason, exitReason, spec, hasJob: stored !== undefined, logs };
+  for (const line of whyNotKept(facts)) io.error(`${line}\n`);
   return 1;
 }

@@ -5,6 +5,7 @@ import { COLOUR, sourcesIn, type LogSource } from "../../../domain/history/conta
 import { isKubeletError } from "../../../domain/history/failed-log.ts";
 import { finishedText, viewOf } from "../../../domain/job/job.ts";
 import { JOB_LABEL, podTrouble } from "../../../domain/job/pods.ts";
+import { present } from "../../../base/present.ts";
 import { messageOf } from "../../../base/text.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
@@ -17,14 +18,19 @@ import { find } from "../../../client/find.ts";
 const LOOK_MS = 1_000;
 
 /** Prints what there is, one container after the other. @returns false if there is nothing */
-export async function printLogs(cluster: Cluster, job: string, io: Io): Promise<boolean> {
+export async function printLogs(
+  cluster: Cluster,
+  job: string,
+  io: Io,
+  tailLines?: number,
+): Promise<boolean> {
   const sources = (await podsOf(cluster, job)).flatMap(newestIn);
   const { print, closed } = printerOf(cluster, io, () => sources.length > 1);
   let printed = false;
   for (const source of sources) {
     if (closed.aborted) break;
     try {
-      await print(source, false);
+      await print(source, false, tailLines);
       printed = true;
     } catch (error) {
       if (hasReason(error, "Forbidden")) throw error;
@@ -36,12 +42,18 @@ export async function printLogs(cluster: Cluster, job: string, io: Io): Promise<
 }
 
 /** Prints what the containers write until the run has ended. @returns false if no container has started */
-export async function followLogs(cluster: Cluster, job: string, io: Io): Promise<boolean> {
+export async function followLogs(
+  cluster: Cluster,
+  job: string,
+  io: Io,
+  tailLines?: number,
+): Promise<boolean> {
   const logs = new Map<string, Promise<void>>();
   const { print, closed } = printerOf(cluster, io, () => logs.size > 1);
   const failures: Promise<void>[] = [];
   let told = "";
-  while (!closed.aborted) {
+  // All lines of a container that starts later are new, so --tail cuts only at the first look.
+  for (let tail = tailLines; !closed.aborted; tail = undefined) {
     await failures[0];
     // ORDER: the Job first. If it has ended, the list has all its pods.
     const object = await find({ ...cluster, name: job }, jobs);
@@ -49,7 +61,7 @@ export async function followLogs(cluster: Cluster, job: string, io: Io): Promise
     for (const source of sources) {
       const id = `${nameOf(source)}${source.restarts}`;
       if (logs.has(id)) continue;
-      const log = print(source, true);
+      const log = print(source, true, tail);
       log.catch(() => failures.push(log));
       logs.set(id, log);
     }
@@ -105,7 +117,7 @@ function printerOf({ client, namespace }: Cluster, io: Io, areSeveral: () => boo
   const { signal } = closed;
 
   /** Ends when the log ends, or when the reader has closed the pipe. */
-  async function print(source: LogSource, follow: boolean): Promise<void> {
+  async function print(source: LogSource, follow: boolean, tailLines?: number): Promise<void> {
     const { pod, container } = source;
     let isFirst = true;
     let refusal: string | undefined;
@@ -118,7 +130,8 @@ function printerOf({ client, namespace }: Cluster, io: Io, areSeveral: () => boo
       void io.out(text).then((isRead) => isRead || closed.abort());
     };
     try {
-      await client.log({ namespace, name: pod }, { container, follow, signal, onLines });
+      const how = { container, follow, signal, onLines, ...present({ tailLines }) };
+      await client.log({ namespace, name: pod }, how);
     } catch (error) {
       if (!signal.aborted) throw error;
     }

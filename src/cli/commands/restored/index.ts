@@ -3,6 +3,7 @@ import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { spanIn } from "../../../client/time/local.ts";
 import { pastTimes, runNamed } from "../../../client/time/run.ts";
+import { isTimeOfDay } from "../../../client/time/time-of-day.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
 import { Refusal, type Change } from "../../../domain/manual/change.ts";
 import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
@@ -60,7 +61,7 @@ ${TIME_DETAILS}`,
       name: "run",
       selects: true,
       value: "TIME",
-      help: "One scheduled time, or its day.",
+      help: "One scheduled time, its day, or its time of day.",
     },
     { name: "from", value: "TIME", help: "First time to start." },
     { name: "to", value: "TIME", help: "Last time to start." },
@@ -240,7 +241,7 @@ function problemsOf({ operands, values, switches }: Call, now: number): Mistake[
       hasName &&
       has("all") &&
       "NAME and --all do not go together. Keep one of them.",
-    notATime("run", values.run, now),
+    !isTimeOfDay(values.run ?? "") && notATime("run", values.run, now),
     ...rangeProblems(values, now),
   ];
   return mistakes.filter(Boolean).slice(0, 1);
