@@ -10,7 +10,7 @@ import type { PeriodRecords } from "../periods/lines.ts";
 import { withOwnPeriods } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
-import { endsPeriod } from "../history/past-run.ts";
+import { endsPeriod, passesPeriodOn } from "../history/past-run.ts";
 
 /** What one job runs again. */
 export interface RepeatedPart {
@@ -114,7 +114,15 @@ function successorOf(job: Results, tick: number): number {
   return Math.min(timeAfter(job, tick), line?.tick ?? Infinity, written ?? Infinity);
 }
 
-/** The periods of the follower that have a time of the span, or for which that time is the latest one. */
+const isSkippedIn = (lines: Results["lines"], tick: number): boolean => {
+  const line = lines.get(tick);
+  return line !== undefined && passesPeriodOn(line);
+};
+
+/**
+ * The periods of the follower that have a time of the span, or for which that time is the latest one. If its Tuesday was skipped,
+ * Wednesday's run has used the results of both days. So Wednesday runs again, and Tuesday only if a backfill has taken the skip back.
+ */
 function periodsAfter(
   { schedule, origin, dueUpTo }: Follower,
   job: Upstream,
@@ -125,8 +133,11 @@ function periodsAfter(
   const pair = { follower: schedule, upstream: job.times, needsAll: job.needsAll };
   const last = lastWithout(pair, to);
   const latestUpTo = lastWithout(pair, successorOf(job.origin ?? job, to));
-  const end = Math.min(dueUpTo, Math.max(timeAfter(origin, last), latestUpTo));
+  let next = timeAfter(origin, last);
+  while (isSkippedIn(origin.scheduled, next)) next = timeAfter(origin, next);
+  const end = Math.min(dueUpTo, Math.max(next, latestUpTo));
   return ownTimesBetween(origin, lastWithout(pair, from), end)
+    .filter((tick) => !isSkippedIn(origin.lines, tick))
     .map((tick) => ({ tick, previous: origin.times.previous(tick) ?? undefined }))
     .filter(({ tick, previous = 0 }) => previous <= last || tick <= latestUpTo);
 }

@@ -1,6 +1,6 @@
-/** A backfill of a skipped time, while the next run, which has that period too, is still being tried. */
+/** A backfill of a skipped time, whose period the next run has too. */
 import { expect, it } from "vitest";
-import { at, failAt } from "./open-times.ts";
+import { at, failAt, MINUTELY } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const JOBS = {
@@ -66,6 +66,28 @@ it("a backfill with Allow waits for the first try too, because a second one may 
     await w.wait(120);
     expect(w.periods("load")).toEqual([BOTH, BOTH]);
   }));
+
+it.each([
+  { until: "12:04:20", last: 1, periods: ["12:00 12:04", "12:00 12:04"] },
+  { until: "12:04:20", last: 4, periods: ["12:00 12:04", "12:00 12:04"] },
+  { until: "12:02:20", last: 1, periods: ["12:00 12:04"] },
+])(
+  "at $until, --downstream up to minute $last leaves a follower's own skipped time to the run that has its period",
+  ({ until, last, periods }) =>
+    withJobs(
+      {
+        load: MINUTELY,
+        close: { schedule: "*/2 * * * *", after: [{ name: "load", require: "All" }] },
+      },
+      async (w) => {
+        await w.ask("skip close --next");
+        await w.until(until);
+        await w.ask(`${backfillTo(last)} --downstream`);
+        await w.until("12:04:50");
+        expect(w.periods("close")).toEqual(periods);
+      },
+    ),
+);
 
 const annotate = (w: World, to: number, policy = "Forbid") =>
   w.annotate("load", {
