@@ -1,7 +1,6 @@
 /** The jobs that come after the one that a command names. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { commandFor } from "../../client/reader.ts";
-import { openText } from "../../client/view/open-times.ts";
+import { openText, openTimesCommand } from "../../client/view/open-times.ts";
 import { jobsAfter } from "../../client/view/requests.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Io } from "../framework/command.ts";
@@ -20,11 +19,11 @@ export async function tellOpenFollowers(
   io: Io,
 ): Promise<void> {
   // The request is written. A script that saw a failure would send it again.
-  for (const { metadata, status } of await readFollowers(named, object).catch(() => [])) {
-    const { count = 0 } = status?.openTimes ?? {};
+  for (const follower of await readFollowers(named, object).catch(() => [])) {
+    const { count = 0 } = follower.status?.openTimes ?? {};
     if (count > 0)
       await io.out(
-        `In ${metadata.name}, ${openText(count)}. For what stays open there: ${commandFor(metadata, "retry", "--all")}\n`,
+        `In ${follower.metadata.name}, ${openText(count)}. For what stays open there: ${openTimesCommand(follower)}\n`,
       );
   }
 }

@@ -1,4 +1,5 @@
 /** A command recommends `retry` only if the history allows it. The status alone does not show an earlier or a later success. */
+import { whyPartlyDone } from "../../client/view/partly-done.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import type { Named } from "../cluster/cluster.ts";
 import type { Action } from "../../client/view/actions.ts";
@@ -6,7 +7,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { recordsOf } from "./history.ts";
 
-/** Why `retry` would refuse the action; undefined if it would not, or if the history cannot be read. */
+/** Why `retry` would refuse the action, or repeat work; undefined if it would not, or if the history cannot be read. */
 export async function refusalOfRetry(
   named: Named,
   action: Omit<Action, "purpose">,
@@ -20,7 +21,7 @@ export async function refusalOfRetry(
     isUnfinished: words.includes("--unfinished"),
   };
   return recordsOf({ ...named, name }).then(
-    (records) => whyNoRetry(records, wanted, now),
+    (records) => whyPartlyDone(records, action, now) ?? whyNoRetry(records, wanted, now),
     (error: unknown) => (error instanceof Refusal ? error.message : undefined),
   );
 }

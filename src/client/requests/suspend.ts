@@ -4,7 +4,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { isPaused, failuresText } from "../../domain/suspend/pause.ts";
-import { asWritten, withReference } from "../../domain/takeover/reference.ts";
+import { asWritten, suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
 import {
   MAX_NOTE,
   shownNote,
@@ -16,6 +16,7 @@ import { quote, rfc3339 } from "../../base/text.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { shownJobTime } from "../time/local.ts";
 import { endOfTyped, looksLikeTime, readTypedTime, type ZonedNow } from "../time/read.ts";
+import { actionsText, resumeCronJob } from "../view/actions.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
 import { suspendedAfterDeploy } from "./next-deploy.ts";
 import { commandFor } from "../reader.ts";
@@ -133,7 +134,10 @@ export function resumed(
   const hasFailed = note === undefined && isPaused(spec, object.status);
   // The pause after failures ends there, too.
   const off = hasFailed ? undefined : offIn(object);
-  const stays = suspendedCronJob(object);
+  const cronJob = suspendedCronJob(object);
+  const stays =
+    cronJob &&
+    `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
   if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return {
@@ -149,14 +153,6 @@ export function resumed(
     ...(hasFailed ? { [RESUME_ANNOTATION]: id } : {}),
   };
   return { text, body: { spec: { suspend: false, suspendUntil: null }, annotations } };
-}
-
-/** Its chart may own that field, so nothing here writes it. */
-function suspendedCronJob({ status }: LockedCronJob): string | undefined {
-  const { name, suspend } = status?.cronJob ?? {};
-  return suspend === true
-    ? `still suspended, because CronJob ${name} is. Set suspend to false there`
-    : undefined;
 }
 
 /** A fleet has one pause after failures. A suspension is that of one cluster. */

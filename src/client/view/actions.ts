@@ -1,4 +1,5 @@
 /** What a person can do about a reason. The terminal prints each action as a command, and the page shows a link or a button. */
+import { AS_PERSON } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
@@ -6,6 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
+import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { jobTime } from "../time/local.ts";
@@ -33,6 +35,7 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
 }
 
 export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
+const RESUME: Action = { purpose: "resume", verb: "resume" };
 const TO_LOCKS: Action = { purpose: "see who holds it", verb: "locks" };
 
 export function commandOf(object: LockedCronJob, action: Action): string {
@@ -53,9 +56,12 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   const { metadata, spec, status } = object;
   const { reason, job, tick, on, lacks } = cause;
   switch (reason) {
-    case Reason.Suspended:
+    case Reason.Suspended: {
+      const there = resumeCronJob(object);
+      return there.length === 0 || asWritten(object).spec.suspend ? [RESUME, ...there] : there;
+    }
     case Reason.PausedAfterFailures:
-      return [{ purpose: "resume", verb: "resume" }];
+      return [RESUME];
     case Reason.OnRequest:
     case Reason.RunsOnce:
     case Reason.AlreadyPast:
@@ -97,6 +103,22 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   }
   const isItself = on?.kind === KIND && on.name === metadata.name;
   return [...inFleet(object, reason), ...(isItself ? [] : toSee(on))];
+}
+
+export const whileActive = (job: string): Action[] => [
+  { purpose: "read its log", verb: "logs", job },
+  { purpose: "stop the run", verb: "stop", job },
+];
+
+/** Empty unless the job's CronJob is suspended. */
+export function resumeCronJob(object: LockedCronJob): Action[] {
+  const name = suspendedCronJob(object);
+  if (name === undefined) return [];
+  const patch = ["-p", '{"spec":{"suspend":false}}', AS_PERSON];
+  const words = ["patch", "cronjob", name, "-n", object.metadata.namespace, ...patch];
+  return [
+    { purpose: "resume the CronJob, unless its manifest suspends it", verb: "kubectl", words },
+  ];
 }
 
 /** What has to be mended before a missed run can be repeated. Its record has the reason, but not what it waited on. */

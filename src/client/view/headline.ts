@@ -10,10 +10,10 @@ import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { withReference } from "../../domain/takeover/reference.ts";
+import { suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
 import type { Readable } from "../records.ts";
 import { shownJobTime } from "../time/local.ts";
-import { actionsFor, TRIGGER, type Action } from "./actions.ts";
+import { actionsFor, TRIGGER, whileActive, type Action } from "./actions.ts";
 import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "./periods.ts";
@@ -143,8 +143,7 @@ function running(facts: JobFacts): Headline {
     const text = isEnding
       ? "is being stopped"
       : `${is}${details ? ", and its pod has a problem" : ""}`;
-    const stop = isEnding ? [] : [{ purpose: "stop the run", verb: "stop", job }];
-    const actions = [{ purpose: "read its log", verb: "logs", job }, ...stop];
+    const actions = whileActive(job).filter(({ verb }) => verb !== "stop" || !isEnding);
     return {
       ...plain("Running", `${runName(object, run)} ${text}.`, actions),
       details,
@@ -163,7 +162,9 @@ function suspended({ object, now }: JobFacts): Headline {
   const [reason, suspension] = [Reason.Suspended, suspensionOf(withReference(object), now)];
   const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
   if (suspension === undefined) return { tone: "Idle", title, statements: [] };
-  const sentence = `The job is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
+  const cronJob = suspendedCronJob(object);
+  const subject = cronJob === undefined ? "The job" : `Its CronJob ${cronJob}`;
+  const sentence = `${subject} is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
   const ready = conditionOf(object, "Ready");
   const details = ready?.reason === reason ? ready.message : undefined;
   return {

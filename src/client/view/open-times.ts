@@ -99,6 +99,14 @@ export function openTimesActions({ status }: LockedCronJob): Action[] {
   ];
 }
 
+/** The one command for all open times. `retry --all` leaves out those in doubt, for which `status` has the choices. */
+export function openTimesCommand({ metadata, status }: LockedCronJob): string {
+  const { ranges = [], unknown } = listOfStatus(status);
+  return unknown === undefined && ranges.every(isRepeatable)
+    ? commandFor(metadata, "retry", "--all")
+    : commandFor(metadata, "status");
+}
+
 export const unknownTimesText = (
   object: LockedCronJob,
   { first, last, count }: TimeRange,

@@ -24,12 +24,14 @@ import {
   type Action,
   type Cause,
   TRIGGER,
+  whileActive,
 } from "./actions.ts";
 import { disagreement, here } from "./fleet.ts";
 import { unfinishedMove } from "./move.ts";
 import { choicesAt, openText, openTimesActions } from "./open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { recentRuns } from "./recent.ts";
+import { longSuspensionText, slowRun, wasStoppedLate } from "./too-long.ts";
 import { causeOfWait } from "./waiting.ts";
 import { manualKindOf, manualJobName } from "../../domain/manual/manual.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
@@ -79,8 +81,17 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   if (alone !== undefined) return [alone];
   if (ready === undefined)
     return [{ reason: "NotSeen", text: "no replica of the operator has seen it yet", actions: [] }];
-  const all = [...holding(object, ready, facts.block), ...others(object, ready, facts.now)];
-  if (all.length === 0) return lastTimeNotDone(object);
+  const { block, now } = facts;
+  const held = holding(object, ready, block);
+  const ofRuns = [
+    ...held,
+    ...others(object, ready, now),
+    ...(held.length > 0 ? [] : slow(object, now)),
+  ];
+  const all = [
+    ...(ofRuns.length > 0 ? ofRuns : [...lastTimeNotDone(object), ...stopped(object, now)]),
+    ...reminders(object, now),
+  ];
   // Ready repeats the reason of another condition.
   return all.filter((one, i) => all.findIndex(({ reason }) => reason === one.reason) === i);
 }
@@ -188,6 +199,29 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     slots?.status === "False" && told(slots),
     told(disagreement(object)),
   ].filter((problem) => problem !== undefined && problem !== false);
+}
+
+function slow(object: LockedCronJob, now: number): Problem[] {
+  const { job, text } = slowRun(object, now) ?? {};
+  const actions = job === undefined ? [] : whileActive(job);
+  return text === undefined ? [] : [{ reason: "Slow", text, actions }];
+}
+
+function stopped(object: LockedCronJob, now: number): Problem[] {
+  if (!wasStoppedLate(object, now)) return [];
+  const run = decisionsOf(object.status).findLast(({ outcome }) => outcome === "Stopped");
+  const problem = ofRun(object, "Stopped", "the last run was stopped", run);
+  // The next run may be doing its work.
+  return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
+}
+
+/** No run has gone wrong, but the chart alerts. */
+function reminders(object: LockedCronJob, now: number): Problem[] {
+  const text = longSuspensionText(object, now);
+  if (text !== undefined) return [{ reason: "LongSuspension", text, actions: [] }];
+  const calendars = conditionOf(object, "CalendarsHealthy");
+  const runsOut = calendars?.reason === Reason.CalendarRunsOut && !suspensionOf(object, now);
+  return runsOut ? [toldBy(object, calendars)] : [];
 }
 
 /**

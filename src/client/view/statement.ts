@@ -63,6 +63,8 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
       needsDetails: true,
     };
   }
+  // The active run has a statement of its own, with the same actions.
+  if (reason === "Slow") return { reason, sentence: asSentence(text), actions: [] };
   if (reason === "LastTimeNotDone")
     return {
       ...told,
@@ -96,8 +98,7 @@ function generalText(object: LockedCronJob, reason: string): string {
 
 /** The run whose end is the problem. The ledger knows more of it, and the status keeps a lost run for longer. */
 function runOf({ object, ledger }: Seen, { reason, job, tick }: Problem): PastRun | undefined {
-  if (reason !== "Failed" && reason !== "Missed" && reason !== Reason.MayHaveFinished)
-    return undefined;
+  if (!["Failed", "Missed", "Stopped", Reason.MayHaveFinished].includes(reason)) return undefined;
   const isIt = (run: PastRun): boolean =>
     job === undefined ? run.outcome === reason && run.tick === (tick ?? run.tick) : run.job === job;
   return recentRuns({ object, ledger }).findLast(isIt) ?? recentRuns({ object }).findLast(isIt);

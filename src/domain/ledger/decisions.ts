@@ -15,17 +15,30 @@ const mayBeLost = (entry: Decision): boolean =>
   entry.reason === Reason.MayHaveFinished ||
   (entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost");
 
-/** The oldest entry goes, except the newest lost run of each reason, until LOST_RUN_MS are over or its time has started. */
-export function withoutOldest<T extends Decision>(entries: readonly T[], now: number): T[] {
+/**
+ * The oldest entry goes, except the newest lost run of each reason, until LOST_RUN_MS are over or its time has started.
+ * The first launch of an active run stays too: with Allow, nothing else shows that a run hangs while later ones succeed.
+ */
+export function withoutOldest<T extends Decision>(
+  entries: readonly T[],
+  now: number,
+  runs: readonly { jobName: string; ended?: boolean }[],
+): T[] {
+  const launch = entries.find(
+    ({ decision, job }) =>
+      decision === "Launched" &&
+      runs.some(({ jobName, ended }) => jobName === job && ended !== true),
+  );
   const supersedes = (later: Decision, lost: Decision): boolean =>
     later.decision === "Launched"
       ? later.tick === lost.tick
       : mayBeLost(later) && later.reason === lost.reason;
   const oldest = entries.findIndex(
     (entry, index) =>
-      !mayBeLost(entry) ||
-      now >= entry.at + LOST_RUN_MS ||
-      entries.slice(index + 1).some((later) => supersedes(later, entry)),
+      entry !== launch &&
+      (!mayBeLost(entry) ||
+        now >= entry.at + LOST_RUN_MS ||
+        entries.slice(index + 1).some((later) => supersedes(later, entry))),
   );
   return entries.toSpliced(Math.max(0, oldest), 1);
 }

@@ -390,7 +390,8 @@ export function replaceRun(ledger: Ledger, run: Run): Ledger {
 
 export function withEntry(ledger: Ledger, entry: Entry): Ledger {
   const before = ledger.decisions.slice(-MAX_DECISIONS);
-  const kept = before.length < MAX_DECISIONS ? before : withoutOldest(before, entry.at);
+  const kept =
+    before.length < MAX_DECISIONS ? before : withoutOldest(before, entry.at, ledger.runs);
   return { ...ledger, decisions: [...kept, entry] };
 }
 

@@ -209,9 +209,10 @@ function neverSucceeded(job: JobFacts): number | undefined {
 
 function activeSince(job: JobFacts): number | undefined {
   if (job.ledger === undefined || job.ledger.runs.length === 0) return undefined;
-  const starts = activeRuns(job.ledger).flatMap(
-    (run) => startOf(job, run) ?? run.waiting?.since ?? [],
-  );
+  // lock.atLeastSeconds keeps a run active that has ended.
+  const starts = activeRuns(job.ledger)
+    .filter(({ ended }) => ended !== true)
+    .flatMap((run) => startOf(job, run) ?? run.waiting?.since ?? []);
   return starts.length === 0 ? undefined : Math.min(...starts);
 }
 

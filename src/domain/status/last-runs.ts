@@ -72,8 +72,8 @@ export function usualRunSecondsOf({ owner, ledger }: Facts): number | undefined 
 export const DEFAULT_RUN_SECONDS = 1800;
 
 /** A run that takes longer is not within its usual time, ms. The alert LockedCronJobSlow has the same numbers. */
-export const slowAfterMs = (facts: Facts): number =>
-  (300 + 2 * (usualRunSecondsOf(facts) ?? DEFAULT_RUN_SECONDS)) * 1000;
+export const slowAfterMs = (usualSeconds = DEFAULT_RUN_SECONDS): number =>
+  (300 + 2 * usualSeconds) * 1000;
 
 /** When a run started, also if its Job was deleted and its pods are left, ms; undefined while it has had no Job. */
 export function startOf({ ledger, jobs }: Facts, run: Run): number | undefined {

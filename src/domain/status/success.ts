@@ -22,6 +22,7 @@ import {
   resumedAt,
   slowAfterMs,
   startOf,
+  usualRunSecondsOf,
 } from "./last-runs.ts";
 import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
@@ -159,7 +160,7 @@ function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
   );
   if (unsuccessful.length >= UNSUCCESSFUL_RUNS) return 0;
   const starts = activeRuns(facts.ledger).flatMap((run) => startOf(facts, run) ?? []);
-  if (starts.length > 0) return Math.min(...starts) + slowAfterMs(facts);
+  if (starts.length > 0) return Math.min(...starts) + slowAfterMs(usualRunSecondsOf(facts));
   // Whoever started the run judges until its result is known.
   return facts.sharing?.mayRunElsewhere(facts.ledger) === true ? Infinity : 0;
 }

@@ -87,6 +87,10 @@ export function withReference(object: LockedCronJob): Provided {
 export const asWritten = ({ written, ...object }: Provided): LockedCronJob =>
   written === undefined ? object : { ...object, spec: written };
 
+/** The name of its CronJob, while that is suspended. Its chart may own that field, so `resume` does not write it. */
+export const suspendedCronJob = ({ status }: LockedCronJob): string | undefined =>
+  status?.cronJob?.suspend === true ? status.cronJob.name : undefined;
+
 /** The images of its containers, separated by commas. */
 export function imagesOf({ spec, status }: Pick<LockedCronJob, "spec" | "status">): string {
   const { containers } = spec.jobTemplate?.spec.template.spec ?? {};

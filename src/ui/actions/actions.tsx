@@ -9,6 +9,7 @@ import { lacksQueue } from "../../client/view/requests.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
+import { asWritten } from "../../domain/takeover/reference.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
 import { openRuns } from "../../client/view/runs.ts";
@@ -37,12 +38,12 @@ export function JobActions({ object }: { object: LockedCronJob }) {
     <span class="actions">
       {askButton("Run now", <RunNow object={object} />)}
       <SkipNext object={object} />
-      {doesNotRun(object, now.value) ? (
+      {canResume(object, now.value) ? (
         <button type="button" class="resume" onClick={() => ask(<Resume objects={[object]} />)}>
           Resume
         </button>
       ) : (
-        askButton("Suspend", <Suspend objects={[object]} />)
+        !object.spec.suspend && askButton("Suspend", <Suspend objects={[object]} />)
       )}
       {!isManual(object.spec) && askButton("Backfill", <Backfill object={object} />)}
     </span>
@@ -60,8 +61,9 @@ function SkipNext({ object }: { object: LockedCronJob }) {
     : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);
 }
 
-const doesNotRun = (object: LockedCronJob, now: number): boolean =>
-  suspensionOf(object, now) !== undefined || isPaused(object.spec, object.status);
+/** Resume does not change a CronJob. */
+const canResume = (object: LockedCronJob, now: number): boolean =>
+  suspensionOf(asWritten(object), now) !== undefined || isPaused(object.spec, object.status);
 
 /** A time that a skip or an edit has left to a later run may be unable to get a run of its own. */
 function useOffered(object: LockedCronJob, tick: number): { retry: boolean; backfill: boolean } {
@@ -126,7 +128,7 @@ export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) 
   const { client } = useCluster();
   const now = useSlowNow();
   const allowed = objects.filter(({ metadata }) => mayChange(client, metadata.namespace));
-  const idle = allowed.filter((object) => doesNotRun(object, now));
+  const idle = allowed.filter((object) => canResume(object, now));
   const others = allowed.filter((object) => suspensionOf(object, now) === undefined);
   if (allowed.length === 0) return null;
   return (

@@ -4,6 +4,7 @@ import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
+import { whyPartlyDone } from "../../client/view/partly-done.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
@@ -65,8 +66,11 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
             <Offers
               object={object}
               details={details}
-              isOpen={needsDetails}
-              actions={actions.filter((one) => !isElsewhere(one))}
+              isOpen={needsDetails || actions.some(({ verb }) => verb === "kubectl")}
+              actions={actions.filter(
+                (one) =>
+                  !isElsewhere(one) && !(kept && whyPartlyDone(kept, one, cluster.now.peek())),
+              )}
             >
               {reason === UNPROVEN && (
                 <CalendarLink object={object} tick={unproven.value?.at(-1)?.tick ?? 0} />

@@ -86,12 +86,30 @@ describe("an open period of which other runs have done", () => {
       const { error } = await w.run(`retry load --run ${at(4)}`);
       expect(error).toContain(lacks);
       expect(error).not.toContain("--unfinished");
+      for (const form of ["short", "wide"])
+        expect(await w.ask(`status load -o ${form}`)).not.toContain("--unfinished");
       await w.run("retry load --all --wait");
       await askAndWait(w, `confirm load --run ${at(4)}`);
       expect(w.times("load")).toEqual(["12:04", "12:02", "12:03"]);
       expect((await check(w, "load")).code).toBe(0);
     }),
   );
+
+  it("a part in a follower too gets a hint that leads to its confirmation", () =>
+    withJobs(
+      { load: { schedule: "4,52 * * * *" }, mail: { after: [{ name: "load", waitSeconds: 5 }] } },
+      async (w) => {
+        await failAt(w, "load", [4], 4);
+        w.edit("load", { schedule: "0-4,52-59 * * * *" });
+        await w.wait(5);
+        await askAndWait(w, `backfill load --from ${at(2)} --to ${at(3)} --downstream`, 30);
+        const hint = await askAndWait(w, `confirm load --run ${at(4)}`);
+        const choices = await w.ask(/open there: lockedcron (.*)/.exec(hint)![1]!);
+        expect(choices).not.toContain("Left out");
+        await askAndWait(w, /lockedcron (confirm mail .*)/.exec(choices)![1]!);
+        expect(openOf(w, "mail")).toEqual([]);
+      },
+    ));
 
   it.each([false, true])("only the end stays open whole, also if that run fails: %s", (fails) =>
     withFinerTimes({}, async (w) => {

@@ -4,6 +4,7 @@ import { expect } from "vitest";
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job, JobTemplate, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import type { Work } from "../plan.ts";
 import { withSimulated, type Simulated, type SimulatedOptions } from "../world/command-line.ts";
 
 const keyOf = (name: string) => ({ namespace: "team", name });
@@ -15,7 +16,9 @@ export const jobTemplate = {
 /** `12-01T02:00`, or `12:05` on the first day. */
 const short = (time = "") => time.slice(5, 16).replace("01-14T", "");
 
-function worldOf(cluster: Simulated, work: Record<string, { seconds: number; fails: boolean }>) {
+export type Pods = Partial<Work> & { seconds?: number };
+
+function worldOf(cluster: Simulated, work: Record<string, Pods>) {
   const { api, time } = cluster.stage;
   const starts: { name: string; time: string; period: string; moved: string }[] = [];
   api.on<Job>("jobs", ({ before, after }) => {
@@ -39,8 +42,7 @@ function worldOf(cluster: Simulated, work: Record<string, { seconds: number; fai
     keyOf,
     get,
     run,
-    pods: (name: string, how: { seconds?: number; fails?: boolean }) =>
-      void (work[name] = { seconds: 1, fails: false, ...how }),
+    pods: (name: string, how: Pods) => void (work[name] = how),
     create: (name: string, spec: object, annotations = {}) =>
       api.create(resources.lockedCronJobs, {
         metadata: { ...keyOf(name), annotations },
@@ -87,8 +89,8 @@ export function withJobs(
 ) {
   const work: Parameters<typeof worldOf>[1] = {};
   function workOf({ metadata }: Job) {
-    const { seconds = 1, fails = false } = work[metadata.labels![NAME_LABEL]!] ?? {};
-    return { lastsMs: seconds * 1000, stopsMs: 100, fails };
+    const { seconds = 1, ...more } = work[metadata.labels![NAME_LABEL]!] ?? {};
+    return { lastsMs: seconds * 1000, stopsMs: 100, fails: false, ...more };
   }
   return withSimulated({ namespace: "team", workOf, ...options }, async (cluster) => {
     const world = worldOf(cluster, work);
