@@ -103,13 +103,14 @@ it("a run on request is known by its Job, and does not hide the run of the same 
   expect(runIn(runs, at(NOON))).toMatchObject({ state: "Failed" });
 });
 
-it("a cancelled backfill is a miss only of a time that has not succeeded", () => {
+it("a cancelled backfill is a miss only of a time that has no other result", () => {
   const job = manualJobName("report", { id: "again", kind: "backfill" }, NOON);
   const cancelled = done({ job, outcome: "Missed", reason: Reason.BackfillCancelled });
   const statesAfter = (first: PastRun) =>
     shown(NOON + MINUTE, { past: [first, cancelled] }).map(({ state }) => state);
   expect(statesAfter(done())).toEqual(["Succeeded", "Planned"]);
-  expect(statesAfter(done({ outcome: "Failed" }))).toEqual(["Failed", "Missed", "Planned"]);
+  expect(statesAfter(done({ outcome: "Failed" }))).toEqual(["Failed", "Planned"]);
+  expect(shown(NOON + MINUTE, { past: [cancelled] })[0]?.state).toBe("Missed");
 });
 
 it("without the right to read the ledger, the status tells the newest runs", () => {

@@ -181,6 +181,13 @@ it("confirms a day with a note in 4 taps", async () => {
   expect([taps, await daysThatAre("open")]).toEqual([4, ["9", "22"]]);
 });
 
+it("says without a command that Run now closes no open time", async () => {
+  await tap(job("books"), button("Run now"));
+  expect(await dialog().innerText()).toContain("closes none");
+  expect(await dialog().innerText()).not.toMatch(/lockedcron |--\w/);
+  await button("Cancel", dialog()).tap();
+});
+
 it("skips tonight's run in 3 taps, and takes that back", async () => {
   const { nextScheduleTime } = await statusOf("books");
   await tap(job("books"), button("Skip next"));
@@ -232,13 +239,32 @@ it("downloads the proof of last month in 2 taps, as the command prints it", asyn
   await expectUsable();
 });
 
-itInAll("retries the failed days of a job without a list of open times in 4 taps", async () => {
-  await createSamples(site.admin, [books("plain", { spec: {} })], { now: NOW });
-  await letSucceed("plain");
-  // The past was written after the page had read it.
-  await page.reload();
-  await tap(job("plain"), button("Earlier"), button("Retry 3 open"), button("Retry", dialog()));
-  await expectRetried("plain");
+itInAll(
+  "shows the last success of a job that does not need each time, and retries only chosen days",
+  async () => {
+    await createSamples(site.admin, [books("plain", { spec: {} })], { now: NOW });
+    await letSucceed("plain");
+    // The past was written after the page had read it.
+    await page.reload();
+    await tap(job("plain"), button("Earlier"));
+    await day(9, "1 without success").waitFor();
+    await page.getByText(/^Last success .* ago/).waitFor();
+    expect([await daysThatAre("open"), await button(/^Retry/).count()]).toEqual([[], 0]);
+    await expectUsable();
+    await tap(day(9), day(10), day(22), button("Retry 3"), button("Retry", dialog()));
+    await expectRetried("plain");
+  },
+);
+
+itInAll("counts a manual run as the last success", async () => {
+  await createSamples(site.admin, [
+    { key: `${SPACE}/asked`, schedule: `0 ${HOUR} * * *`, minutes: 1, past: () => [] },
+  ]);
+  await letSucceed("asked");
+  await page.goto(`${team.url}/#/jobs/${SPACE}/asked`);
+  await page.getByText("No success is recorded").waitFor();
+  await site.command("trigger", "asked", "-n", SPACE);
+  await page.getByText(/^Last success .* ago/).waitFor();
 });
 
 itInAll("asks for a check before it retries a failed repetition, also without a list", async () => {

@@ -18,7 +18,7 @@ import {
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
-import { openText } from "../view/open-times.ts";
+import { openText, openTimesCommand } from "../view/open-times.ts";
 import { parseWritten } from "../view/runs.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -52,7 +52,9 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const notes = wasTaken(object, id) ? [usedIdText(object)] : triggerWarnings(object, wanted);
+  const notes = wasTaken(object, id)
+    ? [usedIdText(object)]
+    : [...triggerWarnings(object, wanted), ...otherCommands(object, wanted)];
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
   return { text: text.join("\n"), body: { annotations } };
 }
@@ -91,13 +93,24 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
-  const repair = `${openText(count)}, and a trigger closes none. For that: ${commandFor(object.metadata, "retry", "--all")}`;
+  const repair = `${openText(count)}, and a trigger closes none.`;
   return [
     ...(isAlone ? [] : [first]),
     ...passes,
     ...(count > 0 ? [repair] : []),
     ...inFleet(object, wanted),
   ];
+}
+
+/** What to type instead. The page shows only the warnings. */
+function otherCommands(object: LockedCronJob, { id, override, changes }: RunNow): string[] {
+  const other = override && Object.keys(changes).length > 0 ? inTheWay(object) : undefined;
+  return [
+    other !== undefined && askThere(other),
+    isDrained(object) &&
+      `Or ask another cluster with the same id, so that it runs once: --id ${shellWord(id)}`,
+    Boolean(object.status?.openTimes?.count) && `For the open times: ${openTimesCommand(object)}`,
+  ].filter((text) => text !== false);
 }
 
 export const AFTER_OTHERS = "It starts after the runs before it.";
@@ -107,16 +120,15 @@ const inTheWay = (object: LockedCronJob): string | undefined =>
   isUnlimited(object.spec) || silence(object) !== undefined ? undefined : activeIn(object);
 
 /** A run that does not wait goes to the cluster that has the turn, unless it changes the containers. */
-function inFleet(object: LockedCronJob, { id, override, changes }: RunNow): string[] {
+function inFleet(object: LockedCronJob, { override, changes }: RunNow): string[] {
   const other = inTheWay(object);
   const goesAhead = override || object.spec.concurrencyPolicy === "Replace";
   if (other === undefined || !goesAhead || Object.keys(changes).length > 0) {
-    const instead = `Or ask another cluster with the same id, so that it runs once: --id ${shellWord(id)}`;
     const beside =
       other !== undefined && override
-        ? `Variables and arguments are not forwarded, so only ${other} can start a run beside its own. ${askThere(other)}`
+        ? `Variables and arguments are not forwarded, so only ${other} can start a run beside its own.`
         : [];
-    return [waitsForTurn(object) ?? [], beside, isDrained(object) ? instead : []].flat();
+    return [waitsForTurn(object) ?? [], beside].flat();
   }
   return [
     override

@@ -27,8 +27,8 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   const changeOf = (newest: LockedCronJob) => {
     const { body } = runRequested(newest, { id, override, changes }, Date.now());
     const others = triggerWarnings(newest, { id, override, changes });
-    const text = `run requested: Job ${triggeredJob(metadata.name, id)}`;
-    return { body, text: [text, ...others].join(". ") };
+    const text = `run requested: Job ${triggeredJob(metadata.name, id)}.`;
+    return { body, text: [text, ...others].join(" ") };
   };
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};

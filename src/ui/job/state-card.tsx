@@ -3,11 +3,12 @@ import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
-import { parseTime } from "../../base/text.ts";
+import { duration, parseTime } from "../../base/text.ts";
 import { whyPartlyDone } from "../../client/view/partly-done.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
+import { needsEachTime } from "../../domain/open-times/list.ts";
 import { isRetryAll, Offers } from "../actions/offers.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Badge } from "../parts/badge.tsx";
@@ -19,6 +20,18 @@ import { FailedRuns } from "./failed-run.tsx";
 import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
 import { troublesOf } from "../../client/view/troubles.ts";
 import { NextRun, useHeadline } from "./use-headline.ts";
+
+/** What counts for a job such as a backup, whichever run it was. */
+function LastSuccess({ object }: { object: LockedCronJob }) {
+  const [at, now] = [parseTime(object.status?.lastSuccessfulTime), useCluster().now.value];
+  if (at === 0) return <p class="last-success">No success is recorded</p>;
+  return (
+    <p class="last-success">
+      Last success <strong>{duration(Math.max(0, now - at))} ago</strong>, on{" "}
+      <Time at={at} of={object} />
+    </p>
+  );
+}
 
 export function StateCard({ object, pods }: { object: LockedCronJob; pods: readonly Pod[] }) {
   const cluster = useCluster();
@@ -53,6 +66,7 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
         <h2>
           <Badge tone={tone} title={title} />
         </h2>
+        {!needsEachTime(object.spec) && <LastSuccess object={object} />}
         <p class="quiet">
           Next run <NextRun {...{ state, forecast }} />
         </p>

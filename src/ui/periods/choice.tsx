@@ -6,7 +6,6 @@ import { shownJobTime } from "../../client/time/local.ts";
 import { skipsOf } from "../../client/view/coming-times.ts";
 import { isInFleet } from "../../client/view/fleet.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
-import { needsEachTime } from "../../domain/open-times/list.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
@@ -99,10 +98,10 @@ export function Choice(props: SheetProps) {
       </p>
       {hasTimes && !isAlone && <p class="hint">{periodText(object, counted)}</p>}
       <Gaps kept={kept} slots={slots} />
-      {!needsEachTime(object.spec) && ticksWith(periods, "open").length > 0 && (
+      {hasTimes && ticksWith(periods, "failed").length > 0 && (
         <p class="hint">
-          Without Queue or catchUp.policy All, these are no longer reported as a problem after a
-          later success.
+          This job does not need each time, because it has neither Queue nor catchUp.policy All. A
+          later success is enough.
         </p>
       )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>
@@ -181,18 +180,27 @@ function Buttons({
   // A time in doubt needs its own check.
   const isAlone = hasChoice && periods.length === 1;
   const open = periods
-    .filter(({ standing }) => standing === "open" || (standing === "doubt" && isAlone))
+    .filter(
+      ({ standing }) =>
+        standing === "open" ||
+        (standing === "failed" && hasChoice) ||
+        (standing === "doubt" && isAlone),
+    )
     .filter(({ row }) => row && offersRetry(kept, row, now))
     .map(({ tick }) => tick);
   const retry = open.length > 0 && (
     <RetryButton
       object={object}
       ticks={open}
-      verb={periods.length === 1 ? "Retry" : `Retry ${open.length} open`}
+      verb={
+        periods.length === 1
+          ? "Retry"
+          : `Retry ${open.length}${ticksWith(periods, "failed").length > 0 ? "" : " open"}`
+      }
     />
   );
   if (!hasChoice) return retry;
-  const undone = ticksWith(periods, "open", "doubt");
+  const undone = ticksWith(periods, "open", "doubt", "failed");
   const coming = periods.filter(({ tick }) => isUndecided(ledger, tick));
   const past = periods.filter(({ row }) => row);
   const [from, to] = [past[0]?.tick, past.at(-1)?.tick];

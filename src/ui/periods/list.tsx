@@ -43,8 +43,13 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
     const hasCause =
       ["open", "doubt", "failed", "dropped", "waiting"].includes(standing) ||
       (standing !== "passed" && row?.line?.reason === Reason.UpstreamSkipped);
+    // A request that got no Job does not change why the time has failed.
+    const counted =
+      last?.state === "Missed"
+        ? (runs.findLast(({ job }) => job === row?.line?.job) ?? last)
+        : last;
     const cause =
-      last && hasCause && !row?.missing ? causeOf({ object, run: last, now }) : undefined;
+      counted && hasCause && !row?.missing ? causeOf({ object, run: counted, now }) : undefined;
     return (
       <li key={tick}>
         <Mark state={STANDINGS[standing].mark} />

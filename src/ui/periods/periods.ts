@@ -12,6 +12,7 @@ import { openBackfills } from "../../client/view/requests.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
+import { needsEachTime, openAt } from "../../domain/open-times/list.ts";
 import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
@@ -121,8 +122,12 @@ export function periodsOfSheet(
         isSure,
         standing: heldAs(tick, isSkipped) ?? "planned",
       });
-  // A job that runs only on request owes no period, so nothing is open.
-  const isOwed = !isManual(records.object.spec);
+  const { spec } = records.object;
+  // A job that runs only on request has no periods to doubt, and one that does not need each time has none open.
+  const isPlainFailure = ({ tick, state }: PeriodRow, standing: Standing): boolean =>
+    isManual(spec)
+      ? isOpenState(state)
+      : standing === "open" && !needsEachTime(spec) && !openAt(records.ledger.openTimes, tick);
   const requests = openBackfills(records, now);
   const [begin, voided] = [recordsBegin(records), voidSkipTimes(records)];
   for (const row of periodRows(records, { from: rowsBegin(records, { from, to }), to }, now)) {
@@ -138,7 +143,7 @@ export function periodsOfSheet(
       previous,
       row,
       isRequested,
-      standing: isOwed || !isOpenState(state) ? standing : "failed",
+      standing: isPlainFailure(row, standing) ? "failed" : standing,
     });
   }
   return [...periods.values()].toSorted((a, b) => a.tick - b.tick);

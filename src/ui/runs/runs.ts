@@ -84,12 +84,14 @@ function pastRuns(
   return runs.map((run) => present({ ...run, timeState: outcomes.get(run.tick)?.state }));
 }
 
-/** An older operator records a cancelled backfill as a miss, also of a time that has succeeded. */
-const isCancelledRepeat = ({ tick, state, reason, manual }: Run, all: readonly Run[]): boolean =>
+const isCancelled = ({ state, reason, manual }: Run): boolean =>
   state === "Missed" &&
-  (reason === Reason.BackfillCancelled ||
-    (reason === Reason.Superseded && manual === "backfill")) &&
-  all.some((run) => run.tick === tick && run.state === "Succeeded" && run.manual !== "trigger");
+  (reason === Reason.BackfillCancelled || (reason === Reason.Superseded && manual === "backfill"));
+
+/** A cancelled backfill is recorded as a miss. A time that has succeeded, failed or was missed before keeps that result and its cause. */
+const isCancelledRepeat = (run: Run, all: readonly Run[]): boolean =>
+  isCancelled(run) &&
+  all.some((one) => one.tick === run.tick && one.manual !== "trigger" && !isCancelled(one));
 
 /** Each try has the request of the first one. */
 function withTries({ metadata: { name } }: LockedCronJob, runs: readonly Run[]): Run[] {
