@@ -42,11 +42,39 @@ export function describeDeploys(tool: string, deploy: Deploy): void {
         await deploy(full, "app", [cronJob("native", spec), locked("ours", spec)]);
         expect(await full.says("ours", "Degraded", "TemplateRejected")).toContain("quota");
         expect(await problems(full)).toMatch(/ours.*TemplateRejected/);
-        expect(await full.kubectl("get lcj ours")).toMatch(/DEGRADED\n.*True.*TemplateRejected/);
+        expect(await full.kubectl("get lcj ours")).toMatch(
+          /DEGRADED +OPEN\n.*True.*TemplateRejected/,
+        );
       } finally {
         await full.close();
       }
     });
+
+    itInAll(
+      "passes if Pod Security would refuse the pods, and the job shows the warning",
+      async () => {
+        const strict = await openSite(`restricted-${tool}`);
+        try {
+          await strict.kubectl(
+            `label namespace ${strict.namespace} pod-security.kubernetes.io/enforce=restricted`,
+          );
+          await strict.replica("a");
+          const spec = { schedule: NEVER, ...LASTING };
+          await deploy(strict, "app", [
+            locked("ours", spec),
+            cronJob("taken", spec),
+            reference("taken"),
+          ]);
+          for (const name of ["ours", "taken"]) {
+            await strict.says(name, "TemplateAccepted", "TemplateDoubtful");
+            const { out } = await strict.command("status", name, "-o", "short");
+            expect(out).toMatch(/^Warning: .*PodSecurity\s+"restricted:latest"/ms);
+          }
+        } finally {
+          await strict.close();
+        }
+      },
+    );
 
     it("waits for a job in after that comes later", async () => {
       const second = locked("second", { after: [{ name: "first" }], ...LASTING });
@@ -55,6 +83,7 @@ export function describeDeploys(tool: string, deploy: Deploy): void {
       await site.create(locked("first", { schedule: NEVER, ...LASTING }));
       await deployed;
       expect(await problems(site)).not.toContain("second");
+      await site.says("second", "TemplateAccepted", "TemplateTaken");
     });
 
     itInAll("waits for the CronJob of a reference that comes later", async () => {

@@ -370,12 +370,12 @@ describe("an object with a status", () => {
     expect(stored.status).toEqual(status);
   });
 
-  test("shows CronJob's columns, the next tick, Ready and the last result", async () => {
+  test("shows CronJob's columns, the next tick, Ready, the last result and the open times", async () => {
     const [header, row] = (await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`]))
       .trim()
       .split("\n");
     expect(columns(header)).toEqual(
-      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY LAST_RESULT DEGRADED".split(
+      "NAME SCHEDULE TIMEZONE SUSPEND ACTIVE LAST_SCHEDULE AGE NEXT READY LAST_RESULT DEGRADED OPEN".split(
         " ",
       ),
     );
@@ -387,7 +387,7 @@ describe("an object with a status", () => {
       expect.stringMatching(/^\d+[smhdy]/),
       expect.stringMatching(/^\d+[sm]/),
     ]);
-    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed"]);
+    expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed", "5"]);
   });
 
   test("shows the age of a run that started before its scheduled time, and of any other", async () => {
@@ -409,8 +409,8 @@ describe("an object with a status", () => {
   test("shows the holder of the lock and the token on demand", async () => {
     const wide = await kubectl(["get", "lcj", `--namespace=${NAMESPACE}`, "--output=wide"]);
     const [header, row] = wide.trim().split("\n");
-    expect(columns(header).slice(-3)).toEqual(["HOLDER", "TOKEN", "CLUSTER"]);
-    expect(columns(row).slice(-3)).toEqual(["run-1", String(Number.MAX_SAFE_INTEGER), "eu-1"]);
+    expect(columns(header).slice(-4)).toEqual(["HOLDER", "TOKEN", "CLUSTER", "OPEN"]);
+    expect(columns(row).slice(-4, -1)).toEqual(["run-1", String(Number.MAX_SAFE_INTEGER), "eu-1"]);
   });
 
   test("is among all, as CronJobs are", async () => {

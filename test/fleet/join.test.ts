@@ -292,7 +292,7 @@ it("the commands of the page show where a job ran", async () => {
   await until("a cluster names itself", async () => {
     for (const name of NAMES.slice(0, 2)) {
       const table = await shell(`${get} --context ${name}`);
-      if (new RegExp(`^report .* ${name}$`, "m").test(table)) return true;
+      if (new RegExp(`^report .* ${name} *$`, "m").test(table)) return true;
     }
     return false;
   });

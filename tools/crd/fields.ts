@@ -434,6 +434,8 @@ export const COLUMNS: PrinterColumn[] = [
     ...column("Cluster", "string", ".status.lastCluster", "Where the newest run started"),
     priority: 1,
   },
+  // ORDER: new columns come last, also with `-o wide`, because scripts read the others by position.
+  column("Open", "integer", ".status.openTimes.count", "Scheduled times whose work is not done"),
 ];
 
 function column(

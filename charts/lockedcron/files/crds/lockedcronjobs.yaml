@@ -34,6 +34,7 @@ spec:
      - {name: Holder, type: string, jsonPath: .status.lock.holder, description: The run that holds the lock, priority: 1}
      - {name: Token, type: integer, jsonPath: .status.token, description: The newest fencing token, priority: 1}
      - {name: Cluster, type: string, jsonPath: .status.lastCluster, description: Where the newest run started, priority: 1}
+     - {name: Open, type: integer, jsonPath: .status.openTimes.count, description: Scheduled times whose work is not done}
     schema:
      openAPIV3Schema:
       description: A CronJob for work that must run once per scheduled time.
