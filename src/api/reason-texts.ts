@@ -9,7 +9,7 @@ export { TROUBLE };
 /** A run is late or missed. The views write the first sentence of the meaning behind "did not start:". */
 export const LATE: Rows = {
   AlreadyPast: [
-    "The time of `@at` had passed when the schedule was set.",
+    "The time of `@at` had passed when the operator first saw the schedule.",
     "If the work is still to do: `lockedcron trigger NAME`. Otherwise delete the job.",
   ],
   BackfillCancelled: [

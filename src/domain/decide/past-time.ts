@@ -1,4 +1,4 @@
-/** The time of `@at` had passed when the schedule was set. It gets no run, and its record tells a person so. */
+/** The time of `@at` had passed when the operator first saw the schedule. It gets no run, and its record tells a person so. */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -20,7 +20,7 @@ export function decidePastTime(known: PolicyInput): Decision | undefined {
   const isPaused = suspended === true || (input.clusterPause ?? standsBack) !== undefined;
   if (isPaused || !isOurTurn(input, `past time ${tick}`)) return undefined;
   const message =
-    `run ${rfc3339(tick)} was missed: that time had passed when the schedule was set. ` +
+    `run ${rfc3339(tick)} was missed: that time had passed when the operator first saw the schedule. ` +
     `If its work is still to do: ${commandFor(owner.metadata, "trigger")}`;
   return { do: "miss", tick, count: 1, reason: Reason.AlreadyPast, message };
 }

@@ -27,6 +27,9 @@ export function withoutNextTime(
   if (lastLaunched >= time) return yes(Reason.RunsOnce, `${once}, and that run has started`);
   const isOpen = time > Math.max(lastTick, anchor) || runs.some(({ tick }) => tick === time);
   if (isOpen) return yes(Reason.RunsOnce, `${once}, and that run is due`);
-  const why = time > lastTick ? "which had passed when the schedule was set" : "which was missed";
+  const why =
+    time > lastTick
+      ? "which had passed when the operator first saw the schedule"
+      : "which was missed";
   return yes(Reason.RunsOnce, `${once}, ${why}. To start a run now: ${trigger}`);
 }

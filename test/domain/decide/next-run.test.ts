@@ -218,14 +218,16 @@ describe("a time that a backfill runs in place of the schedule", () => {
   ]);
 });
 
-describe("the time of @at that had passed when the schedule was set", () => {
+describe("the time of @at that had passed when the operator first saw the schedule", () => {
   const spec = { schedule: `@at ${at(ELEVEN)}` };
   const missed: Want = {
     do: "miss",
     tick: ELEVEN,
     count: 1,
     reason: "AlreadyPast",
-    message: saying("lockedcron trigger"),
+    message: saying(
+      "the operator first saw the schedule. If its work is still to do: lockedcron trigger",
+    ),
   };
   const rests = (reason: string): Want => ({ do: "nothing", reason });
   const owner: LockedCronJob = { ...aLockedCronJob(), spec: AFTER_LOAD };
