@@ -228,6 +228,10 @@ export const TROUBLE: Rows = {
     "A person had suspended the job, and a deploy has resumed it, because its manifest has, or had, `suspend: false`.",
     "If it must stay suspended, set `suspend: true` in the manifest.",
   ],
+  TemplateDoubtful: [
+    "The API server accepts the Job, but warns of it. A policy such as Pod Security may refuse its pods.",
+    "Before the next run, correct what the message names in the Job template.",
+  ],
   TemplateRejected: [
     "The API server would refuse the Job. The operator has tried it without creating it.",
     "Before the next run, correct the Job template, or the quota or right that the message names.",

@@ -17,6 +17,8 @@ export interface CallOptions {
   priority?: CallPriority;
   /** On a connection of its own, which a load balancer may give to another API server. */
   isAlone?: boolean;
+  /** Gets each warning of the answer, as kubectl would print it. Not for watches and logs. */
+  onWarning?: (text: string) => void;
 }
 
 export interface Selection {

@@ -337,3 +337,15 @@ it("every verb leaves its connection open for the next call", async () => {
   await client.get(configMaps, key);
   expect([api.requests.length, ports.size]).toEqual([6, 1]);
 });
+
+it("a call reports each warning of its answer", async () => {
+  await using api = await startFakeApi((_request, response) => {
+    const joined = Buffer.from('299 - "one, two", 299 - "größer"').toString("latin1");
+    response.setHeader("warning", [String.raw`299 - "violates \"restricted\" \\"`, joined]);
+    response.end(Buffer.from(JSON.stringify(map)));
+  });
+  await using client = clientOf(api);
+  const warnings: string[] = [];
+  await client.create(configMaps, map, { onWarning: (text) => void warnings.push(text) });
+  expect(warnings).toEqual(['violates "restricted" \\', "one, two", "größer"]);
+});

@@ -3,9 +3,11 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/status/condition-of.ts";
 
-const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "True"])[] = [
+/** `when` is the status or the reason of the condition. Default: False. */
+const TITLES: readonly (readonly [type: ConditionType, title: string, when?: "True" | Reason])[] = [
   [ConditionType.ScheduleValid, "The schedule cannot be used"],
   [ConditionType.TemplateAccepted, "Kubernetes refuses the Job"],
+  [ConditionType.TemplateAccepted, "Kubernetes warns of the Job", Reason.TemplateDoubtful],
   [ConditionType.Restored, "A restore needs a review", "True"],
   [ConditionType.SuccessOverdue, "A success is overdue", "True"],
   [ConditionType.MutexesAvailable, "A run waits for a mutex or a slot"],
@@ -28,7 +30,7 @@ interface Trouble {
 export function troublesOf(object: LockedCronJob): Trouble[] {
   return TITLES.flatMap(([type, title, when = "False"]) => {
     const condition = conditionOf(object, type);
-    if (condition?.status !== when) return [];
+    if (condition === undefined || ![condition.status, condition.reason].includes(when)) return [];
     // The state of the job says the same of the run that could not start.
     const isSaid = conditionOf(object, ConditionType.Ready)?.reason === Reason.CreateRefused;
     if (type === ConditionType.TemplateAccepted && isSaid) return [];

@@ -9,6 +9,7 @@ const DOUBTS = [
   EventReason.CalendarRunsOut,
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,
+  EventReason.TemplateDoubtful,
   EventReason.SlotsDiffer,
   EventReason.FieldsConflict,
   EventReason.NoRecentSuccess,

@@ -1,6 +1,6 @@
 /**
  * Whether the API server accepts the Job of this template. A dry run asks once for each generation, long before the first run is
- * due. It checks the schema, quotas, PodSecurity and webhooks.
+ * due. It checks the schema, quotas and webhooks. Pod Security only warns of a Job, and refuses its pods later.
  */
 import { ConditionType, EventReason } from "../../api/reasons.ts";
 import type { Key } from "../../api/names.ts";
@@ -25,8 +25,11 @@ export interface TemplateCheck {
 
 /** How often a refusal is checked again, ms. It may go without an edit (quota, rights, a webhook). */
 const RECHECK_MS = 60_000;
+/** A warning may go with a label of the namespace. But all jobs of a cluster may have one for years, ms. */
+const RECHECK_WARNINGS_MS = 600_000;
 
 const ACCEPTED = { accepted: true, message: "the API server accepts the Job of this template" };
+const WARNS = "the API server accepts the Job of this template, but warns: ";
 
 /** Only this check is strict. The POST of a run is not. */
 const UNKNOWN_FIELD =
@@ -52,9 +55,11 @@ export function createTemplateCheck(o: {
     try {
       const whole = await withTemplate(o.client, owner);
       const jobOf = (): Job => trialJob(whole, o.correctedClock.now()) as Job;
-      const how = { fieldValidation: "Strict", priority: "low" } as const;
+      const warnings: string[] = [];
+      const onWarning = (text: string): void => void warnings.push(text);
+      const how = { fieldValidation: "Strict", priority: "low", onWarning } as const;
       const refusal = await refusalOfJob(o.client, jobOf, how);
-      if (refusal === undefined) return ACCEPTED;
+      if (refusal === undefined) return acceptedWith(warnings);
       const advice = refusal.includes("strict decoding error") ? UNKNOWN_FIELD : "";
       return { accepted: false, message: refusal + advice };
     } catch (error) {
@@ -75,8 +80,9 @@ export function createTemplateCheck(o: {
       const isCurrent = before?.version === version;
       if (isCurrent && o.correctedClock.now() < before.until) return before.verdict;
       const told = isCurrent ? undefined : verdictInStatus(owner);
-      const verdict = told?.accepted === true ? told : await ask(owner);
-      const until = verdict?.accepted === true ? Infinity : o.correctedClock.now() + RECHECK_MS;
+      const standing = isCurrent && before.verdict?.accepted === true ? before.verdict : undefined;
+      const verdict = told?.accepted === true ? told : ((await ask(owner)) ?? standing);
+      const until = o.correctedClock.now() + validForMs(verdict);
       known.set(key, { version, verdict, until });
       if (verdict?.accepted === false && verdict.message !== before?.verdict?.message) {
         const message = `The API server refuses the Job of this template: ${verdict.message}`;
@@ -91,10 +97,27 @@ export function createTemplateCheck(o: {
   };
 }
 
+/** Webhooks answer in any order, and each new message is a new event. */
+const acceptedWith = (warnings: readonly string[]): TemplateVerdict =>
+  warnings.length === 0
+    ? ACCEPTED
+    : { accepted: true, hasWarnings: true, message: WARNS + warnings.toSorted().join("; ") };
+
+function validForMs(verdict: TemplateVerdict | undefined): number {
+  if (verdict?.accepted !== true) return RECHECK_MS;
+  return verdict.hasWarnings ? RECHECK_WARNINGS_MS : Infinity;
+}
+
 /** The answer for this generation that the status has already, from another replica or from before a restart. */
 export function verdictInStatus(owner: LockedCronJob): TemplateVerdict | undefined {
   const told = conditionOf(owner, ConditionType.TemplateAccepted);
   if (told === undefined || told.observedGeneration !== owner.metadata.generation) return undefined;
   if (providerOf(owner)?.isNewerThanStatus === true) return undefined;
-  return { accepted: told.status === "True", message: told.message };
+  // A replica of release 0.3.0 keeps the message, and replaces the reason.
+  const hasWarnings = told.message.startsWith(WARNS);
+  return {
+    accepted: told.status === "True",
+    message: told.message,
+    ...(hasWarnings && { hasWarnings }),
+  };
 }

@@ -44,6 +44,8 @@ export interface LockBackend {
 /** Whether the API server accepts the Job of this template. */
 export interface TemplateVerdict {
   accepted: boolean;
+  /** It is accepted, and the message has the warnings of the API server. */
+  hasWarnings?: true;
   message: string;
 }
 
@@ -201,7 +203,7 @@ function editVerdict(facts: StatusFacts): Verdict | undefined {
 function templateOf({ template }: StatusFacts): Verdict | undefined {
   if (template === undefined) return undefined;
   return template.accepted
-    ? yes(Reason.TemplateTaken, template.message)
+    ? yes(template.hasWarnings ? Reason.TemplateDoubtful : Reason.TemplateTaken, template.message)
     : no(Reason.TemplateRejected, template.message);
 }
 

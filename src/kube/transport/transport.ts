@@ -18,6 +18,7 @@ import { createStreams } from "./streams.ts";
 import { JSON_TYPE } from "../resources.ts";
 import type { CallOptions, KubeClientOptions } from "../verbs.ts";
 import { pause, retryDelayMs, within } from "./waiting.ts";
+import { warningsOf } from "./warnings.ts";
 
 /**
  * Requests to the API server with credentials, a limit on parallel calls, deadlines, and one rule about repetition: a read
@@ -109,6 +110,7 @@ export function createTransport(options: TransportOptions): Transport {
       const what = exchangeOf(request, user, options.userAgent, deadline);
       const answer = await send(lane, what, options, connections);
       if (answer.status === 401) credentials.refused(user);
+      if (request.onWarning) for (const text of warningsOf(answer)) request.onWarning(text);
       return parse(answer);
     } finally {
       place.leave();

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { Condition, LockedCronJob } from "../../../src/api/types.ts";
 import { createTemplateCheck } from "../../../src/controller/status/template-check.ts";
 import { createJobState } from "../../../src/controller/job-state.ts";
+import type { CallOptions } from "../../../src/kube/verbs.ts";
 import { aClient, rejected } from "../../builders/client.ts";
 import { aLockedCronJob, at, NOON } from "../../../tools/samples/objects.ts";
 import { manualTime } from "../manual-time.ts";
@@ -13,13 +14,15 @@ function setUp() {
   const time = manualTime(NOON);
   const calls: { name: string; options: unknown }[] = [];
   const events: string[] = [];
-  const server: { answer: () => Promise<unknown> } = { answer: () => Promise.resolve({}) };
+  const server: { answer: (how: CallOptions) => Promise<unknown> } = {
+    answer: () => Promise.resolve({}),
+  };
   const check = createTemplateCheck({
     jobState: createJobState(),
     client: aClient({
-      create: (_: unknown, { metadata }: { metadata: { name: string } }, options: unknown) => {
+      create: (_: unknown, { metadata }: { metadata: { name: string } }, options: CallOptions) => {
         calls.push({ name: metadata.name, options });
-        return server.answer();
+        return server.answer(options);
       },
     }),
     correctedClock: time.correctedClock,
@@ -57,7 +60,7 @@ describe("a template", () => {
     const { calls, check } = setUp();
     expect(await check.verdict(KEY, aLockedCronJob())).toEqual(ACCEPTED);
     expect(await check.verdict(KEY, aLockedCronJob())).toEqual(ACCEPTED);
-    expect(calls).toEqual([
+    expect(calls).toMatchObject([
       {
         name: "report-dry-run",
         options: { dryRun: true, fieldValidation: "Strict", priority: "low", metadataOnly: true },
@@ -109,6 +112,21 @@ describe("a template", () => {
     ]);
     server.answer = () => Promise.resolve({});
     await time.pass(60_000);
+    expect(await check.verdict(KEY, aLockedCronJob())).toEqual(ACCEPTED);
+  });
+
+  it("with warnings is accepted, and keeps them until a later dry run has none", async () => {
+    const { time, server, check } = setUp();
+    server.answer = async ({ onWarning }) => ["b", "a"].map((text) => onWarning?.(text));
+    const message = `${ACCEPTED.message}, but warns: a; b`;
+    const warned = { accepted: true, hasWarnings: true, message };
+    expect(await check.verdict(KEY, aLockedCronJob())).toEqual(warned);
+    expect(await setUp().check.verdict(KEY, told({ message }))).toEqual(warned);
+    server.answer = () => rejected(500, "InternalError");
+    await time.pass(600_000);
+    expect(await check.verdict(KEY, aLockedCronJob())).toEqual(warned);
+    server.answer = () => Promise.resolve({});
+    await time.pass(600_000);
     expect(await check.verdict(KEY, aLockedCronJob())).toEqual(ACCEPTED);
   });
 
