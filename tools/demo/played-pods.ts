@@ -14,7 +14,7 @@ export async function playPods(
 ): Promise<AsyncDisposable> {
   const stop = new AbortController();
   const { signal } = stop;
-  const playing = new Set<Promise<void>>();
+  const playing = new Map<string, Promise<void>>();
 
   const pause = (ms: number): Promise<void> =>
     sleep(ms, undefined, { signal }).catch(() => undefined);
@@ -39,20 +39,26 @@ export async function playPods(
   async function play(name: string): Promise<void> {
     await say(name, { phase: "Running", startTime: new Date().toISOString() });
     await pause(runMs);
-    // The scheduler has called it unschedulable, which `lockedcron logs` would report.
-    await say(name, { phase: "Succeeded", conditions: null });
+    await succeed(name);
   }
 
-  const stream = await openStream(client, resources.pods, namespace, (change, { metadata }) => {
-    if (change !== "ADDED" || metadata.name === undefined) return;
-    const played = play(metadata.name);
-    playing.add(played);
-    void played.finally(() => playing.delete(played));
+  // The scheduler has called it unschedulable, which `lockedcron logs` would report.
+  const succeed = (name: string): Promise<void> =>
+    say(name, { phase: "Succeeded", conditions: null });
+
+  const stream = await openStream(client, resources.pods, namespace, (change, pod) => {
+    const { name } = pod.metadata;
+    const hasEnded = ["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
+    if (change === "DELETED" || hasEnded || playing.has(name)) return;
+    // A restore of etcd takes the end of a pod away, and its run would block all later ones.
+    const played = change === "ADDED" ? play(name) : succeed(name);
+    playing.set(name, played);
+    void played.finally(() => playing.delete(name));
   });
   return {
     async [Symbol.asyncDispose]() {
       stop.abort();
-      await Promise.all(playing);
+      await Promise.all(playing.values());
       await stream.close();
     },
   };

@@ -50,7 +50,7 @@ export function runDemo(o: {
         });
         await using pipeline = await step("pipeline", async () => [
           await openPipeline(stage),
-          "kubectl apply -f examples/nightly/, with the import moved to now",
+          "kubectl apply -f examples/nightly/, and a trigger for the import",
         ]);
         // The table ends before the restore, which takes the ends of some runs away.
         let last = Infinity;

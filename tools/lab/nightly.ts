@@ -1,11 +1,12 @@
-/** examples/nightly in a namespace of its own, with its night moved to now, and a witness of its Jobs. */
+/** examples/nightly in a namespace of its own, with its import started by a trigger, and a witness of its Jobs. */
 import { readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { NAME_LABEL, TICK_ANNOTATION } from "../../src/api/names.ts";
+import { NAME_LABEL, TICK_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { Job } from "../../src/api/types.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import type { Cluster } from "../cluster/cluster.ts";
+import { until } from "../until.ts";
 import { EXAMPLES } from "./fixture.ts";
 import { openStream } from "./stream.ts";
 
@@ -43,10 +44,10 @@ export async function startNightly(
     if (!changes.has(uid + is)) changes.set(uid + is, { name, is, time, at: Date.now() });
   });
   const text = await readFile(join(EXAMPLES, "nightly/pipeline.yaml"), "utf8");
-  await cluster.kubectl(["apply", "-n", namespace, "--filename", "-"], { stdin: text });
-  const night = new Date(Date.now() + 5_000).toISOString().replace(/\.\d+/, "");
-  const patch = JSON.stringify({ spec: { schedule: `@at ${night}` } });
-  await cluster.kubectl(["patch", "-n", namespace, "lcj/import", "--type=merge", "-p", patch]);
+  const stdin = text.replace(/^ {2}schedule: .*$/m, '  schedule: "@manual"');
+  await cluster.kubectl(["apply", "-n", namespace, "--filename", "-"], { stdin });
+  await untilAllFollow(client, namespace);
+  await cluster.kubectl(["annotate", "-n", namespace, "lcj/import", `${TRIGGER_ANNOTATION}=night`]);
   return {
     get changes() {
       return [...changes.values()];
@@ -55,6 +56,18 @@ export async function startNightly(
       [...changes.values()].some(({ name, is }) => name === "summary" && is !== "starts"),
     [Symbol.asyncDispose]: () => stream.close(),
   };
+}
+
+/** A job follows only the runs after its own beginning, and the time of a trigger is rounded down to the second. */
+async function untilAllFollow(client: KubeClient, namespace: string): Promise<void> {
+  const jobs = await client.list(resources.lockedCronJobs, { namespace });
+  await until("each job of the pipeline has a ledger from an earlier second", async () => {
+    const { items } = await client.list(resources.ledgers, { namespace });
+    const begun = items.filter(
+      ({ metadata }) => Date.parse(metadata.creationTimestamp) + 1_000 <= Date.now(),
+    );
+    return begun.length === jobs.items.length;
+  });
 }
 
 const isReport = ({ name }: Change): boolean => name.startsWith("report-");
