@@ -1,7 +1,9 @@
 /** Writes what people ask of a LockedCronJob (domain/requests), and reads what they need to know for it. */
+import type { CronJob } from "../api/cron-job.ts";
 import { GROUP, NAME_LABEL, PLURAL } from "../api/names.ts";
 import type { Job, Lease, LockedCronJob, StoredRecord } from "../api/types.ts";
 import { systemClock, systemTimers } from "../base/clock.ts";
+import { present } from "../base/present.ts";
 import { parseLedger } from "../domain/ledger/json.ts";
 import type { Ledger } from "../domain/ledger/ledger.ts";
 import { queuedRequests } from "../domain/manual/queued-request.ts";
@@ -9,6 +11,7 @@ import { REPLICAS } from "../domain/replicas/replica.ts";
 import { userAnnotations } from "../domain/manual/requested.ts";
 import { requestsOf } from "../domain/ledger/requests-done.ts";
 import { patchOf, type Change } from "../domain/manual/change.ts";
+import { asWritten, withReference } from "../domain/takeover/reference.ts";
 import type { Annotations } from "./requests/manual-runs.ts";
 import { deployedAnnotation } from "./requests/next-deploy.ts";
 import { refuseBeside } from "./requests/suspend.ts";
@@ -127,10 +130,30 @@ export async function refuseBesideCronJob(
   client: KubeClient,
   object: LockedCronJob,
 ): Promise<void> {
-  const found = undefinedIfGone(client.get(resources.cronJobs, object.metadata));
-  // A person without this right can still resume it.
-  const cronJob = await undefinedIfForbidden(found);
-  refuseBeside(object, cronJob);
+  // A person who may not read CronJobs can still resume it.
+  refuseBeside(object, await readCronJob(client, object.metadata));
+}
+
+/** undefined when there is none, or the person may not read it. */
+const readCronJob = (
+  client: KubeClient,
+  place: { namespace: string; name: string },
+): Promise<CronJob | undefined> =>
+  undefinedIfForbidden(undefinedIfGone(client.get(resources.cronJobs, place)));
+
+/** The status of a reference lags behind an edit of its CronJob. A backfill right after it would warn of the old times, and run the new ones. */
+export async function withPresentSchedule(
+  client: KubeClient,
+  object: LockedCronJob,
+): Promise<LockedCronJob> {
+  const { metadata, status } = object;
+  if (status?.cronJob === undefined) return object;
+  const { timeZone: _, ...told } = status.cronJob;
+  const live = await readCronJob(client, { namespace: metadata.namespace, name: told.name });
+  if (live === undefined) return object;
+  const { schedule, timeZone } = live.spec;
+  const cronJob = { ...told, ...present({ schedule, timeZone }) };
+  return withReference({ ...asWritten(object), status: { ...status, cronJob } });
 }
 
 /** Whether the person may see the LockedCronJobs of all namespaces. */

@@ -6,7 +6,7 @@ import { runsOfLines } from "../domain/history/past-run.ts";
 import { hasReason, undefinedIfForbidden } from "../kube/errors.ts";
 import { resources } from "../kube/kinds.ts";
 import type { KubeClient } from "../kube/verbs.ts";
-import { ownLedger, readLedger } from "./cluster.ts";
+import { ownLedger, readLedger, withPresentSchedule } from "./cluster.ts";
 import { commandFor } from "./reader.ts";
 import type { Records } from "./view/may-have-run.ts";
 import type { Seen } from "./view/runs.ts";
@@ -18,9 +18,10 @@ import { find } from "./find.ts";
  */
 export async function readKept(
   client: KubeClient,
-  object: LockedCronJob,
+  stored: LockedCronJob,
   historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
 ): Promise<Kept & Seen> {
+  const object = await withPresentSchedule(client, stored);
   const named = { client, ...object.metadata };
   // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
   const ledger = ownLedger(object, await find(named, resources.ledgers));
@@ -53,5 +54,5 @@ export async function readAllowed(
   const kept = await undefinedIfForbidden(readKept(client, object, historyIn));
   return kept === undefined
     ? { object, ledger: await readLedger(client, object) }
-    : { object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
+    : { object: kept.object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
 }
