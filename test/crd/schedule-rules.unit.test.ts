@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { parseSchedule } from "../../src/domain/schedule/index.ts";
 import { scheduleItemRules, scheduleRules } from "../../tools/crd/schedule-rules.ts";
+import { samples } from "../../tools/ci/scope.ts";
 import { evaluate } from "./cel.ts";
 import { randomExpressions } from "./random-expressions.ts";
 
@@ -22,7 +23,7 @@ const refusals = (expression: string): string[] =>
 
 /** What admission leaves to the operator: sums of durations, and the range and step of H. */
 const KNOWN_TO_PASS = /^@every |H[(/]/;
-const TOTAL = 10_000;
+const TOTAL = samples(10_000);
 
 test(`of ${TOTAL} random expressions, none that the parser accepts is refused, and only durations too long for the parser pass`, () => {
   let valid = 0;

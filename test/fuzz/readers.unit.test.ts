@@ -1,6 +1,7 @@
 /** `make fuzz` has many more, and other ones each time. */
+import { samples } from "../../tools/ci/scope.ts";
 import { testReaders } from "./readers.ts";
 import { testSpecs } from "./specs.ts";
 
-testReaders(300, 20_261_221);
-testSpecs(100, 20_261_221);
+testReaders(samples(300), 20_261_221);
+testSpecs(samples(100), 20_261_221);

@@ -23,6 +23,9 @@ export function variants<T>(all: readonly T[], isQuick: (one: T, index: number) 
   return HAS_FEW_VARIANTS ? quick : [...all];
 }
 
+/** How many random inputs a test draws. Its seed is fixed, so `make test` takes the first quarter of the same ones. */
+export const samples = (all: number): number => (IS_QUICK ? Math.ceil(all / 4) : all);
+
 /** The folders in test/ that need a control plane. */
 export const CLUSTER_FOLDERS = [
   "kube",

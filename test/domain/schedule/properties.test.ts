@@ -6,6 +6,7 @@ import { formatInstant, parseSchedule } from "../../../src/domain/schedule/index
 import { walk } from "../../../src/domain/schedule/walk.ts";
 import { tzdbNames } from "../../../src/domain/schedule/tz-table.ts";
 import { loadZone, type Zone } from "../../../src/domain/schedule/zone.ts";
+import { samples } from "../../../tools/ci/scope.ts";
 import { randomCron } from "./random-cron.ts";
 
 const seed = 20_261_130;
@@ -96,7 +97,7 @@ describe("whatever it is given", () => {
           else expect(parsed.message.length).toBeGreaterThan(10);
         },
       ),
-      { numRuns: 1_000, seed },
+      { numRuns: samples(1_000), seed },
     );
   });
 
@@ -116,7 +117,7 @@ describe("whatever it is given", () => {
         expect(schedule.countFires(a, b) > 0).toBe(last !== null);
         expect(typeof schedule.timestamp(a)).toBe("string");
       }),
-      { numRuns: 500, seed },
+      { numRuns: samples(500), seed },
     );
   });
 });
@@ -131,7 +132,7 @@ describe("near clock changes", () => {
         if (walked === null || walked >= from) expect(tick).toBe(walked);
         else expect(tick).toBeGreaterThanOrEqual(from);
       }),
-      { numRuns: 2_000, seed },
+      { numRuns: samples(2_000), seed },
     );
   });
 
@@ -157,7 +158,7 @@ describe("near clock changes", () => {
           expect(ticks.lastOnes(start, end, limit)).toEqual(chain.toReversed().slice(0, limit));
         },
       ),
-      { numRuns: 500, seed },
+      { numRuns: samples(500), seed },
     );
   });
 
@@ -186,7 +187,7 @@ describe("near clock changes", () => {
           expect(ticks.lastOnes(start, end, Infinity)).toEqual(chain.toReversed());
         },
       ),
-      { numRuns: 300, seed },
+      { numRuns: samples(300), seed },
     );
   });
 });

@@ -9,6 +9,7 @@ import {
 import { readingTicks } from "../../../src/domain/schedule/readings.ts";
 import { dayMatches } from "../../../src/domain/schedule/wall.ts";
 import { loadZone, type Zone } from "../../../src/domain/schedule/zone.ts";
+import { samples } from "../../../tools/ci/scope.ts";
 import { randomCron } from "./random-cron.ts";
 
 const seed = 20_261_130;
@@ -194,7 +195,7 @@ describe("near clock changes", () => {
           expect(ticks.countBetween(from, to, limit)).toBe(Math.min(limit, want.length));
         },
       ),
-      { numRuns: 400, seed },
+      { numRuns: samples(400), seed },
     );
   });
 });
@@ -223,7 +224,7 @@ it.each(["WallClock", "RunOnce"] as const)(
           expect(ticks.lastOnes(from, end - 1, Infinity)).toEqual(chain.slice(0, -1).toReversed());
         },
       ),
-      { numRuns: 200, seed },
+      { numRuns: samples(200), seed },
     );
   },
 );

@@ -1,6 +1,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseSchedule, type Schedule } from "../../../src/domain/schedule/index.ts";
+import { variants } from "../../../tools/ci/scope.ts";
 import { randomCron, type RandomCron } from "./random-cron.ts";
 
 /**
@@ -87,28 +88,32 @@ const windows: readonly [timeZone: string, from: string][] = [
 ];
 
 describe("against a clock read minute by minute", () => {
-  it.each(windows)("%s from %s: the same ticks", (timeZone, fromText) => {
-    const from = Date.parse(fromText);
-    const clock = readClock(timeZone, from + MINUTE, DAYS);
-    const to = from + clock.length * MINUTE;
-    // The window must not hold a clock change, or the two may differ rightly.
-    const offsetAt = (r: MinuteReading): number => (r.at / MINUTE - r.hour * 60 - r.minute) % 1440;
-    expect(new Set(clock.map(offsetAt)).size).toBe(1);
+  it.each(variants(windows, (_, index) => index % 3 === 1))(
+    "%s from %s: the same ticks",
+    (timeZone, fromText) => {
+      const from = Date.parse(fromText);
+      const clock = readClock(timeZone, from + MINUTE, DAYS);
+      const to = from + clock.length * MINUTE;
+      // The window must not hold a clock change, or the two may differ rightly.
+      const offsetAt = (r: MinuteReading): number =>
+        (r.at / MINUTE - r.hour * 60 - r.minute) % 1440;
+      expect(new Set(clock.map(offsetAt)).size).toBe(1);
 
-    fc.assert(
-      fc.property(randomCron, fc.nat(), fc.nat(), (cron, a, b) => {
-        const schedule = must(cron.text, timeZone);
-        const expected = clock.filter((reading) => matches(cron, reading)).map((r) => r.at);
-        expect(chain(schedule, from, to)).toEqual(expected);
+      fc.assert(
+        fc.property(randomCron, fc.nat(), fc.nat(), (cron, a, b) => {
+          const schedule = must(cron.text, timeZone);
+          const expected = clock.filter((reading) => matches(cron, reading)).map((r) => r.at);
+          expect(chain(schedule, from, to)).toEqual(expected);
 
-        // And from within, at instants off the minute.
-        const start = from + (a % (to - from));
-        const end = start + (b % (to - start));
-        const inside = expected.filter((at) => at > start && at <= end);
-        expect(schedule.lastFire(start, end)).toBe(inside.at(-1) ?? null);
-        expect(schedule.countFires(start, end)).toBe(inside.length);
-      }),
-      { numRuns: 25, seed: 20_261_130 },
-    );
-  });
+          // And from within, at instants off the minute.
+          const start = from + (a % (to - from));
+          const end = start + (b % (to - start));
+          const inside = expected.filter((at) => at > start && at <= end);
+          expect(schedule.lastFire(start, end)).toBe(inside.at(-1) ?? null);
+          expect(schedule.countFires(start, end)).toBe(inside.length);
+        }),
+        { numRuns: 25, seed: 20_261_130 },
+      );
+    },
+  );
 });
