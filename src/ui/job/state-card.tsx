@@ -8,6 +8,7 @@ import { whyPartlyDone } from "../../client/view/partly-done.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
+import { endOf, isResolution } from "../../domain/history/past-run.ts";
 import { needsEachTime } from "../../domain/open-times/list.ts";
 import { isRetryAll, Offers } from "../actions/offers.tsx";
 import { useCluster } from "../cluster/cluster.ts";
@@ -22,8 +23,15 @@ import { troublesOf } from "../../client/view/troubles.ts";
 import { NextRun, useHeadline } from "./use-headline.ts";
 
 /** What counts for a job such as a backup, whichever run it was. */
-function LastSuccess({ object }: { object: LockedCronJob }) {
-  const [at, now] = [parseTime(object.status?.lastSuccessfulTime), useCluster().now.value];
+function LastSuccess({ object, runs }: JobRuns) {
+  const now = useCluster().now.value;
+  // A job that was created again has its older successes only in the history.
+  const at =
+    parseTime(object.status?.lastSuccessfulTime) ||
+    Math.max(
+      0,
+      ...runs.filter((run) => run.state === "Succeeded" && !isResolution(run)).map(endOf),
+    );
   if (at === 0) return <p class="last-success">No success is recorded</p>;
   return (
     <p class="last-success">
@@ -66,7 +74,7 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
         <h2>
           <Badge tone={tone} title={title} />
         </h2>
-        {!needsEachTime(object.spec) && <LastSuccess object={object} />}
+        {!needsEachTime(object.spec) && <LastSuccess {...{ object, runs }} />}
         <p class="quiet">
           Next run <NextRun {...{ state, forecast }} />
         </p>
