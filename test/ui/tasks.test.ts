@@ -8,7 +8,7 @@ import { startBrowser } from "../../tools/lab/browser.ts";
 import { logIn } from "../../tools/lab/oidc.ts";
 import { openTeam, type Team } from "../../tools/lab/team.ts";
 import { booksSample, lastMonth } from "../../tools/samples/books.ts";
-import { createSamples, type Sample } from "../../tools/samples/jobs.ts";
+import { createSamples, objectOfSample, type Sample } from "../../tools/samples/jobs.ts";
 import { PATIENCE_MS, until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { itInAll } from "../harness/long.ts";
@@ -82,6 +82,8 @@ async function tap(...targets: Locator[]) {
   taps += targets.length;
 }
 const job = (name: string) => page.getByRole("link", { name: `${SPACE}/${name}`, exact: true });
+/** The list draws only the rows near the screen. Among many jobs, a new one has a row at the top only until its first status. */
+const visit = (name: string) => page.goto(`${team.url}/#/jobs/${SPACE}/${name}`);
 const button = (name: string | RegExp, within: Page | Locator = page) =>
   within.getByRole("button", { name, exact: true });
 const dialog = () => page.getByRole("dialog");
@@ -181,7 +183,7 @@ it("confirms a day with a note in 4 taps", async () => {
   expect([taps, await daysThatAre("open")]).toEqual([4, ["9", "22"]]);
 });
 
-it("says without a command that Run now closes no open time", async () => {
+itInAll("says without a command that Run now closes no open time", async () => {
   await tap(job("books"), button("Run now"));
   expect(await dialog().innerText()).toContain("closes none");
   expect(await dialog().innerText()).not.toMatch(/lockedcron |--\w/);
@@ -246,7 +248,8 @@ itInAll(
     await letSucceed("plain");
     // The past was written after the page had read it.
     await page.reload();
-    await tap(job("plain"), button("Earlier"));
+    await visit("plain");
+    await tap(button("Earlier"));
     await day(9, "1 without success").waitFor();
     await page.getByText(/^Last success .* ago/).waitFor();
     expect([await daysThatAre("open"), await button(/^Retry/).count()]).toEqual([[], 0]);
@@ -261,7 +264,7 @@ itInAll("counts a manual run as the last success", async () => {
     { key: `${SPACE}/asked`, schedule: `0 ${HOUR} * * *`, minutes: 1, past: () => [] },
   ]);
   await letSucceed("asked");
-  await page.goto(`${team.url}/#/jobs/${SPACE}/asked`);
+  await visit("asked");
   await page.getByText("No success is recorded").waitFor();
   await site.command("trigger", "asked", "-n", SPACE);
   await page.getByText(/^Last success .* ago/).waitFor();
@@ -277,12 +280,8 @@ itInAll("asks for a check before it retries a failed repetition, also without a 
   await createSamples(site.admin, [books("again", { spec: {}, past })], { now: NOW });
   await letSucceed("again");
   await page.reload();
-  await tap(
-    job("again"),
-    button("Earlier"),
-    day(16, "1 in doubt"),
-    button("Backfill", page.locator(".choice")),
-  );
+  await visit("again");
+  await tap(button("Earlier"), day(16, "1 in doubt"), button("Backfill", page.locator(".choice")));
   await dialog().getByText(hoursOf(16)).waitFor();
   await tap(button("Cancel"), button("Retry"));
   expect(await dialog().innerText()).toMatch(hoursOf(16));
@@ -300,7 +299,8 @@ itInAll("retries the open days in a whole pipeline", async () => {
   await createSamples(site.admin, [books("first"), books("second", { spec })], { now: NOW });
   await Promise.all(["first", "second"].map(letSucceed));
   await page.reload();
-  await tap(job("first"), button("Retry all 3"));
+  await visit("first");
+  await tap(button("Retry all 3"));
   await dialog().getByText("second: 3 times from").waitFor();
   expect(
     await dialog()
@@ -313,29 +313,48 @@ itInAll("retries the open days in a whole pipeline", async () => {
 });
 
 itInAll("gives up the chosen days, and not an open one between them", async () => {
-  await tap(
-    job("filled"),
-    day(9),
-    day(22),
-    button("Give up"),
-    button("Give up", dialog()),
-    button("Close"),
-  );
+  await visit("filled");
+  await tap(day(9), day(22), button("Give up"), button("Give up", dialog()), button("Close"));
   // Each day has a request of its own.
   for (const date of [9, 22]) await day(date, "1 skipped").waitFor();
   expect(await daysThatAre("open")).toEqual(["10"]);
 });
 
 itInAll("leaves out a day that another person closes while the dialog is open", async () => {
-  await tap(job("books"), button(/^Retry \d open$/));
+  await visit("books");
+  await tap(button(/^Retry \d open$/));
   await site.command("confirm", "books", "-n", SPACE, `--run=${MONTH}-09`);
   await dialog().getByText("no longer open: 1").waitFor();
   expect(await dialog().innerText()).not.toMatch(/ 9 |succeeded/);
 });
 
+itInAll("offers the command for a suspended CronJob, and no Resume", async () => {
+  const metadata = { namespace: SPACE, name: "taken" };
+  const { spec, ...object } = objectOfSample(books("taken"));
+  const native = { schedule: spec.schedule, jobTemplate: spec.jobTemplate, suspend: true };
+  await site.admin.create(resources.cronJobs, {
+    apiVersion: "batch/v1",
+    kind: "CronJob",
+    metadata,
+    spec: native,
+  } as never);
+  await site.admin.create(resources.lockedCronJobs, {
+    ...object,
+    spec: { cronJobRef: { name: "taken" } },
+  });
+  await visit("taken");
+  const command = await page.locator(".command code:visible", { hasText: "patch" }).innerText();
+  expect(await button("Resume").count()).toBe(0);
+  await expectUsable();
+  const cluster = await openCluster(inject("cluster").name);
+  await cluster.kubectl(command.replaceAll("'", "").split(" ").slice(1));
+  await button("Suspend").waitFor();
+});
+
 itInAll("calls nothing open in a job without a schedule, and offers no backfill", async () => {
   await createSamples(site.admin, [{ key: `${SPACE}/manual`, schedule: "@manual", minutes: 1 }]);
-  await tap(job("manual"), button("Run now"), button("Run now", dialog()), button("Close"));
+  await visit("manual");
+  await tap(button("Run now"), button("Run now", dialog()), button("Close"));
   await tap(button("Stop the run"), button("Stop the run", dialog()), button("Close"));
   await tap(button(/: 1 without success/));
   await button("Clear").waitFor();
