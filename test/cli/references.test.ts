@@ -94,3 +94,9 @@ test("the kustomization beside a file says whether it is a patch, which gets no 
   expect(patch.out).toContain("kind: LockedCronJob");
   expect(patch.out).not.toContain("concurrencyPolicy");
 });
+
+test("convert does not deny the CronJob in an OpenShift Template", async () => {
+  const objects = [{ apiVersion: "batch/v1", kind: "CronJob" }];
+  const { error } = await call(["convert", "-"], JSON.stringify({ kind: "Template", objects }));
+  expect(error).toMatch(/objects\[0\].*\n-: nothing was converted: see the lines above\n$/);
+});

@@ -55,7 +55,10 @@ With --to scanner, each LockedCronJob with a jobTemplate gets only the kind and 
     const hasFailed = files.some(({ failures }) => failures > 0);
     if (!hasFailed && !isForScanner && !files.some(({ isChanged }) => isChanged)) {
       const where = operands.length === 1 ? operands[0] : `${operands.length} files`;
-      io.error(`${where}: nothing was converted: found no ${from.kind} of ${from.apiVersion}\n`);
+      const why = files.some(({ hasNotes }) => hasNotes)
+        ? "see the lines above"
+        : `found no ${from.kind} of ${from.apiVersion}`;
+      io.error(`${where}: nothing was converted: ${why}\n`);
     }
     await io.out(joined(files.map(({ text }) => text)));
     return hasFailed ? 1 : 0;
@@ -65,6 +68,7 @@ With --to scanner, each LockedCronJob with a jobTemplate gets only the kind and 
 interface Outcome {
   text: string;
   isChanged: boolean;
+  hasNotes: boolean;
   converted: number;
   failures: number;
 }
@@ -75,13 +79,14 @@ async function convertFile(task: Task, isJoined: boolean, io: Io): Promise<Outco
   // With a doubt the output lacks bytes of the file, so a script must not write it over the file.
   const problems = [...unreadable, ...doubts];
   for (const { place, message } of problems) io.error(`${place}: ${message}\n`);
-  const outcome = { isChanged: false, converted: 0, failures: problems.length };
+  const outcome = { isChanged: false, hasNotes: false, converted: 0, failures: problems.length };
   const texts: string[] = [];
   let isStream = false;
   for (const part of partsOf(text)) {
     const result = convertPart(part, task);
     for (const { place, message } of result.lines) io.error(`${place}: ${message}\n`);
     outcome.isChanged ||= result.text !== part.text;
+    outcome.hasNotes ||= result.lines.length > 0;
     outcome.converted += result.converted;
     outcome.failures += result.lost.length;
     isStream = part.form === "json";
