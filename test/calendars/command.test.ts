@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readCalendar } from "../../src/calendars/read.ts";
 import { periodText, warningsOf } from "../../src/calendars/report.ts";
+import { itInAll } from "../harness/long.ts";
 import { blocksOf, blockWith } from "../../tools/docs/blocks.ts";
 import { call, NOW } from "../../tools/lab/call.ts";
 import { ics } from "../../tools/samples/calendars.ts";
@@ -58,6 +59,8 @@ it.each([
   ["observed dates", `Date,Observed\n${A},${A}\n2027-12-25,${B}`, "--column=observed"],
   ["regions", json([{ date: A, states: null }, { date: B, states: ["N", "S"] }, { date: C, states: ["W"] }]), "--where=states=S"],
   ["regions without a header", `${A},Spring,N\n${A},Spring,W\n${B},Winter,N\n${C},Fair,W`, "--where=3=N"],
+  ["a column for each region", `date,holidayNorth,holidaySouth\n${A},1,1\n${C},0,1\n${B},1,0`, "--where=holidayNorth=1"],
+  ["a column for each code of a region", `date,BY,NW\n${A},x,x\n${C},,x\n${B},x,`, "--where=BY=x"],
   ["regions as keys", json({ north: { days: [A, B] }, west: { days: [C] } }), "--where=section=north*"],
   ["headings", `Closed\n${A}\n${B}\nShort\n${C}`, "--where=section=Closed"],
   ["make-up workdays", json([A, B, C].map((date) => ({ date, off: date !== C }))), "--where=off=true"],
@@ -163,3 +166,36 @@ it.each([
     message: expect.stringContaining(`${format}, which lockedcron calendar converts`),
   });
 });
+
+it.each(["holidayHalf", "off"])(
+  "the choice of a region does not decide the column %s",
+  async (column) => {
+    const file = `date,holidayNorth,${column}\n${A},1,1\n${B},1,0`;
+    expect(await daysIn(file, "--where=holidayNorth=1")).toContain(
+      `differ in the column "${column}"`,
+    );
+  },
+);
+
+it.each([
+  ["[", "]"],
+  ['{"a":', "}"],
+])("JSON may have 1000 levels of %s, and no more", async (open, close) => {
+  const nested = (depth: number) => open.repeat(depth - 1) + json([A]) + close.repeat(depth - 1);
+  expect(await daysIn(nested(1000))).toBe(A);
+  expect(await daysIn(nested(1001))).toContain("over 1000 levels");
+});
+
+it("blank lines count in the number of a line", async () => {
+  expect(await daysIn(`${A},Spring\n\n,\n \nTBD,Fair\n${B},Winter`)).toContain("--skip 5");
+});
+
+itInAll(
+  "a million blank lines and 20,000 different keys are read, and too many rows are refused",
+  async () => {
+    for (const end of "\n\r") expect(await daysIn(`${A},Spring${end.repeat(1e6)}`)).toBe(A);
+    const rows = Array.from({ length: 20_000 }, (_, i) => ({ date: A, [`note${i}`]: "-" }));
+    expect(await daysIn(json(rows))).toBe(A);
+    expect(await daysIn(`${A}\n`.repeat(100_001))).toContain("the limit is 100000");
+  },
+);

@@ -5,6 +5,7 @@ import { quote } from "../../framework/command.ts";
 import { findDate, weekdayOf } from "./spellings.ts";
 import {
   cellOf,
+  columnIn,
   columnNamed,
   columnsOf,
   distinct,
@@ -29,17 +30,35 @@ const EVERYWHERE = /^(?:all|national|nationwide|)$/i;
 const itemsOf = (cell: string): string[] =>
   /except|excl/i.test(cell) ? [cell] : cell.split(/ ?[,;|] ?/);
 
+/** `holiday` of `holidayNorth` and `holiday_south`, and an empty text for a code such as `NSW` or `DE-BY`. */
+const stemOf = (column: string): string | undefined =>
+  /^(?:[A-Z]{2}-)?[A-Z]{2,3}$/.test(column)
+    ? ""
+    : /^.*?\p{Ll}{4}(?=[-_. \p{Lu}])/u.exec(column)?.[0];
+
+/** Where each region has a column of yes and no, one of them chooses the days. A column such as `holidayHalf` still needs a choice. */
+function regionColumns(rows: readonly Row[], chosen: string): string[] {
+  const stem = stemOf(chosen);
+  const regions = columnsOf(rows).filter(
+    (column) =>
+      stemOf(column) === stem &&
+      !KIND.test(column) &&
+      valuesOf(rows, column).every((value) => YES_OR_NO.test(value)),
+  );
+  return stem !== undefined && regions.includes(chosen) ? regions : [];
+}
+
 /** Several values for one column are alternatives. @returns also the columns that are decided */
 export function rowsWhere(
   all: Row[],
   where: readonly string[],
   notes: string[],
-): [Row[], string[]] {
+): [Row[], Set<string>] {
   const byColumn = Map.groupBy(where, (text) =>
     columnNamed(all, text.split("=")[0] ?? "", "--where"),
   );
   const times = excludedTimes({ readings: [], instants: [] });
-  const decided = [...byColumn.keys()];
+  const decided = new Set(byColumn.keys());
   let rows = all;
   for (const [column, texts] of byColumn) {
     const values = valuesOf(all, column);
@@ -66,7 +85,10 @@ export function rowsWhere(
         `left ${left.length} of ${rows.length} rows, whose ${quote(column)} is ${listed(valuesOf(left, column))}`,
       );
     // In Nager.Date's files, "global" only repeats that a row has no region.
-    if (isRegion && values.includes("")) decided.push("global");
+    if (isRegion && values.includes("")) decided.add("global");
+    const others = regionColumns(all, column).filter((one) => !decided.has(one));
+    if (others.length > 0) notes.push(`left the columns of other regions: ${listed(others)}`);
+    for (const other of others) decided.add(other);
     rows = taken;
   }
   return [rows, decided];
@@ -90,10 +112,13 @@ export function dateColumns(rows: readonly Row[]): string[] {
 }
 
 /** The columns that may say more of a day than its date does, the one with its name first. */
-export function textColumns(rows: readonly Row[], dates: readonly string[]): [string, ...string[]] {
+export function textColumns(
+  rows: readonly Row[],
+  dates: ReadonlySet<string>,
+): [string, ...string[]] {
   const columns = columnsOf(rows).filter(
     (column) =>
-      (!dates.includes(column) &&
+      (!dates.has(column) &&
         !METADATA.test(column) &&
         !valuesOf(rows, column).every(
           (cell) => cell === "" || /^\d{4}$/.test(cell) || weekdayOf(cell) !== undefined,
@@ -112,6 +137,19 @@ export function textColumns(rows: readonly Row[], dates: readonly string[]): [st
   return [name, ...columns.filter((column) => column !== name)];
 }
 
+/** Many dates have several values in the column, as when each region has its own row for New Year. */
+function dividesDates(rows: readonly Row[], column: string, date: string): boolean {
+  const { counts } = columnIn(rows, date);
+  let further = 0;
+  for (const [day, filled] of Map.groupBy(columnIn(rows, column).filled, (row) =>
+    cellOf(row, date),
+  )) {
+    const hasEmpty = filled.length !== counts.get(day);
+    further += distinct(filled.map((row) => cellOf(row, column))).length + Number(hasEmpty) - 1;
+  }
+  return further > counts.size / 4;
+}
+
 /** Refuses a column of regions or of kinds of days. Under an unknown header, values that repeat show it. */
 export function requireOneGroup(
   rows: readonly Row[],
@@ -121,20 +159,16 @@ export function requireOneGroup(
 ): void {
   const values = valuesOf(rows, column);
   if (distinct(values.map(labelOf)).length < 2) return;
-  const pairs = (other: string): number =>
-    distinct(rows.map((row) => `${cellOf(row, other)}\n${cellOf(row, column)}`)).length;
   const isText = column === name || NAME.test(column) || REMARK.test(column);
   const isGroup =
     column === SECTION ||
     REGION.test(column) ||
     KIND.test(column) ||
     (isText
-      ? column === name &&
-        values.length <= rows.length / 2 &&
-        pairs(date) > 1.25 * valuesOf(rows, date).length
+      ? column === name && values.length <= rows.length / 2 && dividesDates(rows, column, date)
       : values.every((value) => YES_OR_NO.test(value)) ||
-        values.length < 0.75 * (name === "" ? rows : valuesOf(rows, name)).length ||
-        (values.length < rows.length && pairs(date) > 1.25 * valuesOf(rows, date).length));
+        values.length < 0.75 * (name === "" ? rows.length : columnIn(rows, name).counts.size) ||
+        (values.length < rows.length && dividesDates(rows, column, date)));
   if (!isGroup) return;
   const items = column === SECTION ? values : distinct(values.flatMap(itemsOf));
   throw new Error(

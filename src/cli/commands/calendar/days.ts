@@ -9,9 +9,11 @@ import {
 } from "../../../domain/schedule/index.ts";
 import { quote, type Call } from "../../framework/command.ts";
 import { dateColumns, requireOneGroup, rowsWhere, textColumns } from "./columns.ts";
+import { MAX_ROWS } from "./limits.ts";
 import { dayOf, findDate, rangeEnd, weekdayOf } from "./spellings.ts";
 import {
   cellOf,
+  cellsIn,
   columnNamed,
   columnsOf,
   distinct,
@@ -89,21 +91,25 @@ interface Layout {
   chosen: string[][];
   name: string;
   /** The other columns that `--only` and `--except` match. */
-  labels: string[];
+  labels: ReadonlySet<string>;
 }
 
 function layoutOf(all: Row[], lists: Call["lists"], notes: string[]): Layout {
   const [rows, decided] = rowsWhere(all, lists.where ?? [], notes);
   if (rows.length === 0 && all.length > 0)
     throw new Error("no row matches each --where. Remove one");
-  if (!decided.includes(SECTION)) requireOneGroup(rows, SECTION, "", "");
+  if (rows.length > MAX_ROWS)
+    throw new Error(
+      `it has ${rows.length} rows, and the limit is ${MAX_ROWS}. Export fewer years, or choose rows with --where`,
+    );
+  if (!decided.has(SECTION)) requireOneGroup(rows, SECTION, "", "");
   const dates = dateColumns(rows);
   const chosen = chosenColumns(rows, dates, lists.column ?? []);
-  const [name, ...others] = textColumns(rows, [...dates, ...chosen.flat()]);
-  for (const column of [...others, name].filter((one) => !decided.includes(one)))
+  const [name, ...others] = textColumns(rows, new Set([...dates, ...chosen.flat()]));
+  for (const column of [...others, name].filter((one) => !decided.has(one)))
     requireOneGroup(rows, column, name, chosen[0]?.[0] ?? "");
-  const labels = others.filter((column) => column !== SECTION && !decided.includes(column));
-  return { rows, dates, chosen, name, labels };
+  const labels = others.filter((column) => column !== SECTION && !decided.has(column));
+  return { rows, dates, chosen, name, labels: new Set(labels) };
 }
 
 export function eventsOf(
@@ -115,8 +121,9 @@ export function eventsOf(
   const columns = columnsOf(rows);
   const years = columns.find((column) => /^year$/i.test(column)) ?? "";
   // Beside several dates, a weekday may be that of any.
-  const weekdays =
-    dates.length === 1 ? columns.filter((column) => column !== name && column !== SECTION) : [];
+  const weekdays = new Set(
+    dates.length === 1 ? columns.filter((column) => column !== name && column !== SECTION) : [],
+  );
   const entriesOf = (row: Row): Entry[] => {
     const texts = chosen
       .map((ends) =>
@@ -128,9 +135,7 @@ export function eventsOf(
     const year = cellOf(row, years) || (row.year ?? values.year);
     return texts.map((text) => {
       const { w = "", v = "" } = findDate(text)?.parts ?? {};
-      const words = switches.has("ignore-weekdays")
-        ? []
-        : [w, v, ...weekdays.map((one) => cellOf(row, one))];
+      const words = switches.has("ignore-weekdays") ? [] : [w, v, ...cellsIn(row, weekdays)];
       return { row, text, year, weekday: words.map(weekdayOf).find((day) => day !== undefined) };
     });
   };
@@ -165,7 +170,7 @@ export function eventsOf(
       );
     if (!date?.hasYear) latest.set(list, period.from);
     const remark = (date && (rangeEnd(date) ?? date).after) ?? "";
-    const kinds = labels.map((column) => cellOf(row, column));
+    const kinds = cellsIn(row, labels);
     const title = `${cellOf(row, name)} ${remark.trim()}`.trim();
     const odd = [
       title,

@@ -2,6 +2,7 @@
 import { isRecord } from "../../../base/is-record.ts";
 import { messageOf } from "../../../base/text.ts";
 import { quote } from "../../framework/command.ts";
+import { MAX_JSON_DEPTH } from "./limits.ts";
 import { beginsWithDate } from "./spellings.ts";
 import { METADATA, SECTION, tidy, type Row } from "./table.ts";
 
@@ -74,8 +75,19 @@ function parsed(text: string): unknown {
   }
 }
 
+function requireShallow(value: unknown): void {
+  let level = [value].filter(isNested);
+  for (let depth = 1; level.length > 0; depth++) {
+    if (depth > MAX_JSON_DEPTH)
+      throw new Error(`its JSON has over ${MAX_JSON_DEPTH} levels. Export only the list of days`);
+    level = level.flatMap((one) => Object.values(one).filter(isNested));
+  }
+}
+
 export function jsonRows(text: string, skip: readonly string[], notes: string[]): Row[] {
-  return recordsOf(parsed(text), [], notes).flatMap((cells, i) => {
+  const value = parsed(text);
+  requireShallow(value);
+  return recordsOf(value, [], notes).flatMap((cells, i) => {
     const place = `entry ${i + 1}`;
     if (!skip.includes(String(i + 1))) return { place, cells: new Map(cells) };
     notes.push(`left ${place}: ${quote(tidy(cells.map(([, cell]) => cell).join(" ")))}`);

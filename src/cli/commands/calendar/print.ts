@@ -21,6 +21,9 @@ import { textRows } from "./text-rows.ts";
 type Events = readonly CalendarEvent[];
 type Files = Record<string, string>;
 
+/** With `^\s*`, each blank line would read all blank lines after it. */
+const ICS = /^[^\S\r\n\u2028\u2029]*BEGIN:VCALENDAR/im;
+const JSON_START = /^[^\S\r\n\u2028\u2029]*(?:\{|\[\s*["[{\]]|\[\s*\d{8})/m;
 const TABLE_FLAGS = ["where", "column", "date-order", "year", "skip"];
 /** `kubectl apply` copies the object into an annotation, and those hold 256 KiB. */
 const MAX_APPLIED_BYTES = 250 * 1024;
@@ -69,11 +72,11 @@ async function read(files: Files, now: number): Promise<Events> {
 }
 
 async function dataOf(text: string, call: Call, now: number, notes: string[]): Promise<Files> {
-  const isIcs = /^\s*BEGIN:VCALENDAR/im.test(text);
+  const isIcs = ICS.test(text);
   const flag = TABLE_FLAGS.find((one) => call.values[one] ?? call.lists[one]?.length);
   if (isIcs && flag) throw new Error(`--${flag} is not for iCalendar. Use --only or --except`);
-  const ics = { "holidays.ics": text.replaceAll(/\r+\n/g, "\n") };
-  const rowsOf = /^\s*(?:\{|\[\s*["[{\]]|\[\s*\d{8})/m.test(text) ? jsonRows : textRows;
+  const ics = { "holidays.ics": text.replaceAll(/(?<!\r)\r+\n/g, "\n") };
+  const rowsOf = JSON_START.test(text) ? jsonRows : textRows;
   const all = isIcs
     ? await read(ics, now)
     : eventsOf(rowsOf(text, call.lists.skip ?? [], notes), call, notes);

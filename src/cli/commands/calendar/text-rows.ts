@@ -12,6 +12,7 @@ interface Line {
 
 const isYear = (text: string): boolean => /^(?:19|20)\d\d$/.test(text);
 const filled = ({ cells }: Line): string[] => cells.filter((cell) => cell !== "");
+const hasText = (text: string): boolean => /[\p{L}\d]/u.test(text);
 const isComment = (text: string): boolean => /^(?:#|\/\/|\*|†|\(?\d\) )/.test(text);
 
 function split(text: string, delimiter: string): Line[] | undefined {
@@ -20,10 +21,13 @@ function split(text: string, delimiter: string): Line[] | undefined {
     parse(text, {
       delimiter,
       ltrim: delimiter !== "\t",
+      skip_empty_lines: true,
       relax_quotes: true,
       relax_column_count: true,
       on_record(cells: string[], { lines: last }): null {
-        const [, ...more] = cells.join(delimiter).split("\n");
+        const whole = cells.join(delimiter);
+        if (!hasText(tidy(whole))) return null;
+        const [, ...more] = whole.split("\n");
         // A stray quote would join the next holidays into one name.
         if (more.some(beginsWithDate)) throw new Error("stray quote");
         lines.push({
@@ -52,7 +56,7 @@ function splitAtDate(line: string): string[] {
     return [text];
   const { after } = rangeEnd(date) ?? date;
   const cells = [
-    date.before.replace(/[-–—:,;" ]+$/, ""),
+    date.before.replace(/(?<![-–—:,;" ])[-–—:,;" ]+$/, ""),
     text.slice(date.before.length, text.length - after.length),
     after.replace(/^[-–—:#,;" ]+/, ""),
   ];
@@ -61,7 +65,9 @@ function splitAtDate(line: string): string[] {
 
 /** The separator is the one that gives the most lines a date in a cell of its own. */
 function linesOf(text: string): Line[] {
-  const plain = text.split("\n").map((line, i) => ({ number: i + 1, cells: splitAtDate(line) }));
+  const plain = text
+    .split("\n")
+    .flatMap((line, i) => (hasText(tidy(line)) ? { number: i + 1, cells: splitAtDate(line) } : []));
   const dated = plain.filter(({ cells }) => cells.some(findDate));
   const withYear = new Set(
     dated
@@ -93,7 +99,7 @@ function linesOf(text: string): Line[] {
     ).length;
     if (lines !== undefined && score > Math.max(0, best.score)) best = { lines, score };
   }
-  return best.lines.filter(({ cells }) => /[\p{L}\d]/u.test(cells.join("")));
+  return best.lines;
 }
 
 export function textRows(text: string, skip: readonly string[], notes: string[]): Row[] {
@@ -116,23 +122,23 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
   const above = lines.filter(
     (line) => line.number < first && !isLeft(line) && !line.cells.some(findDate),
   );
-  let header = above.findLast(
-    (line) => filled(line).length > 1 && !/\d[-/.]\d/.test(line.cells.join(" ")),
+  let header = headerOf(
+    above.findLast((line) => filled(line).length > 1 && !/\d[-/.]\d/.test(line.cells.join(" "))),
   );
   let [section, year]: [string, string | undefined] = ["", undefined];
   const rows: Row[] = [];
   for (const line of lines) {
     const [place, words] = [`line ${line.number}`, filled(line).join(" ")];
     if (dated.has(line)) {
-      rows.push(...rowsOf(line, header?.cells ?? [], section, year));
+      rows.push(...rowsOf(line, header, section, year));
       continue;
     }
     notes.push(`left ${place}: ${quote(words)}`);
     if (isLeft(line)) continue;
     const isInside = line.number > first && line.number < last;
     if (line.cells.some(isYear) && filled(line).length > 1 && filled(line).slice(1).every(isYear)) {
-      [header, section] = [line, filled(line).find((cell) => !isYear(cell)) ?? section];
-    } else if (header !== undefined && words === filled(header).join(" ")) continue;
+      [header, section] = [headerOf(line), filled(line).find((cell) => !isYear(cell)) ?? section];
+    } else if (words === header.words) continue;
     else if (
       isComment(words) &&
       !describe({ name: words, kinds: [], description: "" }, false).doubt
@@ -140,7 +146,7 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
       continue;
     else if (
       !isComment(words) &&
-      line.number > (header?.number ?? 0) &&
+      line.number > header.number &&
       (findDate(words) || /\d[-/.]\w+[-/.]\d/.test(words) || (isInside && filled(line).length > 1))
     ) {
       throw wrongRow(place, words, "has no date that can be read. Write it as 2027-12-24");
@@ -154,19 +160,36 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
   return rows;
 }
 
+interface Header {
+  number: number;
+  words: string;
+  /** Empty for a column that goes by its number. */
+  names: string[];
+  hasYears: boolean;
+}
+
+function headerOf(line: Line = { number: 0, cells: [] }): Header {
+  const taken = new Set([SECTION]);
+  const names: string[] = [];
+  for (const cell of line.cells) {
+    names.push(taken.has(cell) ? "" : cell);
+    taken.add(cell);
+  }
+  return {
+    number: line.number,
+    words: filled(line).join(" "),
+    names,
+    hasYears: names.some(isYear),
+  };
+}
+
 /** A table with a column for each year gives a row for each year. */
-function rowsOf(line: Line, header: readonly string[], section: string, year?: string): Row[] {
+function rowsOf(line: Line, { names, hasYears }: Header, section: string, year?: string): Row[] {
   const place = `line ${line.number}`;
-  const cells = line.cells.map((cell, i): [string, string] => {
-    const name = header[i] ?? "";
-    return [
-      name === "" || name === SECTION || header.indexOf(name) < i ? String(i + 1) : name,
-      cell,
-    ];
-  });
+  const cells = line.cells.map((cell, i): [string, string] => [names[i] || String(i + 1), cell]);
   cells.push([SECTION, section]);
-  if (!header.some(isYear)) return [{ place, cells: new Map(cells), year }];
-  if (line.cells.length !== header.length)
+  if (!hasYears) return [{ place, cells: new Map(cells), year }];
+  if (line.cells.length !== names.length)
     throw wrongRow(
       place,
       line.cells.join(" "),

@@ -1,17 +1,21 @@
 /** `lockedcron next -f`: the next runs of the LockedCronJobs in manifests. */
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { readInputs } from "../../manifests/folders.ts";
+import type { Input } from "../../manifests/input.ts";
 import { readConfigMap, type GivenCalendar } from "../lint/calendars.ts";
 import { findingText, type PlacedFinding } from "../lint/finding.ts";
 import { resultOf } from "../lint/given-calendars.ts";
 import { judgeFiles } from "../lint/judge.ts";
-import { entriesOf, nameOf, textOf } from "./output.ts";
+import { MAX_JOBS, MAX_RUNS } from "./limits.ts";
+import { nameOf, outputOf } from "./output.ts";
 import { previewOf, type Preview, type PreviewOptions } from "./preview.ts";
 import { DEFAULT_COUNT } from "./question.ts";
 
 export async function previewFiles({ operands, values }: Call, io: Io): Promise<ExitCode> {
   const now = io.now();
-  const verdict = await judgeFiles(await readInputs(io.stdin, operands), now, values.namespace);
+  const inputs = await readInputs(io.stdin, operands);
+  refuseManyJobs(inputs);
+  const verdict = await judgeFiles(inputs, now, values.namespace);
   const findings = verdict.findings.filter(
     ({ severity, affectsTimes }) => severity === "error" || severity === "warning" || affectsTimes,
   );
@@ -22,6 +26,7 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
     count: Number(values.count ?? DEFAULT_COUNT),
     now,
   };
+  refuseManyRuns(options);
   const previews: Preview[] = [];
   for (const job of verdict.jobs) {
     const say = (severity: PlacedFinding["severity"], text: string): undefined =>
@@ -34,11 +39,7 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
     const preview = await previewOf(job, options, say);
     if (preview !== undefined && preview.runs.length > 0) previews.push(preview);
   }
-  await io.out(
-    values.output === "json"
-      ? `${JSON.stringify(previews.flatMap(entriesOf), null, 2)}\n`
-      : previews.map(textOf).join("\n"),
-  );
+  for (const part of outputOf(previews, values.output === "json")) if (!(await io.out(part))) break;
   for (const finding of findings) io.error(findingText(finding));
   if (findings.some(({ severity }) => severity === "error")) return 1;
   if (verdict.jobs.length > 0) return 0;
@@ -46,6 +47,24 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
     "lockedcron next: these files have no LockedCronJob. For a CronJob: lockedcron convert FILE | lockedcron next -f -\n",
   );
   return 1;
+}
+
+/** Counts in the text, because parsing so many manifests is what takes minutes. */
+function refuseManyJobs(inputs: readonly Input[]): void {
+  const { length } = inputs.flatMap(
+    ({ text }) => text.match(/\bkind"?: *["']?LockedCronJob\b/g) ?? [],
+  );
+  if (length > MAX_JOBS)
+    throw new Error(
+      `-f: these files name the kind LockedCronJob ${length} times, and the limit is ${MAX_JOBS}. Give fewer at once, such as those of one namespace`,
+    );
+}
+
+function refuseManyRuns({ jobs: { size }, count }: PreviewOptions): void {
+  if (size * count > MAX_RUNS)
+    throw new Error(
+      `--count: ${count} runs for each of ${size} jobs exceed the limit of ${MAX_RUNS}. Write --count ${Math.floor(MAX_RUNS / size)}, or give fewer jobs`,
+    );
 }
 
 /** @param given as they were read for `now` */

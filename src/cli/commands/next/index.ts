@@ -17,6 +17,7 @@ import {
 } from "../../framework/command.ts";
 import { FILENAME } from "../../framework/flags.ts";
 import { readAfter } from "./after.ts";
+import { MAX_JOBS, MAX_RUNS } from "./limits.ts";
 import {
   check,
   COUNT_FORM,
@@ -37,7 +38,7 @@ export const next: CommandSpec = {
   example: "lockedcron next --schedule '0 9 * * 1-5' --time-zone Europe/Berlin --count 3",
   details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years. It reads no cluster: list and status show what a job starts next, with its suspensions, skips and waits.
 
-With -f it reads LockedCronJobs and calendars from files, folders or - for standard input. For each run, it prints the scheduled time, the moved time and the start of the period in the zone of the job. The errors and warnings of lint go to standard error, and the exit code is 1 if there is an error.
+With -f it reads LockedCronJobs and calendars from files, folders or - for standard input. For each run, it prints the scheduled time, the moved time and the start of the period in the zone of the job. The errors and warnings of lint go to standard error, and the exit code is 1 if there is an error. It takes up to ${MAX_JOBS} jobs, and prints up to ${MAX_RUNS} runs in all.
 
 With --jsonl it answers many questions. Each line of the input is a JSON object with schedule, and optionally timeZone, after, count, seconds, dstPolicy, hashSeed, businessDays and excludes. Each line of the output is {"next": [...]} or {"error": "..."}. There, dstPolicy is Kubernetes by default, as for a CronJob, but RunOnce with businessDays.`,
   operand: { value: "FILE", many: true, optional: true, suggest: "file" },

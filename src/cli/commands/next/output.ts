@@ -18,7 +18,7 @@ export interface RunEntry {
 
 const dateOf = (timestamp: string): string => timestamp.slice(0, "2027-01-04".length);
 
-export const entriesOf = ({ job, schedule, runs }: Preview): RunEntry[] =>
+const entriesOf = ({ job, schedule, runs }: Preview): RunEntry[] =>
   runs.map(({ tick, previous }) => ({
     ...splitKey(job.key),
     scheduledDate: dateOf(schedule.timestamp(tick)),
@@ -31,7 +31,7 @@ export const entriesOf = ({ job, schedule, runs }: Preview): RunEntry[] =>
 export const nameOf = ({ key, hasNamespace }: GivenJob): string =>
   hasNamespace ? key : splitKey(key).name;
 
-export function textOf({ job, origin, schedule, runs }: Preview): string {
+function textOf({ job, origin, schedule, runs }: Preview): string {
   const local = (ms: number): string => {
     const timestamp = schedule.timestamp(ms);
     return `${new Date(dateOf(timestamp)).toUTCString().slice(0, "Mon".length)} ${timestamp}`;
@@ -46,4 +46,13 @@ export function textOf({ job, origin, schedule, runs }: Preview): string {
   ]);
   const columns = ["SCHEDULED", ...ifMoved("MOVED TO"), "PERIOD FROM"];
   return `${nameOf(job)} (${[...zones].join(", ")})${source}\n${table([columns, ...rows])}`;
+}
+
+/** One job at a time, because the text of all runs needs far more memory than their times. Each preview has a run. */
+export function* outputOf(previews: readonly Preview[], isJson: boolean): Generator<string> {
+  for (const [i, preview] of previews.entries())
+    yield isJson
+      ? (i === 0 ? "[" : ",") + JSON.stringify(entriesOf(preview), null, 2).slice(1, -2)
+      : (i === 0 ? "" : "\n") + textOf(preview);
+  if (isJson) yield previews.length === 0 ? "[]\n" : "\n]\n";
 }
