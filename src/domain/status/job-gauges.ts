@@ -203,7 +203,9 @@ function neverSucceeded(job: JobFacts): number | undefined {
   if (!job.schedule.ok || lastLaunched + missed === 0 || lastSuccessOf(job) > 0) return undefined;
   if (endsElsewhere(job.owner)) return undefined;
   const { next, movedAt, unmovedAt } = job.schedule.schedule;
-  const first = next(Math.max(anchor, unmovedAt(resumedAt(job.owner))));
+  // As for SuccessOverdue, no success is expected of a time that a person has skipped.
+  const skipped = job.ledger?.openTimes?.passedOn?.tick ?? 0;
+  const first = next(Math.max(anchor, skipped, unmovedAt(resumedAt(job.owner))));
   return first === null ? undefined : movedAt(first);
 }
 

@@ -1,5 +1,6 @@
 /** What alerts for a job is a listed problem. test/chart/alerts.test.ts shows when each alert fires. */
 import { expect, it } from "vitest";
+import { parseWritten } from "../../../src/client/view/runs.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { aCondition } from "../../builders/in-fleet.ts";
@@ -204,12 +205,26 @@ it.each(Object.entries(CASES))("list --problems shows %s", (_, one) =>
   }),
 );
 
+function gaugeOf(w: World, gauge: string): number | undefined {
+  const { object: owner, ledger } = seenIn(w, "backup");
+  const facts = { owner, ledger, jobs: [], schedule: parseWritten(owner) };
+  return JOB_GAUGES.find(({ name }) => name === gauge)!.of(facts as never);
+}
+
 it("a run that has ended and keeps its lock is not slow", () =>
   withBackup("a LockedCronJob", { own: { lock: { atLeastSeconds: 7200 } } }, async (w) => {
     await night(w, 15);
     await skipTo(w, "2027-01-15T03:30Z");
     expect([w.get("backup").status!.activeCount, await listedProblem(w)]).toEqual([1, undefined]);
-    const { object: owner, ledger } = seenIn(w, "backup");
-    const gauge = JOB_GAUGES.find(({ name }) => name === "active_timestamp_seconds")!;
-    expect(gauge.of({ owner, ledger, jobs: [] } as never)).toBeUndefined();
+    expect(gaugeOf(w, "active_timestamp_seconds")).toBeUndefined();
+  }));
+
+it("a job whose first time is skipped needs its first success at the second", () =>
+  withBackup("a LockedCronJob", { native: WEEKLY }, async (w) => {
+    await w.ask("skip backup --run 2027-01-15");
+    await skipTo(w, "2027-01-16T03:00Z");
+    expect(await listedProblem(w)).toBeUndefined();
+    expect(gaugeOf(w, "never_succeeded_timestamp_seconds")).toBe(
+      Date.parse("2027-01-22T02:00Z") / 1000,
+    );
   }));
