@@ -1,4 +1,5 @@
 /** Which logs the containers of a run have, for the command line and the page. */
+import { Reason } from "../../api/reasons.ts";
 import type { ContainerStatus, Job, Pod } from "../../api/types.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { API_EVICTION, containersOf, TIME_LIMITS } from "../job/pods.ts";
@@ -74,7 +75,7 @@ function whyDeleted(run: Logless): string[] {
   const { outcome, reason, spec, hasJob } = run;
   const cause = whyDeletedAtEnd(run);
   if (cause !== undefined) return [cause];
-  if (hasJob === true || outcome === "Stopped") return [];
+  if (hasJob === true || outcome === "Stopped" || reason === Reason.NeverStarted) return [];
   const limit = `spec.${outcome === "Failed" ? "failed" : "successful"}JobsHistoryLimit`;
   const ttl = spec?.["ttlSecondsAfterFinished"] === undefined ? "" : " and ttlSecondsAfterFinished";
   return [

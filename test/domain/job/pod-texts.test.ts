@@ -119,6 +119,7 @@ it.each([
   ["BackoffLimitExceeded", {}, ["HistoryLimit"]],
   ["BackoffLimitExceeded", { ttlSecondsAfterFinished: 0 }, ["HistoryLimit", "ttlSeconds"]],
   ["BackoffLimitExceeded", undefined, ["HistoryLimit", "Never"]],
+  ["NeverStarted", {}, []],
   ["DeadlineExceeded", { template: { spec: { restartPolicy: "OnFailure" } } }, []],
 ])("after %s with %j, the advice for a lost log names %j", (reason, spec, settings) => {
   const text = whyNotKept({ job: "j", outcome: "Failed", reason, spec, logs: [] }).join();
