@@ -38,6 +38,8 @@ export const POLICY_REFUSAL = "starts the runs of this CronJob";
 
 /** In the history, in the place of a replica. */
 export const CRON_JOB_CONTROLLER = "cronjob-controller";
+/** In the same place, for a Job that a person or a tool has created from the CronJob. */
+export const FROM_CRON_JOB = "from-cronjob";
 
 /** It renews the certificate of Redis. That must also work while the operator does not. */
 export const isOfOperator = ({ metadata: { labels = {} } }: KubeObject): boolean =>

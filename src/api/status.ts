@@ -16,6 +16,8 @@ export interface DecisionRecord {
   job?: string;
   /** With `Finished`. `decisionsOf` adds it too. */
   outcome?: "Succeeded" | "Failed" | "Stopped";
+  /** Of a manual run: the scheduled time whose work it may have done. */
+  mayHaveDone?: string;
 }
 
 export interface ActiveJobReference {
@@ -163,7 +165,14 @@ export interface OpenTimesStatus {
   count: number;
   oldest?: string;
   /** The newest ones. The periods of a range have the same length, and the first one begins at `periodStart`. */
-  ranges?: { first: string; last: string; count: number; periodStart?: string; state: OpenState }[];
+  ranges?: {
+    first: string;
+    last: string;
+    count: number;
+    periodStart?: string;
+    state: OpenState;
+    manualJob?: string;
+  }[];
   /** Up to so many times of this span are open, and it is not known which. */
   unknown?: { first: string; last: string; count: number };
 }

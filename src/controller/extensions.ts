@@ -11,6 +11,7 @@ import {
   takeFleetMutexes,
 } from "./fleet/index.ts";
 import type { FleetContext } from "./fleet/turn.ts";
+import { addExternal, endExternal, stopExternal } from "./takeover/external-steps.ts";
 import type { Takeovers } from "./takeover/index.ts";
 import { follow, recordOfCronJob } from "./takeover/ledger-steps.ts";
 import { isBriefTurn, standingOf } from "../domain/fleet/standing.ts";
@@ -19,17 +20,27 @@ import type { StatusExtensions } from "./status/writer.ts";
 export function withExtensions(
   core: Omit<Context, "extensions">,
   fleet?: FleetContext["fleet"],
-  takeovers?: Pick<Takeovers, "beforePost" | "originalRanUntil">,
+  takeovers?: Pick<Takeovers, "beforePost" | "originalRanUntil" | "readJob">,
 ): Context {
   const inFleet = { ...core, fleet };
   const extensions: Context["extensions"] = {
     snapshotOf: (key, owner, ledger) => inSight(inFleet, key, owner, ledger),
     async carryOut(seen, input, step) {
-      if (step.do !== "follow" && step.do !== "recordOfCronJob") {
-        return fleetStep(inFleet, seen, input, step.do);
-      }
+      // Only the steps of takeovers name a Job or a time.
+      if (!("job" in step || "tick" in step)) return fleetStep(inFleet, seen, input, step.do);
       if (input === undefined) return decideAgain("the ledger is gone");
-      return step.do === "follow" ? follow(core, input, step) : recordOfCronJob(core, input, step);
+      switch (step.do) {
+        case "follow":
+          return follow(core, input, step);
+        case "recordOfCronJob":
+          return recordOfCronJob(core, input, step);
+        case "addExternal":
+          return addExternal(core, input, step, await takeovers?.readJob(step.job));
+        case "stopExternal":
+          return stopExternal(core, input, step);
+        case "endExternal":
+          return endExternal(core, input, step);
+      }
     },
     confirmOwnership: (input) => confirmTurn(inFleet, input),
     checkOwnership: (input) => checkTurn(inFleet, input),

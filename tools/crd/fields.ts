@@ -191,6 +191,7 @@ function openTimesField(): Field {
       items: object("Times in a row, whose periods have the same length.", {
         ...span,
         periodStart: time("Where the first period begins."),
+        manualJob: text("With InDoubt: the Job of a manual run that may have done the work."),
         state: {
           ...text("Failed, Stopped, Missed, Outdated, InDoubt or MayHaveRun."),
           mandatory: true,
@@ -285,9 +286,12 @@ function decisionsField(): Field {
       decision: { ...text("Launched, Waiting, Finished or Missed."), mandatory: true },
       reason: { ...text("Why, in one word."), mandatory: true },
       message: text("Why, in a sentence."),
-      replica: text("The replica that decided."),
+      replica: text(
+        "The replica that decided, or from-cronjob for a Job that a person or a tool has created.",
+      ),
       job: text("The Job of the run."),
       outcome: text("With Finished: Succeeded, Failed or Stopped."),
+      mayHaveDone: time("Of a manual run: the scheduled time whose work it may have done."),
     }),
     "x-kubernetes-list-type": "atomic",
   };

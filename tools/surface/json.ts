@@ -60,6 +60,8 @@ const RUN: Required<Notice["run"]> = {
   requested: { unverifiedUser: "alice", verifiedUser: "alice" },
   stoppedBy: { unverifiedUser: "bob" },
   podFailures: 2,
+  mayHaveDone: NOON - 60_000,
+  alias: "report-m000000001",
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

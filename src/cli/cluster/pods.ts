@@ -1,16 +1,20 @@
 /** Reads the pods of runs, and the events about them. */
 import { LIVE_PODS, NAME_LABEL } from "../../api/names.ts";
-import type { Event, Job, Pod } from "../../api/types.ts";
+import type { Event, Job, LockedCronJob, Pod } from "../../api/types.ts";
+import { externalPodsOf } from "../../client/view/external.ts";
 import { JOB_LABEL, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 
 /** Pods of this LockedCronJob. */
-export function podsOf(client: KubeClient, namespace: string, name: string): Promise<Pod[]> {
-  return allowed(
-    client.list(resources.pods, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
+export async function podsOf(client: KubeClient, object: LockedCronJob): Promise<Pod[]> {
+  const { namespace, name } = object.metadata;
+  const selectors = [`${NAME_LABEL}=${name}`, externalPodsOf(object) ?? []].flat();
+  const lists = selectors.map((labelSelector) =>
+    allowed(client.list(resources.pods, { namespace, labelSelector })),
   );
+  return (await Promise.all(lists)).flat();
 }
 
 /** Warnings about Jobs and pods, for example that a pod could not be created. */

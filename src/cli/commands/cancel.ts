@@ -5,7 +5,7 @@ import { commandFor } from "../../client/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
 import { knownLedger, shownRequests } from "../../client/view/requests.ts";
 import { openRuns, type Seen } from "../../client/view/runs.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { kindOfRun } from "../../domain/manual/manual.ts";
 import { isOpenIn } from "../../domain/requests/adopt.ts";
 import { isCancellable, isOpenRequest, type RunRequest } from "../../domain/requests/request.ts";
 import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
@@ -56,9 +56,7 @@ The history records the remaining times as missed, unless they have succeeded or
     );
     for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
       await tellEnds(cluster, follower, ids, io, shared);
-    for (const { job } of openRuns(seen).filter(
-      (run) => manualKindOf(name, run.job) === "backfill",
-    ))
+    for (const { job } of openRuns(seen).filter((run) => kindOfRun(name, run) === "backfill"))
       await io.out(`Job ${job} goes on. To end it: ${commandFor(named, "stop", "--run", job)}\n`);
     return 0;
   }),

@@ -5,7 +5,7 @@ import { unknownIn } from "../../client/requests/retry-all.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import { jobTime } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
-import { actionsText, type Action } from "../../client/view/actions.ts";
+import { actionsText, choicesAfterManual, type Action } from "../../client/view/actions.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
@@ -75,7 +75,7 @@ export async function showPeriods(
   const { object, ledger } = records;
   const rows = periodRows(records, span, io.now());
   const entries = rows.map(periodEntry);
-  const summary = periodsSummary(object, rows, span, io.now());
+  const summary = periodsSummary(records, rows, span, io.now());
   if (values.output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
   else if (values.output === "csv") await io.out(periodsCsv(entries));
   else await io.out((entries.length > 0 ? periodsTable(object, entries) : "") + summary);
@@ -109,8 +109,9 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   }
   if (left.some(isRetried))
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
-  const { tick, state } = left.find((row) => !isRetried(row)) ?? {};
+  const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
+  if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), ...all];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
   return [
     ...all,

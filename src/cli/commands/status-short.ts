@@ -18,7 +18,7 @@ import type { JobFacts, Statement } from "../../client/view/statement.ts";
 import { troublesOf } from "../../client/view/troubles.ts";
 import { skipsText, spansText } from "../../client/view/wait-text.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { isExternal, manualKindOf } from "../../domain/manual/manual.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
@@ -144,10 +144,12 @@ function runsText(facts: JobFacts): string {
   const { object } = facts;
   const runs = recentRuns(facts).slice(-MOST_ROWS).toReversed();
   if (runs.length === 0) return "";
-  const rows = runs.map(({ tick, outcome, reason, seconds, count, job = "" }) => [
+  const rows = runs.map(({ tick, outcome, reason, seconds, count, job = "", replica }) => [
     (count === undefined ? "" : `${count} up to `) +
       shownJobTime(object, tick) +
-      (KINDS[manualKindOf(object.metadata.name, job) ?? ""] ?? ""),
+      (isExternal({ replica })
+        ? ` (Job ${job})`
+        : (KINDS[manualKindOf(object.metadata.name, job) ?? ""] ?? "")),
     isLostInRestore(reason) ? "Result unknown" : reason === Reason.Confirmed ? reason : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);

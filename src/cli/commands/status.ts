@@ -1,6 +1,6 @@
 /** `lockedcron status`, and its wide form: next times, lock, conditions, runs, decisions. */
 import { decisionsOf } from "../../api/deprecated.ts";
-import { NAME_LABEL } from "../../api/names.ts";
+import type { WaitingStatus } from "../../api/status.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { readAllowed } from "../../client/records.ts";
 import { jobTime } from "../../client/time/local.ts";
@@ -18,7 +18,7 @@ import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { isRun, parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
+import { parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/view/schedule.ts";
@@ -38,12 +38,12 @@ import {
 import { historyIn } from "../../kube/history.ts";
 import {
   withCluster,
-  jobs,
   lockedCronJobs,
   scheduleText,
   table,
   type Cluster,
 } from "../cluster/cluster.ts";
+import { jobsOf } from "../cluster/jobs.ts";
 import { readSurroundings } from "../cluster/surroundings.ts";
 import { onClocks } from "./next/index.ts";
 import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
@@ -112,15 +112,15 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
   }
-  const { on } = object.status?.waiting?.find((one) => one.reason === Reason.UpstreamFailed) ?? {};
+  const { on } = waitForFailed(object) ?? {};
   const [ofJobs, ofPods, warnings, slots, upstream] = await Promise.all([
-    client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
-    podsOf(client, namespace, name),
+    jobsOf(client, object),
+    podsOf(client, object),
     warningsIn(client, namespace),
     readSlotRows(client, object),
     on && undefinedIfForbidden(find({ ...cluster, name: on.name }, lockedCronJobs)),
   ]);
-  const found = { jobs: ofJobs.items.filter(isRun), pods: ofPods, warnings, upstream };
+  const found = { jobs: ofJobs, pods: ofPods, warnings, upstream };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
   const current = withStarts(object, starts);
   const state = stateOf(current, found, io.now(), presence);
@@ -144,7 +144,7 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
   } else {
     const refusals = await refusalsOf(
-      actionsOf(current, state, upstreamChoices(upstream, io.now())),
+      actionsOf(current, state, upstreamChoices(upstream, io.now(), waitForFailed(object))),
     );
     await io.out(
       describe(current, { ...found, refusals, named, ledger }, io.now(), presence, slots) +
@@ -153,6 +153,9 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   }
   return 0;
 }
+
+const waitForFailed = ({ status }: LockedCronJob): WaitingStatus | undefined =>
+  status?.waiting?.find(({ reason }) => reason === Reason.UpstreamFailed);
 
 /** The pod is gone, and only the ledger says why. */
 function evictionNote({ object, ledger }: Seen): string {
@@ -175,7 +178,7 @@ export function describe(
   const facts = table(factRows({ object, ledger, state, now, named }, presence));
   const actions = actionRows(
     object,
-    actionsOf(object, state, upstreamChoices(found.upstream, now)),
+    actionsOf(object, state, upstreamChoices(found.upstream, now, waitForFailed(object))),
     found.refusals,
   );
   const flags = flagsNote([JSON.stringify(told)]);

@@ -55,7 +55,7 @@ async function readCurrentSeen(named: Named, io: Io): Promise<Seen> {
 const LOOK_MS = 500;
 
 async function haveEnded(named: Named, jobs: readonly string[], io: Io): Promise<void> {
-  const { client, namespace, name } = named;
+  const { client } = named;
   const left = new Set(jobs);
   let tellAt = io.now() + ANSWER_MS;
   for (;;) {
@@ -65,13 +65,13 @@ async function haveEnded(named: Named, jobs: readonly string[], io: Io): Promise
     for (const job of left) {
       if (open.some((run) => run.job === job)) continue;
       left.delete(job);
-      const hasSucceeded = past.some((run) => run.job === job && run.outcome === "Succeeded");
+      const hasSucceeded = past.findLast((run) => run.job === job)?.outcome === "Succeeded";
       await io.out(`Job ${job} has ${hasSucceeded ? "succeeded before the stop" : "ended"}.\n`);
     }
     if (left.size === 0) return;
     if (io.now() >= tellAt) {
       tellAt = Infinity;
-      const found = { pods: await podsOf(client, namespace, name), warnings: [] };
+      const found = { pods: await podsOf(client, seen.object), warnings: [] };
       for (const job of left) {
         const why = podTrouble(found, job, io.now());
         if (why !== undefined) io.error(`Waiting for Job ${job}: ${why}\n`);

@@ -6,7 +6,7 @@ import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../domain/ledger/period.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { kindOfRun } from "../../domain/manual/manual.ts";
 import type { Readable } from "../records.ts";
 import { jobTime, spanIn } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
@@ -95,8 +95,7 @@ export const isPassedOn = (runs: readonly RunOfTime[]): boolean =>
 
 /** The time of these runs is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
 export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): boolean {
-  const { tick } =
-    runs.find(({ job = "" }) => manualKindOf(object.metadata.name, job) !== "trigger") ?? {};
+  const { tick } = runs.find((run) => kindOfRun(object.metadata.name, run) !== "trigger") ?? {};
   if (tick === undefined || isPassedOn(runs)) return false;
   const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
   return timesIn({ ...object, spec }, tick, tick) === undefined;

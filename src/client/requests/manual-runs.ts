@@ -18,8 +18,9 @@ import {
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
+import { shownJobTime } from "../time/local.ts";
 import { openText, openTimesCommand } from "../view/open-times.ts";
-import { parseWritten } from "../view/runs.ts";
+import { parseWritten, waitingTries } from "../view/runs.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
@@ -97,6 +98,10 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   return [
     ...(isAlone ? [] : [first]),
     ...passes,
+    ...waitingTries({ object }).map(
+      ({ tick }) =>
+        `An automatic try of ${shownJobTime(object, tick)} waits, and starts even if this run succeeds.`,
+    ),
     ...(count > 0 ? [repair] : []),
     ...inFleet(object, wanted),
   ];
@@ -107,6 +112,9 @@ function otherCommands(object: LockedCronJob, { id, override, changes }: RunNow)
   const other = override && Object.keys(changes).length > 0 ? inTheWay(object) : undefined;
   return [
     other !== undefined && askThere(other),
+    ...waitingTries({ object }).map(
+      ({ job }) => `To cancel that try: ${commandFor(object.metadata, "stop", "--run", job)}`,
+    ),
     isDrained(object) &&
       `Or ask another cluster with the same id, so that it runs once: --id ${shellWord(id)}`,
     Boolean(object.status?.openTimes?.count) && `For the open times: ${openTimesCommand(object)}`,

@@ -1,8 +1,9 @@
 /** Why `retry` does not repeat one time. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
-import { jobsToStop } from "../../domain/manual/manual.ts";
+import { isExternal, jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, type PastRun } from "../../domain/history/past-run.ts";
 import { isRepeatable, type OpenRange } from "../../domain/open-times/list.ts";
@@ -19,7 +20,7 @@ import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
 import { belongsToNextRun, toListPeriods } from "../view/periods.ts";
 import type { PeriodRow } from "../view/periods/row.ts";
-import { missingText } from "../view/proof.ts";
+import { manualWorkText, missingText } from "../view/proof.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
@@ -30,6 +31,7 @@ import { catchUpOf } from "../../domain/gates/lateness.ts";
 export interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
   outcome: PastRun["outcome"] | "Active" | "Ending";
   reason?: string;
+  replica?: string;
   /** It is a trigger, or a try of one. */
   isTriggered?: boolean;
 }
@@ -43,7 +45,7 @@ export function refuseTriggered(object: LockedCronJob, run: Run): void {
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(
-    `Job ${run.job} was started by trigger, so it has no scheduled time to run again. ` +
+    `Job ${run.job} was started ${isExternal(run) ? "from the CronJob" : "by trigger"}, so it has no scheduled time to run again. ` +
       `To start another one:${first} ${commandFor(object.metadata, "trigger")}`,
   );
 }
@@ -110,9 +112,14 @@ export function refuseInDoubt(
   const { object } = records;
   refuseRestored(records, open.first);
   const next = (row && missingText(object, row)) ?? "Check its results.";
-  throw new Refusal(
-    `a run may have done the work of ${shownJobTime(object, open.first)}. ${next}${actionsText(object, choicesAt(open, row?.missing !== undefined))}`,
+  const doubt =
+    (row && manualWorkText(object, row)) ??
+    `a run may have done the work of ${shownJobTime(object, open.first)}.`;
+  const choices = choicesAt(
+    { ...open, ...present({ manualJob: row?.manualJob }) },
+    row?.missing !== undefined,
   );
+  throw new Refusal(`${doubt} ${next}${actionsText(object, choices)}`);
 }
 
 /** A retry does no instant twice, also if the run that has done it had another scheduled time. */

@@ -112,8 +112,11 @@ export function retryRequested(
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
-  // With Allow, there may never be a moment without an active run. But one time never runs beside itself.
-  const isBeside = object.spec.concurrencyPolicy === "Allow" && !isEnding;
+  // With Allow, there may never be a moment without an active run. But one time never runs beside itself, or beside a manual run that may be doing its work.
+  const hasManual = runs.some(
+    (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,
+  );
+  const isBeside = object.spec.concurrencyPolicy === "Allow" && !isEnding && !hasManual;
   const from = fromFor(object, tick);
   const policy = isBeside ? "Allow" : "Forbid";
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
@@ -156,7 +159,7 @@ const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): bool
 
 /** Oldest first. The named time and the newest open one are among them, also if they have no line of their own. */
 function runsIn(records: Records, time: number | null, now: number): Run[] {
-  const open = openRuns(records).map(({ job, tick = NaN, isEnding }): Run => {
+  const open = openRuns(records).map(({ job, tick = NaN, isEnding, replica }): Run => {
     const startedAt = records.ledger.decisions.findLast(
       (entry) => entry.decision === "Launched" && entry.tick === tick,
     )?.at;
@@ -164,7 +167,7 @@ function runsIn(records: Records, time: number | null, now: number): Run[] {
       job,
       tick,
       outcome: isEnding === true ? "Ending" : "Active",
-      ...present({ startedAt }),
+      ...present({ startedAt, replica }),
     };
   });
   const lacking = [time ?? newestOpen(records) ?? []]

@@ -12,6 +12,7 @@ import { conditionOf } from "../../domain/status/condition-of.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
 import {
+  isExternal,
   jobsToStop,
   manualJobName,
   manualKindOf,
@@ -25,7 +26,14 @@ import { runNamed } from "../time/run.ts";
 import { forecastsOf, forecastText } from "../view/forecast.ts";
 import { isInDownstream } from "../view/problem.ts";
 import { lacksQueue, openBackfills } from "../view/requests.ts";
-import { openRuns, waitingTries, writtenTimes, type OpenRun, type Seen } from "../view/runs.ts";
+import {
+  openRuns,
+  stopNameOf,
+  waitingTries,
+  writtenTimes,
+  type OpenRun,
+  type Seen,
+} from "../view/runs.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
 import {
@@ -68,19 +76,21 @@ export function stopRequested(
     .filter(({ job }) => job === wanted.run || before.includes(job));
   const open: OpenRun[] = [...openRuns(seen), ...waitingTries(seen), ...queued];
   const run = wanted.run && runNamed(seen, wanted.run, now, () => open, "active run");
-  const jobs = choose(seen.object, open, { ...wanted, run }).map(({ job }) => job);
+  const chosen = choose(seen.object, open, { ...wanted, run });
+  const jobs = chosen.map(({ job }) => job);
+  const added = chosen.map(stopNameOf).filter((name) => !before.includes(name));
   const names = open
-    .map(({ job }) => job)
-    .filter((job) => before.includes(job) || jobs.includes(job));
+    .map(stopNameOf)
+    .filter((name) => before.includes(name) || added.includes(name));
   const which = `${jobs.length === 1 ? "Job" : "Jobs"} ${few(jobs)}`;
   const next = names.length < open.length ? [] : [whatStartsNext(seen, names, now)];
   if (wanted.all === true && mayRunBeside(seen.object)) {
     next.push("Runs in other clusters of the fleet continue. To stop them, add --context.");
   }
-  const isNew = jobs.some((job) => !before.includes(job));
+  const isNew = added.length > 0;
   const text = [`stop ${isNew ? "requested" : "already requested"} for ${which}.`, ...next];
   const [first = ""] = jobs;
-  if (jobs.length === 1 && !isTriggered(seen, first)) {
+  if (jobs.length === 1 && !chosen.some(isExternal) && !isTriggered(seen, first)) {
     const { tick }: Partial<OpenRun> = open.find(({ job }) => job === first) ?? {};
     const further =
       tick !== undefined && isInDownstream(seen.object, first, tick) ? ["--downstream"] : [];
@@ -96,11 +106,7 @@ export function stopRequested(
       : `If its work is still to do: ${retry}`;
     text.push(`A stopped run is not repeated. ${then}`);
   }
-  const stoppers = stopperAnnotations(
-    seen,
-    jobs.filter((job) => !before.includes(job)),
-    now,
-  );
+  const stoppers = stopperAnnotations(seen, added, now);
   const body = {
     annotations: { [STOP_ANNOTATION]: names.join(), ...stoppers },
     isExact: true,

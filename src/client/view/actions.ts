@@ -4,13 +4,18 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { openAt } from "../../domain/open-times/list.ts";
+import { outcomeAt } from "../../domain/open-times/outcome.ts";
+import { listOfStatus } from "../../domain/open-times/status.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { jobTime } from "../time/local.ts";
+import { recentRuns } from "./recent.ts";
 
 /** A reason, and the run that it concerns. */
 export interface Cause {
@@ -141,15 +146,33 @@ export function choicesFor(job: string, isTriggered: boolean): Action[] {
   ];
 }
 
-/** The choices for a run of an earlier job in spec.after that may have finished. A plain retry would be refused. */
+/** For a time whose work a manual run may have done. */
+export const choicesAfterManual = (tick: number, manualJob: string): Action[] => [
+  { purpose: `confirm it, if Job ${manualJob} has done its work`, verb: "confirm", tick },
+  { purpose: "retry it, if its work is not done", verb: "retry", tick, words: ["--unfinished"] },
+];
+
+/**
+ * The choices for a time of an earlier job in spec.after whose work may be done. A plain retry would be refused.
+ * @param wait of the follower
+ */
 export function upstreamChoices(
   upstream: LockedCronJob | undefined,
   now: number,
+  wait: WaitingStatus | undefined,
 ): Action[] | undefined {
-  const doubt = upstream && runInDoubt(upstream, now);
-  if (upstream === undefined || doubt?.job === undefined) return undefined;
-  const actions = actionsFor(upstream, { reason: doubt.reason, job: doubt.job });
-  return actions.map((one) => ({ ...one, name: upstream.metadata.name }));
+  if (upstream === undefined) return undefined;
+  const there = (actions: Action[]): Action[] =>
+    actions.map((one) => ({ ...one, name: upstream.metadata.name }));
+  const doubt = runInDoubt(upstream, now);
+  if (doubt?.job !== undefined)
+    return there(actionsFor(upstream, { reason: doubt.reason, job: doubt.job }));
+  const tick = parseTime(wait?.lacks?.time ?? wait?.scheduledTime);
+  const { manualJob } =
+    openAt(listOfStatus(upstream.status), tick) ??
+    outcomeAt({ owner: upstream, past: recentRuns({ object: upstream }) }, tick) ??
+    {};
+  return manualJob === undefined ? undefined : there(choicesAfterManual(tick, manualJob));
 }
 
 function inFleet({ status }: LockedCronJob, reason: string): Action[] {

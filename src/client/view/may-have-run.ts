@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
 import { lastTimeOf, MAX_REQUESTS, type Ledger } from "../../domain/ledger/ledger.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { kindOfRun } from "../../domain/manual/manual.ts";
 import { isResolution, type MayHaveRun, type PastRun } from "../../domain/history/past-run.ts";
 import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
 import { specText, type Schedule } from "../../domain/schedule/index.ts";
@@ -141,7 +141,7 @@ export function startedSince({ object, ledger, past }: Records, at: number): Spa
     (run) =>
       run.job !== undefined &&
       run.outcome !== "Missed" &&
-      manualKindOf(object.metadata.name, run.job) !== "trigger" &&
+      kindOfRun(object.metadata.name, run) !== "trigger" &&
       // At a restore, the tokens leap to the clock.
       Math.max(run.token ?? 0, endOf(run) ?? 0) >= at,
   );

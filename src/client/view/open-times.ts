@@ -20,7 +20,7 @@ import { listOfStatus } from "../../domain/open-times/status.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
-import { choicesFor, type Action } from "./actions.ts";
+import { choicesAfterManual, choicesFor, type Action } from "./actions.ts";
 import type { Seen } from "./runs.ts";
 
 export const openText = (count: number): string =>
@@ -39,9 +39,10 @@ export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]):
  * @param isPartlyDone that is certain, so a retry would do that part twice
  */
 export function choicesAt(
-  { first: tick, job }: Pick<OpenRange, "first" | "job">,
+  { first: tick, job, manualJob }: Pick<OpenRange, "first" | "job" | "manualJob">,
   isPartlyDone = false,
 ): Action[] {
+  if (manualJob !== undefined && !isPartlyDone) return choicesAfterManual(tick, manualJob);
   return choicesFor(job ?? "", false).flatMap((action) => {
     if (action.verb !== "retry") return { ...action, job, tick };
     if (isPartlyDone) return [];

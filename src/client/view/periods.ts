@@ -101,6 +101,7 @@ export function timeNamed(records: Records, wanted: string): number {
   const tick =
     parseInstant(wanted) ??
     linesOfTimes(object, past).findLast(({ job }) => job === wanted)?.tick ??
+    past.findLast(({ job }) => job === wanted)?.mayHaveDone ??
     runsAtWork(ledger).find(({ jobName }) => jobName === wanted)?.tick;
   if (tick !== undefined) return tick;
   throw new Refusal(

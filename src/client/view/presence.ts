@@ -15,7 +15,7 @@ import {
   runsIn,
 } from "../../domain/replicas/replica.ts";
 import { openBackfills } from "./requests.ts";
-import { hasCalendar, openRuns, type Seen } from "./runs.ts";
+import { hasCalendar, openRuns, stopNameOf, type Seen } from "./runs.ts";
 import { isInFleet } from "./fleet.ts";
 import { waitingTriggers, whyWaiting } from "./waiting.ts";
 
@@ -63,7 +63,7 @@ export function awaitsAnswer(seen: Seen): boolean {
 /** Only the ledger tells a stop that no one has seen from pods that end slowly. */
 export const awaitsStop = (seen: Seen): boolean =>
   openRuns(seen).some(
-    ({ job, isEnding }) => isEnding === false && jobsToStop(seen.object).includes(job),
+    (run) => run.isEnding === false && jobsToStop(seen.object).includes(stopNameOf(run)),
   );
 
 function awaitsStart(seen: Seen): boolean {
@@ -72,7 +72,7 @@ function awaitsStart(seen: Seen): boolean {
   // In a fleet, a run of another cluster may be in the way.
   if (isHeld || isInFleet(object)) return false;
   // An older operator tells of no wait for an active run.
-  if ((ledger === undefined ? openRuns(seen) : activeRuns(ledger)).length > 0) return false;
+  if (openRuns(seen).length > 0 || (ledger && activeRuns(ledger).length > 0)) return false;
   return (
     waitingTriggers(seen).length > 0 ||
     openBackfills(seen).some(

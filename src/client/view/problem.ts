@@ -33,7 +33,7 @@ import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { recentRuns } from "./recent.ts";
 import { longSuspensionText, slowRun, wasStoppedLate } from "./too-long.ts";
 import { causeOfWait } from "./waiting.ts";
-import { manualKindOf, manualJobName } from "../../domain/manual/manual.ts";
+import { kindOfRun, manualJobName } from "../../domain/manual/manual.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 
 export interface Problem extends Cause {
@@ -225,7 +225,7 @@ function reminders(object: LockedCronJob, now: number): Problem[] {
 }
 
 /**
- * The success of a trigger or of an older time ends the problems Failed and Missed, but does not do the newest time.
+ * The success of a trigger with changes or of an older time ends the problems Failed and Missed, but does not do the newest time.
  * A list of open times has that time itself.
  */
 function lastTimeNotDone(object: LockedCronJob): Problem[] {
@@ -239,7 +239,7 @@ function lastTimeNotDone(object: LockedCronJob): Problem[] {
   if (newest === undefined || !isOpenState(newest.state) || isLeftByChoice(object, newest))
     return [];
   // The condition Restored has this state until a person has reviewed it.
-  if (newest.state === "MayHaveRun") return [];
+  if (newest.state === "MayHaveRun" || newest.manualJob !== undefined) return [];
   const { job, tick } = newest.line;
   const text = "the last scheduled time is not done";
   const actions =
@@ -291,8 +291,7 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   if (run === undefined) return { reason, text, actions: [] };
   const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
   const hasNoTime =
-    run.reason === Reason.AlreadyPast ||
-    manualKindOf(object.metadata.name, job ?? "") === "trigger";
+    run.reason === Reason.AlreadyPast || kindOfRun(object.metadata.name, run) === "trigger";
   const first = beforeRepeat(object, { reason: run.reason, tick });
   const words = isInDownstream(object, job, tick) && { words: ["--downstream"] };
   // That repair also repeats this job.

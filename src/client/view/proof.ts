@@ -3,10 +3,13 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
+import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
 import { shownJobTime } from "../time/local.ts";
 import { csvText } from "./csv.ts";
-import type { Span } from "./may-have-run.ts";
+import type { Records, Span } from "./may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "./moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./periods.ts";
 import { isLeftToLaterRun } from "./periods/row.ts";
@@ -101,6 +104,27 @@ export const missingText = (
   missing &&
   `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
 
+/** undefined unless a manual run may have done the work of the row. */
+export const manualWorkText = (
+  object: LockedCronJob,
+  { tick, manualJob }: PeriodRow,
+): string | undefined =>
+  manualJob &&
+  `Job ${manualJob} was a manual run, and may have done the work of ${shownJobTime(object, tick)}.`;
+
+/** Those that started in the span, or may have done the work of one of its rows. Successes first, because they may have doubled work. */
+function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], span: Span): string[] {
+  // Each run of such a job is a row.
+  if (isManual(object.spec)) return [];
+  const triggered = jobsOfTriggers(object.metadata.name, past);
+  const isInSpan = ({ tick, mayHaveDone }: PastRun): boolean =>
+    (span.from <= tick && tick <= span.to) || rows.some((row) => row.tick === mayHaveDone);
+  return past
+    .filter((line) => triggered.has(line.job ?? "") && hasStarted(line) && isInSpan(line))
+    .toSorted((a, b) => Number(b.outcome === "Succeeded") - Number(a.outcome === "Succeeded"))
+    .map(({ job, outcome }) => `${job} (${outcome})`);
+}
+
 /** The span has an end, and a scheduled time may still come before it. */
 export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): boolean {
   const next = writtenTimes(object)?.next(dueUpTo(object, now)) ?? Infinity;
@@ -110,12 +134,14 @@ export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): bo
 
 /** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
 export function periodsSummary(
-  object: LockedCronJob,
+  records: Records,
   rows: readonly PeriodRow[],
   span: Span,
   now: number,
 ): string {
   if (rows.length === 0) return "No scheduled time of this span has come.\n";
+  const { object } = records;
+  const manual = manualRunsIn(records, rows, span);
   const counts = [...Map.groupBy(rows, ({ state }) => state)].map(
     ([state, some]) => `${some.length} ${state}`,
   );
@@ -133,9 +159,13 @@ export function periodsSummary(
     `${rows.length} ${rows.length === 1 ? "period" : "periods"}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
     repeated.length > 0 && `Done more than once: ${spansText(object, repeated)}.`,
-    ...rows.flatMap((row) => missingText(object, row) ?? []).slice(0, MOST_NAMED),
+    ...rows
+      .flatMap((row) => missingText(object, row) ?? manualWorkText(object, row) ?? [])
+      .slice(0, MOST_NAMED),
     rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
       "A time that was skipped or dropped by an edit waits until the run that gets its period has succeeded.",
+    manual.length > 0 &&
+      `Manual runs have no period, so the proof does not count these: ${someOf(manual)}.`,
     restarted.length > 0 &&
       `Pods have failed or restarted inside these Jobs, so their program may have run more than once: ${someOf([...new Set(restarted)])}.`,
   ];

@@ -6,6 +6,7 @@ import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { missedRun, type PastRun } from "../../domain/history/past-run.ts";
+import { isExternal } from "../../domain/manual/manual.ts";
 import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { openRuns, type OpenRun, type Seen } from "./runs.ts";
 
@@ -21,7 +22,8 @@ function runOf(told: Decided): PastRun[] {
   // A decision has only the end of a run, and `endOf` gives that for a start without a duration.
   const startedAt = job === undefined ? undefined : parseTime(told.time);
   const tick = parseTime(scheduledTime);
-  const run = { tick, reason, replica, ...present({ job, exitReason, startedAt }) };
+  const mayHaveDone = parseTime(told.mayHaveDone) || undefined;
+  const run = { tick, reason, replica, ...present({ job, exitReason, startedAt, mayHaveDone }) };
   if (reason === Reason.Confirmed) return [{ ...run, outcome: "Succeeded" }];
   if (decision === "Missed") return [{ ...run, ...missedRun(run, 1) }];
   return outcome === undefined ? [] : [{ ...run, outcome }];
@@ -41,7 +43,7 @@ export function startedRuns(seen: Seen): StartedRun[] {
     ledger?.runs.some(({ jobName, jobUID }) => jobName === job && jobUID !== undefined) ??
     object.status?.active?.some(({ name, uid }) => name === job && uid !== undefined);
   return openRuns(seen)
-    .filter(hasJob)
+    .filter((run) => isExternal(run) || hasJob(run))
     .map((run) => {
       const launch = launchOf(object, run.job);
       return launch

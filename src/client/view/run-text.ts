@@ -5,7 +5,7 @@ import { duration } from "../../base/text.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
-import { manualKindOf, type Manual } from "../../domain/manual/manual.ts";
+import { isExternal, manualKindOf, type Manual } from "../../domain/manual/manual.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { shownNote } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -15,6 +15,7 @@ import { requesterText } from "./requested.ts";
 import { tryText } from "./tries.ts";
 
 interface NamedRun {
+  readonly replica?: string | undefined;
   readonly tick?: number | undefined;
   readonly job?: string | undefined;
   readonly count?: number;
@@ -24,6 +25,7 @@ interface NamedRun {
 
 /** Begins a sentence. The Job of a retry looks like that of a backfill, so both are just the run of their time. */
 export function runName(object: LockedCronJob, run: NamedRun): string {
+  if (isExternal(run)) return `The manual Job ${run.job}`;
   const { tick, job = "", count = 1, manual = manualKindOf(object.metadata.name, job) } = run;
   if (tick === undefined) return manual === "trigger" ? "A requested run" : "A run";
   const time = shownJobTime(object, tick);

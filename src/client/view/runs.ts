@@ -1,10 +1,12 @@
 /** The runs that are active, and the requests that wait. The status tells of them seconds later than the ledger. */
+import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
+import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
 import { requestOf } from "../../domain/ledger/retries.ts";
 import { activeRuns, type Ledger } from "../../domain/ledger/ledger.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { aliasOf, manualJobName } from "../../domain/manual/manual.ts";
 import {
   parseSpec,
   specOfText,
@@ -13,6 +15,7 @@ import {
   type Schedule,
 } from "../../domain/schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
+import { externalJobsOf } from "./external.ts";
 
 export interface Seen {
   object: LockedCronJob;
@@ -26,15 +29,38 @@ export interface OpenRun {
   tick?: number;
   /** The operator has begun to stop it. Only the ledger has it. */
   isEnding?: boolean;
+  /** Only of an external Job: its name in a stop request, and what stands for its replica. */
+  alias?: string;
+  replica?: string;
 }
 
 /** Without those that are over, and whose locks lock.atLeastSeconds keeps. */
 export function openRuns({ object, ledger }: Seen): OpenRun[] {
-  if (ledger === undefined) return (object.status?.active ?? []).map(({ name }) => ({ job: name }));
-  return activeRuns(ledger)
-    .filter(({ ended }) => ended !== true)
-    .map(({ jobName, tick, stop }) => ({ job: jobName, tick, isEnding: stop !== undefined }));
+  const external = (job: string, uid: string): OpenRun => ({
+    job,
+    alias: aliasOf(object.metadata.name, uid),
+    replica: FROM_CRON_JOB,
+  });
+  if (ledger === undefined) {
+    const names = externalJobsOf(object);
+    return (object.status?.active ?? []).map(({ name, uid = "" }) =>
+      names.includes(name) ? external(name, uid) : { job: name },
+    );
+  }
+  return [
+    ...activeRuns(ledger)
+      .filter(({ ended }) => ended !== true)
+      .map(({ jobName, tick, stop }) => ({ job: jobName, tick, isEnding: stop !== undefined })),
+    ...activeExternalJobs(ledger).map(({ name, uid, tick, isStopped }) => ({
+      ...external(name, uid),
+      tick,
+      isEnding: isStopped === true,
+    })),
+  ];
 }
+
+/** What the stop annotation calls it. */
+export const stopNameOf = ({ alias, job }: OpenRun): string => alias ?? job;
 
 /** A placeholder only holds the name of a run that was given up. */
 export const isRun = ({ metadata }: Job): boolean =>

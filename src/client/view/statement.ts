@@ -174,7 +174,8 @@ export function waitStatement({ object, now, named }: JobFacts, wait: WaitingSta
     sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${waitEnd(object, wait)}`,
     details: message,
     needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
-    actions: upstreamChoices(upstream, now) ?? actionsFor(object, { ...cause, on: root ?? target }),
+    actions:
+      upstreamChoices(upstream, now, wait) ?? actionsFor(object, { ...cause, on: root ?? target }),
   };
 }
 

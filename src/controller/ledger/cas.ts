@@ -10,7 +10,7 @@ import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
-import { manualKindOf } from "../../domain/manual/manual.ts";
+import { kindOfRun } from "../../domain/manual/manual.ts";
 import { stopIn, withStopper } from "./persons.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
@@ -101,7 +101,10 @@ export function reportPast(
   for (const run of runs) if (!isResolution(run)) context.observe.past({ key, owner, run });
   // Repairs follow outages, in which several batches in a row may be lost.
   const isRepair = runs.some(
-    (run) => isResolution(run) || manualKindOf(splitKey(key).name, run.job ?? "") === "backfill",
+    (run) =>
+      isResolution(run) ||
+      run.mayHaveDone !== undefined ||
+      kindOfRun(splitKey(key).name, run) === "backfill",
   );
   if (isRepair || isBatch(before.past, after.past)) context.history.add(key, after);
 }

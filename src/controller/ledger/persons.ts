@@ -31,11 +31,14 @@ export async function withStopper(
   context: Needs<"withVerifiedUser">,
   { owner, ledger: before }: StepInput,
   ledger: Ledger,
-  { tick, job }: PastRun,
+  { tick, job, alias }: PastRun,
 ): Promise<Ledger> {
   // A scheduled run that was stopped before it had its Job is recorded without the name.
   const name =
-    job ?? before.runs.find((run) => run.tick === tick && run.manual === undefined)?.jobName ?? "";
+    alias ??
+    job ??
+    before.runs.find((run) => run.tick === tick && run.manual === undefined)?.jobName ??
+    "";
   const asked = owner && queuedStops(owner).find(({ stop }) => stop.includes(name));
   const stoppedBy = asked && (await personOf(context, owner, asked));
   return stoppedBy === undefined ? ledger : withLastLine(ledger, { stoppedBy });

@@ -62,7 +62,7 @@ export const prune: Step<"prune", "jobs"> = async (context, input, { jobs }) => 
   return decideAgain("pruned");
 };
 
-async function remove(
+export async function remove(
   context: Needs<"jobs">,
   input: Pick<StepInput, "owner">,
   job: JobView,

@@ -19,7 +19,9 @@ import { podFailuresOf } from "../../domain/job/pod-failures.ts";
 import { API_EVICTION, POD_FAILURES, TIME_LIMITS } from "../../domain/job/pods.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
+import { timeOfManualWork } from "../../domain/ledger/manual-work.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
+import { mayHaveSucceeded } from "../../domain/requests/succeeded.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
 import { recordEvent, reportMissed, warn } from "../events.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
@@ -70,7 +72,7 @@ export async function runEnded(
     ...rest,
     entry,
     retry,
-    ...present({ keptUntil }),
+    ...present({ keptUntil, past: ended.past && withManualWork(input, run, ended.past) }),
   });
   const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
@@ -87,9 +89,20 @@ export async function runEnded(
     reportMissed(context, input, { reason, message, count: 1 });
   }
   if (past?.outcome === "Failed") {
-    warn(context, input, EventReason.RunFailed, failureText(run, past) + note);
+    warn(context, input, EventReason.RunFailed, failureText(past) + note);
   }
   return undefined;
+}
+
+/** A trigger that has finished, or may have, notes whose work that may have been. */
+function withManualWork({ owner, ledger, calendar }: StepInput, run: Run, past: PastRun): PastRun {
+  if (owner === undefined || !isOfTrigger(run.manual) || !mayHaveSucceeded(past)) return past;
+  const schedule = calendar?.ok === true ? calendar.schedule : undefined;
+  const mayHaveDone = timeOfManualWork(
+    { owner, ledger, schedule },
+    { ...run.manual, tick: run.tick },
+  );
+  return { ...past, ...present({ mayHaveDone }) };
 }
 
 function whatFollows(
@@ -102,7 +115,7 @@ function whatFollows(
     : afterFailure({ owner, ledger, schedule }, run, { work, error, isDeleted, at: failure });
 }
 
-function failureText({ jobName }: Run, { reason, exitCode, exitReason }: PastRun): string {
+export function failureText({ job: jobName, reason, exitCode, exitReason }: PastRun): string {
   const exit = exitCode === undefined ? "" : `exit code ${exitCode}`;
   const causes = [...new Set([reason, exit, exitReason])].filter(Boolean).join(", ");
   return causes === "" ? `Job ${jobName} failed` : `Job ${jobName} failed: ${causes}`;

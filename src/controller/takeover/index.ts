@@ -1,8 +1,10 @@
 /** CronJobs that LockedCronJobs take over (docs/design/extensions.md#takeovers). The rest of the controller uses only this file. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import type { Job } from "../../api/types.ts";
 import { ranUntil } from "../../domain/takeover/hold.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
+import { resources } from "../../kube/index.ts";
 import type { Watches } from "../caches/watches.ts";
 import type { StepExtensions } from "../context.ts";
 import type { SharedOptions } from "../options.ts";
@@ -23,6 +25,8 @@ export interface Takeovers {
   clusterPaused(): void;
   beforePost: StepExtensions["beforePost"];
   originalRanUntil: StepExtensions["ranUntil"];
+  /** With its template; undefined if it cannot be read. */
+  readJob(job: { namespace: string; name: string }): Promise<Job | undefined>;
   /** How many CronJobs no LockedCronJob has taken over. */
   uncovered(): number;
   twinOf(key: Key): Reference | undefined;
@@ -90,6 +94,8 @@ export function createTakeovers(
       const cronJob = references.twinOf(key)?.cronJob;
       return cronJob === undefined ? 0 : ranUntil(owner, cronJob);
     },
+    readJob: ({ namespace, name }) =>
+      o.client.get(resources.jobs, { namespace, name }).catch(() => undefined),
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: () => [keeper, labels].forEach((part) => part?.start()),

@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { specText } from "../../domain/schedule/index.ts";
+import { endOfFinished } from "../../domain/takeover/external-record.ts";
 import type { Step, Writes } from "../context.ts";
 import { recordEvent } from "../events.ts";
 import { decideAgain } from "../step.ts";
@@ -29,19 +30,13 @@ export const recordOfCronJob: Step<"recordOfCronJob", Writes> = async (
   input,
   { job, reason, message },
 ) => {
-  const { name, tick = 0, startedAt, finishedAt: at = startedAt, failure = "" } = job;
-  const isSuccess = job.outcome === "Complete";
-  const past: PastRun = {
-    tick,
-    outcome: isSuccess ? "Succeeded" : "Failed",
-    reason: failure,
-    replica: CRON_JOB_CONTROLLER,
-    startedAt,
-    seconds: Math.max(0, Math.round((at - startedAt) / 1000)),
-    job: name,
-  };
+  const { name, tick = 0 } = job;
+  const { result, ...outcome } = endOfFinished(job);
+  const past: PastRun = { ...result, tick, replica: CRON_JOB_CONTROLLER, job: name };
   const entry = entryOf(context, tick, "Finished", { reason, message });
-  const ending = { entry, past, ...(isSuccess ? { success: at } : { failure: at }) };
+  // A manual run may have repaired this failure while the operator was away, and is recorded first.
+  const isRepaired = (outcome.failure ?? Infinity) < (input.ledger.lastSuccess ?? 0);
+  const ending = { entry, past, ...(!isRepaired && outcome) };
   const lastLaunched = Math.max(tick, input.ledger.lastLaunched ?? 0);
   return commit(context, input, endRun({ ...input.ledger, lastLaunched }, "", ending), "recorded");
 };

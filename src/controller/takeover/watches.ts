@@ -1,20 +1,10 @@
 /** The watches of CronJobs, of their Takeovers and of their Jobs. Each begins when a LockedCronJob needs it. */
 import type { Takeover } from "../../api/cron-job.ts";
-import {
-  keyOf,
-  NAME_LABEL,
-  SCHEDULED_TIMESTAMP_ANNOTATION,
-  TICK_ANNOTATION,
-  type Key,
-} from "../../api/names.ts";
+import { keyOf, NAME_LABEL, type Key } from "../../api/names.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
-import { LEAD_MS, type HeldCronJob } from "../../domain/takeover/hold.ts";
-import { viewOf, type JobView } from "../../domain/job/job.ts";
-import { present } from "../../base/present.ts";
-import type { Reference } from "../../domain/takeover/reference.ts";
-import { clipped, parseTime } from "../../base/text.ts";
+import type { HeldCronJob } from "../../domain/takeover/hold.ts";
 import { createReflector, resources, type ReflectorOptions } from "../../kube/index.ts";
-import { keptOfJob, keptOfPod } from "../caches/kept.ts";
+import { createJobIndex, keptOfForeignJob, type JobsOfCronJob } from "./job-index.ts";
 import { keptOfCronJob } from "./kept.ts";
 import type { SharedOptions } from "../options.ts";
 
@@ -34,7 +24,7 @@ export interface CronJobWatches {
   cronJobs: Watch<HeldCronJob>;
   takeovers: Watch<Takeover>;
   jobs: Watch<Job>;
-  jobsOf(cronJob: Key): Pick<Reference, "jobs" | "lastStarted">;
+  jobsOf(cronJob: Key): JobsOfCronJob;
 }
 
 export interface WatchHooks {
@@ -124,62 +114,5 @@ export function lazily<T extends KubeObject>(
     isLoading: () => isStarted && !isKnown && error() === undefined,
     error,
     stop: () => reflector[Symbol.asyncDispose](),
-  };
-}
-
-function cronJobOf({ metadata }: Job): Key | undefined {
-  const owner = metadata.ownerReferences?.find((r) => r.controller && r.kind === "CronJob");
-  return owner?.apiVersion === "batch/v1" ? keyOf(metadata.namespace, owner.name) : undefined;
-}
-
-/** No selector finds the Jobs of CronJobs. Of all others only the name is kept. */
-function keptOfForeignJob(job: Job): Job {
-  if (cronJobOf(job) === undefined) return keptOfPod(job);
-  const kept = keptOfJob(job);
-  const time = job.metadata.annotations?.[SCHEDULED_TIMESTAMP_ANNOTATION];
-  const annotations = present({ [TICK_ANNOTATION]: time && clipped(time, 64) });
-  return { ...kept, metadata: { ...kept.metadata, annotations } };
-}
-
-function createJobIndex(changed: (cronJob: Key) => void) {
-  const views = new Map<Key, Map<string, JobView>>();
-  /** By uid. Users may change the owner of a Job. */
-  const owners = new Map<string, Key>();
-  /** It outlasts the Job, which may be gone before a ledger can take note of it. */
-  const started = new Map<Key, number>();
-
-  function remove({ metadata: { uid } }: Job): void {
-    const key = owners.get(uid);
-    if (key === undefined) return;
-    owners.delete(uid);
-    views.get(key)?.delete(uid);
-    if (views.get(key)?.size === 0) views.delete(key);
-    changed(key);
-  }
-
-  function put(job: Job): void {
-    const { uid } = job.metadata;
-    const key = cronJobOf(job);
-    if (owners.get(uid) !== key) remove(job);
-    if (key === undefined) return;
-    const view = viewOf(job);
-    const { tick = 0 } = view;
-    // People create Jobs as well, and may put any time there.
-    if (!owners.has(uid) && tick <= parseTime(job.metadata.creationTimestamp) + LEAD_MS) {
-      started.set(key, Math.max(tick, started.get(key) ?? 0));
-    }
-    owners.set(uid, key);
-    views.set(key, (views.get(key) ?? new Map<string, JobView>()).set(uid, view));
-    changed(key);
-  }
-
-  return {
-    put,
-    remove,
-    forget: (key: Key): void => void started.delete(key),
-    of: (key: Key) => ({
-      jobs: [...(views.get(key)?.values() ?? [])],
-      lastStarted: started.get(key),
-    }),
   };
 }

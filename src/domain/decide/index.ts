@@ -3,6 +3,7 @@ import { giveUpTurn, inTurn, overtaken } from "../fleet/decide.ts";
 import { handOverOf, withMove } from "../fleet/hand-over.ts";
 import { decideNews } from "../fleet/decide-news.ts";
 import type { InSight } from "../fleet/sight.ts";
+import { decideExternal } from "../takeover/external.ts";
 import { decideFollow } from "../takeover/follow.ts";
 import { hasNameOfRun, keepsResult } from "../takeover/jobs.ts";
 import { decideWith } from "./decide.ts";
@@ -18,7 +19,7 @@ export { isAlive, ledgerOf, overAttempts, type AttemptFate, type LedgerState } f
 export type Snapshot = CoreSnapshot & InSight;
 
 export const EXTENSIONS: DecisionExtensions = {
-  beforeRuns: overtaken,
+  beforeRuns: (input, ledger) => overtaken(input, ledger) ?? decideExternal(input, ledger),
   whenBlocked: giveUpTurn,
   nextRun: (known, decideHere) => inTurn(known, (here) => decideFollow(here) ?? decideHere(here)),
   upkeep: decideNews,

@@ -3,6 +3,7 @@ import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { OutdatedClaim } from "../gates/outdated.ts";
 import type { JobView } from "../job/job.ts";
+import type { ExternalJob } from "../ledger/external-jobs.ts";
 import type { Run } from "../ledger/ledger.ts";
 import type { Busy } from "../ledger/lock-terms.ts";
 import type { Manual } from "../manual/manual.ts";
@@ -116,7 +117,12 @@ export type ExtensionAction =
   /** The times up to `tick` were those of the CronJob controller. */
   | { do: "follow"; tick: number }
   /** The history gets the result of a run that the CronJob controller has started. */
-  | { do: "recordOfCronJob"; job: JobView };
+  | { do: "recordOfCronJob"; job: JobView }
+  /** A person or a tool has created this Job from the CronJob. */
+  | { do: "addExternal"; job: JobView }
+  | { do: "stopExternal"; job: ExternalJob }
+  /** `seen`: its last version, if this replica has one. */
+  | { do: "endExternal"; job: ExternalJob; seen: JobView | undefined };
 
 export type Decision = Action & {
   reason: Reason;
@@ -213,6 +219,9 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   leaveFleet: ["extension", "cleansUp"],
   follow: ["extension", "misses"],
   recordOfCronJob: ["extension"],
+  addExternal: ["extension"],
+  stopExternal: ["extension"],
+  endExternal: ["extension"],
 };
 
 export const hasTrait = (step: Pick<Action, "do">, trait: Trait): boolean =>

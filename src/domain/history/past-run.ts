@@ -38,6 +38,13 @@ export interface PastRun {
    * but 0 is certain. Absent: it is not known, as in each line of 0.3.0 and before.
    */
   podFailures?: number;
+  /** Of a manual run: the scheduled time whose work it may have done, ms. See manual-repairs.ts. */
+  mayHaveDone?: number;
+  /**
+   * Of an external Job. The line has it in the cell `job`, because 0.3.0 knows a trigger only by such a name. It would take
+   * `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
+   */
+  alias?: string;
 }
 
 /** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
@@ -140,6 +147,8 @@ export function lineOf(run: PastRun): string {
     run.stoppedBy ? cellOf(run.stoppedBy) : "",
     run.intervalSeconds ?? "",
     run.podFailures ?? "",
+    run.mayHaveDone === undefined ? "" : rfc3339(run.mayHaveDone),
+    run.alias === undefined ? "" : job,
   ];
   return [
     rfc3339(tick),
@@ -152,13 +161,13 @@ export function lineOf(run: PastRun): string {
     attempt,
     token,
     word(run.replica),
-    job,
+    run.alias ?? job,
     count,
     ...more.slice(0, more.findLastIndex((cell) => cell !== "") + 1),
   ].join(",");
 }
 
-/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, and the pod failures. As the query of a URL, a person has no comma and no line break. */
+/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, the pod failures, the time that a manual run may have done, and the name of an external Job. As the query of a URL, a person has no comma and no line break. */
 function cellOf({
   unverifiedUser: user,
   verifiedUser,
@@ -203,6 +212,8 @@ export function runOfLine(line: string): PastRun | undefined {
     stoppedBy,
     interval,
     podFailures,
+    mayHaveDone,
+    externalJob,
   ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
@@ -218,7 +229,9 @@ export function runOfLine(line: string): PastRun | undefined {
       exitReason: exitReason === "" ? undefined : exitReason,
       attempt: numberIn(attempt),
       token: numberIn(token),
-      job: job === "" ? undefined : job,
+      job: externalJob || job || undefined,
+      alias: externalJob ? job : undefined,
+      mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
       count: numberIn(count),
       intervalSeconds: numberIn(interval),
       podFailures: numberIn(podFailures),

@@ -4,7 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../manual/manual.ts";
 import type { Mark } from "../restore/mark.ts";
 import { mayBeMoved, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "./backlog.ts";
@@ -67,7 +67,7 @@ function scheduledDecisions(owner: LockedCronJob): Decided[] {
   const { metadata, status } = owner;
   return decisionsOf(status).filter(
     (told) =>
-      manualKindOf(metadata.name, told.job ?? "") === undefined &&
+      kindOfRun(metadata.name, told) === undefined &&
       canBeDue(owner, tickOf(told), parseTime(told.time)),
   );
 }

@@ -22,12 +22,14 @@ const mayBeLost = (entry: Decision): boolean =>
 export function withoutOldest<T extends Decision>(
   entries: readonly T[],
   now: number,
-  runs: readonly { jobName: string; ended?: boolean }[],
+  activeJobs: readonly string[],
 ): T[] {
+  // A person may give a new Job the name of an earlier one.
   const launch = entries.find(
-    ({ decision, job }) =>
+    ({ decision, job = "" }, index) =>
       decision === "Launched" &&
-      runs.some(({ jobName, ended }) => jobName === job && ended !== true),
+      activeJobs.includes(job) &&
+      index === entries.findLastIndex((one) => one.decision === "Launched" && one.job === job),
   );
   const supersedes = (later: Decision, lost: Decision): boolean =>
     later.decision === "Launched"

@@ -69,7 +69,11 @@ const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): 
     ? withRetry(ledger, { id: manual.id, tick, at, ...present({ previous }) })
     : putBack(ledger, tick);
 
-function withOutcome(ledger: Ledger, run: Run | undefined, ending: Ending): Ledger {
+export function withOutcome(
+  ledger: Ledger,
+  run: Pick<Run, "tick" | "manual"> | undefined,
+  ending: Omit<Ending, "entry">,
+): Ledger {
   const { success, failure, retry, later } = ending;
   const { lastFailure = 0, consecutiveFailures = 0 } = ledger;
   if (success !== undefined) {
@@ -84,10 +88,15 @@ function withOutcome(ledger: Ledger, run: Run | undefined, ending: Ending): Ledg
 }
 
 /** The entry says what the history says. */
-function withResult(entry: Entry, past: PastRun | undefined): Entry {
+export function withResult(entry: Entry, past: PastRun | undefined): Entry {
   if (past?.job === undefined) return entry;
-  const { job, outcome } = past;
-  return { ...entry, job, ...(outcome !== "Missed" && outcome !== "Skipped" && { outcome }) };
+  const { job, outcome, mayHaveDone } = past;
+  return {
+    ...entry,
+    job,
+    ...present({ mayHaveDone }),
+    ...(outcome !== "Missed" && outcome !== "Skipped" && { outcome }),
+  };
 }
 
 /** In a fleet, the turn ends with its last run. That saves a write. */

@@ -7,6 +7,7 @@ import { isRecord } from "../../base/is-record.ts";
 import { OPEN_TIMES, REQUESTED } from "../open-times/json.ts";
 import { MAX_LISTED_TIMES } from "../open-times/list.ts";
 import type { Downstream, RunRequest } from "../requests/request.ts";
+import type { ExternalJob } from "./external-jobs.ts";
 import type { Turn } from "./turn.ts";
 import type { MayHaveRun, Past } from "../history/past-run.ts";
 import { areChanges, type Changes } from "../job/container-changes.ts";
@@ -193,8 +194,18 @@ const ENTRY = openObject<Entry>()({
   message: text,
   replica: text,
   recordedBy: v.optional(text),
+  mayHaveDone: v.optional(number),
   job: v.optional(text),
   outcome: v.optional(anyName<NonNullable<Entry["outcome"]>>()),
+});
+
+const EXTERNAL_JOB = openObject<ExternalJob>()({
+  name: text,
+  uid: text,
+  tick: number,
+  requested: v.optional(REQUESTED),
+  isStopped: v.optional(flag),
+  ended: v.optional(flag),
 });
 
 const TURN = openObject<Turn>()({
@@ -269,6 +280,7 @@ const LEDGER = openObject<Ledger>()({
   lastTick: number,
   token: number,
   runs: v.array(v.pipe(RUN, hasAttemptOrWaits)),
+  externalJobs: v.optional(v.array(EXTERNAL_JOB)),
   carried: v.optional(v.array(number)),
   ahead: v.optional(RUN),
   retries: v.optional(

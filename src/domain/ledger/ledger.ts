@@ -12,6 +12,7 @@ import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { OpenTimes } from "../open-times/list.ts";
 import type { Queue } from "../requests/request.ts";
+import { activeExternalJobs, type ExternalJob } from "./external-jobs.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
 import { addPast, endsPeriod, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
@@ -138,6 +139,8 @@ export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
   replica: string;
   /** Who has written this entry, if that is not `replica`. */
   recordedBy?: string;
+  /** As in the line of the run, ms. */
+  mayHaveDone?: number;
 }
 
 export type MovedTime = [tick: number, moved: number];
@@ -157,6 +160,8 @@ export interface Ledger extends FleetPart, Queue {
   /** The newest fencing token. */
   token: number;
   runs: Run[];
+  /** The active ones, and the newest that have ended. */
+  externalJobs?: ExternalJob[];
   /** Scheduled times up to `anchor` that are still to run, if they are after `lastTick`: see backlog.ts. */
   carried?: number[];
   /** The next run, which a replica of release d0ec88d has claimed ahead of its time: see ahead.ts. */
@@ -388,10 +393,17 @@ export function replaceRun(ledger: Ledger, run: Run): Ledger {
   return { ...ledger, runs: ledger.runs.map((r) => (r.runId === run.runId ? run : r)) };
 }
 
+const activeJobNames = (ledger: Ledger): string[] => [
+  ...ledger.runs.filter(({ ended }) => ended !== true).map(({ jobName }) => jobName),
+  ...activeExternalJobs(ledger).map(({ name }) => name),
+];
+
 export function withEntry(ledger: Ledger, entry: Entry): Ledger {
   const before = ledger.decisions.slice(-MAX_DECISIONS);
   const kept =
-    before.length < MAX_DECISIONS ? before : withoutOldest(before, entry.at, ledger.runs);
+    before.length < MAX_DECISIONS
+      ? before
+      : withoutOldest(before, entry.at, activeJobNames(ledger));
   return { ...ledger, decisions: [...kept, entry] };
 }
 

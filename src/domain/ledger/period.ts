@@ -19,7 +19,7 @@ import {
   type PastRun,
   type Requested,
 } from "../history/past-run.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../manual/manual.ts";
 import { isRepeatable, openAt } from "../open-times/list.ts";
 import { findRequest, type RunRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -38,7 +38,7 @@ export interface PeriodFacts {
 }
 
 export const isScheduled = ({ metadata }: LockedCronJob, run: PastRun): boolean =>
-  !isResolution(run) && manualKindOf(metadata.name, run.job ?? "") === undefined;
+  !isResolution(run) && kindOfRun(metadata.name, run) === undefined;
 
 const fixedPeriods = ({ requests = [] }: Ledger, tick: number): RunPeriod[] =>
   requests.flatMap(({ periods }) => periodAt(periods, tick) ?? []);
@@ -197,7 +197,7 @@ export function withPeriodPassedOn(ledger: Ledger, { tick, previous }: Run): Led
 }
 
 /** A trigger with other variables or arguments may not have done the usual work. */
-const isUsual = ({ env, args }: Requested = {}): boolean => (env ?? args) === undefined;
+export const isUsual = ({ env, args }: Requested = {}): boolean => (env ?? args) === undefined;
 
 /** 0: there was none. It is not known after a restore, or if an older release or another cluster has raised `lastSuccess` alone. */
 function newestSuccess(ledger: Ledger): number | undefined {
@@ -207,7 +207,11 @@ function newestSuccess(ledger: Ledger): number | undefined {
   return succeeded?.at === lastSuccess ? succeeded.tick : undefined;
 }
 
-export function withSuccess(ledger: Ledger, run: Run | undefined, endedAt: number): Ledger {
+export function withSuccess(
+  ledger: Ledger,
+  run: Pick<Run, "tick" | "manual"> | undefined,
+  endedAt: number,
+): Ledger {
   const { succeeded: _, ...rest } = ledger;
   const at = Math.max(endedAt, ledger.lastSuccess ?? 0);
   const own = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;

@@ -160,15 +160,17 @@ function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }:
 function entriesIn(status: LockedCronJobStatus | undefined): Entry[] {
   return decisionsOf(status)
     .slice(-MAX_DECISIONS)
-    .map(({ time, scheduledTime, decision, reason, message, replica, job, outcome }) => ({
-      at: parseTime(time),
-      tick: parseTime(scheduledTime),
-      decision,
-      reason,
-      message,
-      replica,
-      ...present({ job, outcome }),
-    }));
+    .map(
+      ({ time, scheduledTime, decision, reason, message, replica, job, outcome, mayHaveDone }) => ({
+        at: parseTime(time),
+        tick: parseTime(scheduledTime),
+        decision,
+        reason,
+        message,
+        replica,
+        ...present({ job, outcome, mayHaveDone: parseTime(mayHaveDone) || undefined }),
+      }),
+    );
 }
 
 function uniqueRuns(runs: readonly Run[]): Run[] {

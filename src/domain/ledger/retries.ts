@@ -6,7 +6,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { orNone, present } from "../../base/present.ts";
-import { manualJobName, manualKindOf, type Manual } from "../manual/manual.ts";
+import { kindOfRun, manualJobName, type Manual, type RunRecord } from "../manual/manual.ts";
 import { addMissedJob, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
@@ -64,11 +64,11 @@ export const workUnderWay = (ledger: Ledger): (Work & Pick<Run, "previous">)[] =
  */
 export function jobsOfTriggers(
   name: string,
-  runs: readonly { job?: string | undefined; tick?: number | undefined }[],
+  runs: readonly (RunRecord & { tick?: number | undefined })[],
 ): Set<string> {
   const tries = new Map<string, { first: string; number: number }>();
-  for (const { job = "", tick = 0 } of runs) {
-    if (manualKindOf(name, job) === "trigger") tries.set(job, { first: job, number: 1 });
+  for (const { job = "", tick = 0, replica } of runs) {
+    if (kindOfRun(name, { job, replica }) === "trigger") tries.set(job, { first: job, number: 1 });
     const { first, number = 0 } = tries.get(job) ?? {};
     if (first === undefined) continue;
     const next = jobOfTry(name, first, number + 1, tick);

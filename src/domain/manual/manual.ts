@@ -1,4 +1,5 @@
 /** Manual runs: one now (a trigger), or those of a past range again (a backfill). */
+import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { parseJson } from "../../base/json.ts";
 import {
   BACKFILL_ANNOTATION,
@@ -238,8 +239,26 @@ export function manualJobName(name: string, { id, kind }: Manual, tick: number):
   return `${name}-${LETTERS[kind]}${digits}`;
 }
 
-/** What a Job of this name was requested by; undefined for the run of a scheduled time. */
+/** What a Job that the operator has named was requested by; undefined for the run of a scheduled time. */
 export function manualKindOf(name: string, job: string): Manual["kind"] | undefined {
   const [, letter] = /^-([a-z])[0-9a-z]{9}$/.exec(job.slice(name.length)) ?? [];
   return MANUAL_KINDS.find((kind) => LETTERS[kind] === letter);
 }
+
+/**
+ * The name that an external Job would have as a trigger. Its own name may look like anything, and may return: a stop of Monday's
+ * `bill-manual` must not end Tuesday's.
+ */
+export const aliasOf = (name: string, jobUid: string): string => triggeredJob(name, jobUid);
+
+/** A line of the history, a decision, or an active run. */
+export interface RunRecord {
+  job?: string | undefined;
+  replica?: string | undefined;
+}
+
+export const isExternal = ({ replica }: RunRecord): boolean => replica === FROM_CRON_JOB;
+
+/** undefined for the run of a scheduled time. An external Job counts as a trigger. */
+export const kindOfRun = (name: string, run: RunRecord): Manual["kind"] | undefined =>
+  isExternal(run) ? "trigger" : manualKindOf(name, run.job ?? "");

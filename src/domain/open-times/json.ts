@@ -23,6 +23,7 @@ const RANGE = openObject<OpenRange>()({
   count: integer(1, Number.MAX_SAFE_INTEGER),
   state: anyName<OpenState>(),
   job: v.optional(text),
+  manualJob: v.optional(text),
   isClaimed: v.optional(flag),
 });
 

@@ -16,6 +16,8 @@ export interface OpenRange {
   state: OpenState;
   /** Of a run that may have finished, or that was at work on a result which is replaced. */
   job?: string;
+  /** Of a manual run that may have done its work. */
+  manualJob?: string;
   /** Only in a fleet: a cluster has claimed a new run of it. */
   isClaimed?: true;
 }
@@ -155,7 +157,10 @@ function joined(ranges: readonly OpenRange[]): OpenRange[] {
   for (const next of ranges) {
     const last = all.at(-1);
     const isAlike =
-      last?.state === next.state && last.job === next.job && last.isClaimed === next.isClaimed;
+      last?.state === next.state &&
+      last.job === next.job &&
+      last.manualJob === next.manualJob &&
+      last.isClaimed === next.isClaimed;
     if (isAlike && last.ms === next.ms && lastOf(last) + last.ms === next.first)
       all[all.length - 1] = { ...last, count: last.count + next.count };
     else all.push(next);

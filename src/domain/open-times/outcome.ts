@@ -5,10 +5,11 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { mayHaveFinished, withConfirmation } from "../history/doubt.ts";
 import { MAX_NEEDED_RUNS } from "../history/history.ts";
+import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
 import { hasStarted, isResolution, isSkippedByPerson, type PastRun } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { jobsOfTriggers } from "../ledger/retries.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../manual/manual.ts";
 import { isManual } from "../schedule/spec.ts";
 import {
   between,
@@ -43,6 +44,8 @@ export interface TimeOutcome {
   successes: number;
   /** Absent unless the list of open times has it. */
   listed?: OpenRange;
+  /** With `InDoubt`: the Job of a manual run that may have done its work. */
+  manualJob?: string | undefined;
 }
 
 export const isOpenState = (state: string): state is OpenState =>
@@ -104,10 +107,7 @@ export function outcomesOf(
   for (const line of linesOfTimes(owner, past)) {
     const before = outcomes.get(line.tick);
     // Without the line of its first Job and without a period, a try may be that of a trigger.
-    if (
-      (before ?? line.previous) === undefined &&
-      manualKindOf(owner.metadata.name, line.job ?? "") === "retry"
-    )
+    if ((before ?? line.previous) === undefined && kindOfRun(owner.metadata.name, line) === "retry")
       continue;
     if (before !== undefined && !replaces(line, before)) continue;
     const told = stateOfLine(line);
@@ -122,8 +122,19 @@ export function outcomesOf(
     for (const tick of timesIn(range, outcomes, window)) {
       const { line, successes = 0 } = outcomes.get(tick) ?? {};
       const listed = { ...range, first: tick, count: 1 };
-      outcomes.set(tick, { state: range.state, line: lineOfOpen(listed, line), successes, listed });
+      outcomes.set(tick, {
+        state: range.state,
+        line: lineOfOpen(listed, line),
+        successes,
+        listed,
+        ...present({ manualJob: range.manualJob }),
+      });
     }
+  }
+  for (const [tick, { job: manualJob }] of manualRepairs(past)) {
+    const outcome = outcomes.get(tick);
+    if (outcome !== undefined && looksUndone(outcome.state))
+      outcomes.set(tick, { ...outcome, state: "InDoubt", manualJob });
   }
   return outcomes;
 }

@@ -14,10 +14,10 @@ import {
 } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun, manualKindOf } from "../manual/manual.ts";
 import { coverage, isClosed } from "../periods/coverage.ts";
 import type { PeriodRecords } from "../periods/lines.ts";
-import { withDoubts, withoutCovered } from "../periods/open-times.ts";
+import { withDoubts, withManualRepairs, withoutCovered } from "../periods/open-times.ts";
 import { contains, spanOf, without } from "../periods/span.ts";
 import { findRequest } from "../requests/request.ts";
 import {
@@ -84,6 +84,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
     const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, { owner, past }), list);
+    list = withManualRepairs(list, past);
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, owner) });
   return ledger.turn === undefined
@@ -111,7 +112,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   if (passesPeriodOn(line) && previous !== undefined)
     return { ...list, passedOn: { tick, previous } };
   const run = facts.before?.runs.find(({ jobName }) => jobName === job);
-  const kind = manualKindOf(ownerNameOf(job), job);
+  const kind = kindOfRun(ownerNameOf(job), line);
   const listed = openAt(list, tick);
   const isTriggered = run
     ? isOfTrigger(run.manual)

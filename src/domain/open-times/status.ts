@@ -59,6 +59,7 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
           count: range.count,
           periodStart: range.ms === 0 ? undefined : rfc3339(range.first - range.ms),
           state: range.state,
+          manualJob: range.manualJob,
         }),
       ),
     ),
@@ -86,11 +87,12 @@ export function skipsStatus(
 
 export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): SharedTimes {
   const ranges = (openTimes?.ranges ?? []).map(
-    ({ first, periodStart = first, count, state }): OpenRange => ({
+    ({ first, periodStart = first, count, state, manualJob }): OpenRange => ({
       first: parseTime(first),
       ms: Math.max(0, parseTime(first) - parseTime(periodStart)),
       count: Math.max(1, count),
       state,
+      ...present({ manualJob }),
     }),
   );
   const { count = 0, oldest, unknown } = openTimes ?? {};

@@ -4,6 +4,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
+import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
 import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
@@ -75,10 +76,21 @@ export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
 
 function ofLines(records: PeriodRecords): Evidence[] {
   const list = currentList(records.ledger);
-  return spannedLines(records).map(({ line, begin }) => ({
+  const lines = spannedLines(records);
+  const results = lines.map(({ line, begin }): Evidence => ({
     ...spanOf({ tick: line.tick, previous: begin }),
     apply: (tally) => addLine(tally, line, isCompleteAt(list, line.tick)),
   }));
+  const repairs = manualRepairs(records.past);
+  const doubts = lines
+    .filter(({ line }) => repairs.has(line.tick) && looksUndone(stateOfLine(line)))
+    .map(({ line }): Evidence => ({
+      ...spanOf(line),
+      apply(tally) {
+        if (tally.is === "notDone") tally.is = "inDoubt";
+      },
+    }));
+  return [...results, ...doubts];
 }
 
 /** @param hasList the list of open times says whether this time is still open */

@@ -8,7 +8,7 @@ import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isScheduled } from "../ledger/period.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../manual/manual.ts";
 import { linesOfTimes } from "../open-times/outcome.ts";
 import { isLostInRestore } from "../restore/review.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -55,7 +55,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     const mayBeTriggered =
       line.previous === undefined &&
       !earlier.has(line.tick) &&
-      manualKindOf(owner.metadata.name, line.job ?? "") === "retry";
+      kindOfRun(owner.metadata.name, line) === "retry";
     if (mayBeTriggered) return [];
     const spanned = { line, begin: beginOf(line) };
     earlier.set(line.tick, spanned);

@@ -1,5 +1,6 @@
 /** What the runs of other scheduled times mean for a time that is not done. Pure. */
 import { present } from "../../base/present.ts";
+import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
 import type { PastRun } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import {
@@ -7,6 +8,8 @@ import {
   closed,
   doubted,
   lastOf,
+  openAt,
+  opened,
   overlapping,
   spanOfRange,
   type OpenRange,
@@ -40,11 +43,21 @@ export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = 
   );
 }
 
+/** An open time whose work a manual run may have done is in doubt, and names that Job. */
+export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly PastRun[]): T {
+  const doubts = [...manualRepairs(past)].flatMap(([tick, { job = "" }]): OpenRange[] => {
+    const open = openAt(list, tick);
+    if (open === undefined || !(looksUndone(open.state) || open.state === "InDoubt")) return [];
+    return [{ ...open, state: "InDoubt", manualJob: job }];
+  });
+  return opened(list, doubts);
+}
+
 /** Before a retry. Release 0.3.0 has listed some such times as failed, and so does a write that cannot read the History. */
 export const withCheckedList = (ledger: Ledger, lines: Lines): Ledger =>
   ledger.openTimes?.ranges === undefined
     ? ledger
-    : { ...ledger, openTimes: withDoubts(ledger.openTimes, lines) };
+    : { ...ledger, openTimes: withManualRepairs(withDoubts(ledger.openTimes, lines), lines.past) };
 
 /** The times whose whole periods lie in these spans. */
 const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): OpenRange[] =>

@@ -4,13 +4,20 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isConfirmed } from "../history/doubt.ts";
-import { hasStarted, isResolution, passesPeriodOn, type PastRun } from "../history/past-run.ts";
+import { manualRepairs } from "../history/manual-repairs.ts";
+import {
+  endOf,
+  hasStarted,
+  isResolution,
+  passesPeriodOn,
+  type PastRun,
+} from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { activeRuns, type Ledger, type Retry, type Run } from "../ledger/ledger.ts";
 import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
 import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../manual/manual.ts";
 import { isRepeatable, openAt } from "../open-times/list.ts";
 import { linesOfTimes, stateOfLine } from "../open-times/outcome.ts";
 import { mayBeSkipped } from "../open-times/skips.ts";
@@ -36,7 +43,7 @@ const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
 const overlapsOtherTime = (run: RunPeriod, span: TimeSpan): boolean =>
   run.previous !== undefined && run.tick !== span.to && overlaps(spanOf(run), span);
 
-const mayHaveSucceeded = (run: PastRun): boolean =>
+export const mayHaveSucceeded = (run: PastRun): boolean =>
   run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
 
 /**
@@ -92,6 +99,9 @@ export function whyServed(
   if (next !== undefined)
     return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
+  const repair = isRetry ? manualRepairs(past).get(tick) : undefined;
+  if (repair !== undefined && endOf(repair) > request.at && listed?.state !== "Outdated")
+    return `Job ${repair.job}, a manual run, may have done the work of ${run} meanwhile`;
   const mayBeServed = `another run may have done the work of ${run} meanwhile`;
   if (onlyOpen && listed && !isRepeatable(listed) && !unfinished) return mayBeServed;
   // The scheduled run of a retry is the one that it repeats.
@@ -106,7 +116,7 @@ export function whyServed(
     .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
   const scheduled = [...runs, ...active].find(
-    (one) => isNew(one) && manualKindOf(owner.metadata.name, one.job ?? "") === undefined,
+    (one) => isNew(one) && kindOfRun(owner.metadata.name, one) === undefined,
   );
   return scheduled && startedText(tick, scheduled.job);
 }

@@ -1,5 +1,6 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
+import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { openCount } from "../open-times/status.ts";
 import { firstToEnd } from "./calendar-health.ts";
 import { healthOf, statusSince } from "./condition-of.ts";
@@ -210,11 +211,12 @@ function neverSucceeded(job: JobFacts): number | undefined {
 }
 
 function activeSince(job: JobFacts): number | undefined {
-  if (job.ledger === undefined || job.ledger.runs.length === 0) return undefined;
+  if (job.ledger === undefined) return undefined;
   // lock.atLeastSeconds keeps a run active that has ended.
   const starts = activeRuns(job.ledger)
     .filter(({ ended }) => ended !== true)
-    .flatMap((run) => startOf(job, run) ?? run.waiting?.since ?? []);
+    .flatMap((run) => startOf(job, run) ?? run.waiting?.since ?? [])
+    .concat(activeExternalJobs(job.ledger).map(({ tick }) => tick));
   return starts.length === 0 ? undefined : Math.min(...starts);
 }
 

@@ -1,5 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
+import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { fixedMove } from "../ledger/moved-periods.ts";
 import { openTimesStatus, skipsStatus } from "../open-times/status.ts";
 import { requestsStatus } from "../requests/status.ts";
@@ -138,9 +139,14 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
   const { triggers, backfill, lastLaunched, lastFailure } = ledger;
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
+  const { namespace } = owner.metadata;
+  const active = [
+    ...runs.map((run) => activeReference(namespace, run.jobName, run.jobUID)),
+    ...activeExternalJobs(ledger).map(({ name, uid }) => activeReference(namespace, name, uid)),
+  ];
   return {
-    active: runs.map((run) => activeReference(owner.metadata.namespace, run.jobName, run.jobUID)),
-    activeCount: runs.length,
+    active,
+    activeCount: active.length,
     token: ledger.token,
     lastTrigger:
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
@@ -154,7 +160,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     consecutiveFailures: ledger.consecutiveFailures,
     lock: lockOf(facts, runs),
     decisions: ledger.decisions.map(
-      ({ at, tick, decision, reason, message, replica, job, outcome }) => ({
+      ({ at, tick, decision, reason, message, replica, job, outcome, mayHaveDone }) => ({
         time: new Date(at).toISOString(),
         scheduledTime: rfc3339(tick),
         tick: rfc3339(tick),
@@ -162,7 +168,11 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
         reason,
         message: cut(message),
         replica,
-        ...present({ job, outcome }),
+        ...present({
+          job,
+          outcome,
+          mayHaveDone: mayHaveDone === undefined ? undefined : rfc3339(mayHaveDone),
+        }),
       }),
     ),
   };

@@ -6,14 +6,17 @@ import { referenceTrouble, type Reference, type Resolved } from "./reference.ts"
 
 export function resolved(unresolved: Provided, reference: Reference): Resolved {
   const owner: Resolved = { ...unresolved, reference };
-  const { cronJob, jobs } = reference;
+  const { cronJob, jobs, external = [] } = reference;
+  // Replace would delete them, which the CronJob controller never does.
+  const uncontrolled =
+    owner.spec.concurrencyPolicy === "Replace" ? [] : external.filter((job) => !jobs.includes(job));
   owner.provider = {
     kind: "CronJob",
     object: cronJob,
     trouble: referenceTrouble(owner),
     isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
     // One by hand, or the last one of the CronJob controller.
-    activeJobs: jobs.filter(({ outcome }) => outcome === undefined),
+    activeJobs: [...jobs, ...uncontrolled].filter(({ outcome }) => outcome === undefined),
     deadlineOf: (tick, deadline) => deadlineAfterSettling(owner, tick, deadline),
     adopt: (job, now) => asJobOfCronJob(job, owner, now),
   };

@@ -29,6 +29,10 @@ export interface Reference {
   jobs: readonly JobView[];
   /** The newest scheduled time of such a Job, also of one that is gone, ms. */
   lastStarted?: number | undefined;
+  /** The Jobs that people and tools have created from it. Those that it controls are in `jobs` too. */
+  external?: readonly JobView[];
+  /** The last versions of the newest such Jobs that are gone. */
+  deletedExternal?: readonly JobView[];
   /** Why none of this is known. */
   unreadable?: string | undefined;
   /** What went wrong last with its watch, its Takeover or its hold. */

@@ -97,6 +97,8 @@ export function cloudEventOf(url: string, cluster: string, notice: Notice): Lett
     stoppedBy: __,
     intervalSeconds: ___,
     podFailures: _podFailures,
+    mayHaveDone: _mayHaveDone,
+    alias: _alias,
     ...facts
   } = run;
   const kind = what.toLowerCase();

@@ -12,7 +12,7 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import { isLostInRestore } from "../../domain/restore/review.ts";
 import { jobsToStop } from "../../domain/manual/manual.ts";
-import { openRuns } from "../../client/view/runs.ts";
+import { openRuns, stopNameOf } from "../../client/view/runs.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { offersBackfill, offersRetry } from "../periods/offered.ts";
 import { useKept } from "../periods/use-kept.ts";
@@ -95,7 +95,7 @@ export function RunActions({
   if (!mayChange(client, object.metadata.namespace)) return null;
   const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
   if (open !== undefined && open.isEnding !== true) {
-    const isRequested = jobsToStop(object).includes(open.job);
+    const isRequested = jobsToStop(object).includes(stopNameOf(open));
     return isRequested ? null : askButton("Stop", <Stop object={object} job={open.job} />);
   }
   const isRetry = open !== undefined || (isBroken(run) && offered.retry);

@@ -1,6 +1,7 @@
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { findPeriodRow } from "../../client/view/periods.ts";
+import { manualWorkText } from "../../client/view/proof.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
@@ -24,6 +25,8 @@ interface RunsOfTime {
   runs: Run[];
   /** The Job, or else the time, whose results a person has to check before a retry. */
   inDoubt: string | undefined;
+  /** Names the manual run that is the cause of that. */
+  manualWork: string | undefined;
 }
 
 export function useRunsOfTime(object: LockedCronJob, tick: number): RunsOfTime {
@@ -38,7 +41,7 @@ export function useRunsOfTime(object: LockedCronJob, tick: number): RunsOfTime {
   const ofRow = row?.state === "InDoubt" ? (last?.job ?? rfc3339(tick)) : undefined;
   const inDoubt =
     failed ?? (listed && !isRepeatable(listed) ? (listed.job ?? rfc3339(tick)) : ofRow);
-  return { runs, inDoubt };
+  return { runs, inDoubt, manualWork: row && manualWorkText(object, row) };
 }
 
 export function Retry({ object, tick }: { object: LockedCronJob; tick: number }) {
@@ -46,7 +49,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   const [id] = useState(newId);
   const [job, setJob] = useState<string>();
   const { ledger, history } = useRecords(object);
-  const { runs, inDoubt } = useRunsOfTime(object, tick);
+  const { runs, inDoubt, manualWork } = useRunsOfTime(object, tick);
   /** The Job whose results the person has checked. A later one in doubt needs its own check. */
   const [checked, setChecked] = useState<string>();
   const request = { id, run: checked ?? rfc3339(tick), isUnfinished: checked !== undefined };
@@ -76,7 +79,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       steps={[retry]}
       refusal={
         inDoubt !== undefined && checked !== inDoubt
-          ? "The old run may have done its work. Check its results first."
+          ? `${manualWork ?? "The old run may have done its work."} Check its results first.`
           : refusal
       }
     >

@@ -33,7 +33,7 @@ export function ProofButton({
       `${namespace}-${name}-${span}.csv`,
       new Blob([periodsCsv(rows.map(periodEntry))], { type: "text/csv;charset=utf-8" }),
     );
-    return `Saved the proof of ${title}.\n${periodsSummary(records.object, rows, chosen, now.peek())}`;
+    return `Saved the proof of ${title}.\n${periodsSummary(records, rows, chosen, now.peek())}`;
   }
   const start = (): void =>
     void save().then(setSaid, (error: unknown) =>

@@ -4,6 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
 import { missedRun } from "../../domain/history/past-run.ts";
 import { present } from "../../base/present.ts";
+import { isExternal } from "../../domain/manual/manual.ts";
 import type { Run, State } from "./run.ts";
 
 /** @param known what the history has already */
@@ -21,6 +22,7 @@ export function runsOfStatus({ status }: LockedCronJob, known: readonly Run[]): 
       reason,
       message,
       replica: by,
+      ...(isExternal(told) && { manual: "trigger" }),
       ...present({ job, startedAt: decision === "Launched" ? Date.parse(time) : startedAt }),
     });
   }

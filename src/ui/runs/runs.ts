@@ -1,14 +1,16 @@
 /** All that is known of the runs of one LockedCronJob, the oldest first: those that are over, active or waiting, and the next one. */
+import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { activeExternalJobs, type ExternalJob } from "../../domain/ledger/external-jobs.ts";
 import { outcomesOf } from "../../domain/open-times/outcome.ts";
 import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
-import { manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
+import { kindOfRun, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
 import { isResolution, runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import { triesOf } from "../../domain/history/tries.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
@@ -54,7 +56,8 @@ export function runsOf({ object, ledger, history, named }: Known, now: number): 
   // The locks of a run that is over may be kept. The history has such a run already.
   const active = (ledger === undefined ? [] : activeRuns(ledger))
     .filter(({ ended }) => ended !== true)
-    .map((run) => activeRun(object, run));
+    .map((run) => activeRun(object, run))
+    .concat(activeExternalJobs(ledger).map(externalRun));
   const requested = [
     ...requestedRuns(object, ledger, now),
     ...repeatedRuns(object, ledger, now),
@@ -124,7 +127,7 @@ const elsewhere = (tick: number, message: string): Run => ({
 });
 
 function pastRun(object: LockedCronJob, { outcome, ...run }: PastRun): Run {
-  const manual = run.job === undefined ? undefined : manualKindOf(object.metadata.name, run.job);
+  const manual = kindOfRun(object.metadata.name, run);
   return { ...run, state: outcome, ...present({ manual, message: saidOf(object, run) }) };
 }
 
@@ -172,6 +175,17 @@ function activeRun(object: LockedCronJob, run: LedgerRun): Run {
     ...present({ message, on: waitOf(object, job)?.on, waitsUntil: waiting?.until }),
   };
 }
+
+const externalRun = ({ name, tick, requested, isStopped }: ExternalJob): Run => ({
+  tick,
+  job: name,
+  state: "Running",
+  manual: "trigger",
+  reason: isStopped ? Reason.StopRequested : Reason.Triggered,
+  replica: FROM_CRON_JOB,
+  startedAt: tick,
+  ...present({ requested }),
+});
 
 /** People have asked for these runs, and the operator has not begun with them. */
 function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {

@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { duration, rfc3339 } from "../../base/text.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { changesText, requesterText } from "../../client/view/requested.ts";
+import { isExternal } from "../../domain/manual/manual.ts";
 import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Asked } from "./explain.ts";
@@ -62,7 +63,7 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
     ),
     ...text("Took", seconds === undefined ? undefined : duration(seconds * 1000)),
     ...codeFact("Reason", state === "Running" ? undefined : reason),
-    ...codeFact("Operator replica", replica),
+    ...codeFact("Operator replica", isExternal(run) ? undefined : replica),
     ...text("Attempt", attempt === undefined || attempt === 1 ? undefined : `${attempt}`),
     ...codeFact("Token", token),
     ...codeFact("Job", job),

@@ -116,7 +116,7 @@ it("the proof passes a Job whose pods have failed, and names it", () => {
     hour(3),
   );
   expect(rows.map((row) => periodEntry(row).podFailures)).toEqual([0, 2, undefined]);
-  expect(periodsSummary(owner, rows, ALL, hour(3))).toMatch(
+  expect(periodsSummary({ object: owner, ledger: aLedger(), past }, rows, ALL, hour(3))).toMatch(
     /Each is done once.*more than once: report-2 \(2\)\.\n$/s,
   );
 });

@@ -72,12 +72,8 @@ it("the README's manifest and commands give its transcript", () =>
   withJobs(
     {},
     async (w) => {
-      w.api.create(resources.cronJobs, {
-        metadata: w.keyOf("billing"),
-        spec: { ...NIGHTLY, jobTemplate },
-      } as never);
       w.api.create(resources.lockedCronJobs, {
-        ...parse(blockWith("README.md", "cronJobRef")),
+        ...parse(blockWith("README.md", "LOCKEDCRON_SCHEDULED_DATE")),
         metadata: w.keyOf("billing"),
       });
       await w.wait();
@@ -93,6 +89,24 @@ it("the README's manifest and commands give its transcript", () =>
       }
       w.replicas.killAll(true);
       expect(withoutIds(printed.join("\n"))).toBe(withoutIds(shown));
+    },
+    { stepMs: 86_400_000 },
+  ));
+
+it("the README's first example runs an unchanged program once after an outage of three nights", () =>
+  withJobs(
+    {},
+    async (w) => {
+      const metadata = w.keyOf("backup");
+      w.api.create(resources.cronJobs, { metadata, spec: { ...NIGHTLY, jobTemplate } } as never);
+      w.api.create(resources.lockedCronJobs, {
+        ...parse(blockWith("README.md", "cronJobRef")),
+        metadata,
+      });
+      await w.wait();
+      await skipTo(w, "2027-01-17T09:00Z");
+      w.replicas.killAll(true);
+      expect(w.times("backup")).toEqual(["01-17T01:00"]);
     },
     { stepMs: 86_400_000 },
   ));

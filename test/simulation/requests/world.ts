@@ -22,11 +22,11 @@ function worldOf(cluster: Simulated, work: Record<string, Pods>) {
   const { api, time } = cluster.stage;
   const starts: { name: string; time: string; period: string; moved: string }[] = [];
   api.on<Job>("jobs", ({ before, after }) => {
-    if (before) return;
+    if (before || after!.metadata.labels?.[NAME_LABEL] === undefined) return;
     const { env } = (after!.spec as JobTemplate["spec"]).template.spec.containers[0]!;
     const of = (name: string) =>
       short(env!.find((one) => one.name === `LOCKEDCRON_${name}_TIME`)?.value);
-    const name = after!.metadata.labels![NAME_LABEL]!;
+    const name = after!.metadata.labels[NAME_LABEL];
     starts.push({
       name,
       time: of("SCHEDULED"),
@@ -89,7 +89,8 @@ export function withJobs(
 ) {
   const work: Parameters<typeof worldOf>[1] = {};
   function workOf({ metadata }: Job) {
-    const { seconds = 1, ...more } = work[metadata.labels![NAME_LABEL]!] ?? {};
+    const name = metadata.labels?.[NAME_LABEL] ?? metadata.ownerReferences![0]!.name;
+    const { seconds = 1, ...more } = work[name] ?? {};
     return { lastsMs: seconds * 1000, stopsMs: 100, fails: false, ...more };
   }
   return withSimulated({ namespace: "team", workOf, ...options }, async (cluster) => {

@@ -3085,6 +3085,7 @@ spec:
               last: {description: The last one., type: string, format: date-time}
               count: {description: How many times., type: integer, format: int64, minimum: 0}
               periodStart: {description: Where the first period begins., type: string, format: date-time}
+              manualJob: {description: "With InDoubt: the Job of a manual run that may have done the work.", type: string}
               state: {description: "Failed, Stopped, Missed, Outdated, InDoubt or MayHaveRun.", type: string}
             x-kubernetes-list-type: atomic
            unknown:
@@ -3194,7 +3195,8 @@ spec:
             decision: {description: "Launched, Waiting, Finished or Missed.", type: string}
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}
-            replica: {description: The replica that decided., type: string}
+            replica: {description: "The replica that decided, or from-cronjob for a Job that a person or a tool has created.", type: string}
             job: {description: The Job of the run., type: string}
             outcome: {description: "With Finished: Succeeded, Failed or Stopped.", type: string}
+            mayHaveDone: {description: "Of a manual run: the scheduled time whose work it may have done.", type: string, format: date-time}
           x-kubernetes-list-type: atomic

@@ -1,7 +1,5 @@
 /** `lockedcron logs`: what the containers of one run have written. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { CRON_JOB_CONTROLLER } from "../../../api/cron-job.ts";
-import { NAME_LABEL } from "../../../api/names.ts";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
 import { readTemplate } from "../../../client/template.ts";
 import { needsLookup, runNamed } from "../../../client/time/run.ts";
@@ -9,9 +7,9 @@ import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts
 import { tailOf, type FailedLog } from "../../../domain/history/failed-log.ts";
 import { viewOf } from "../../../domain/job/job.ts";
 import { triggeredJob } from "../../../domain/manual/manual.ts";
-import { runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
+import { hasStarted, runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
-import { isRun, type Seen } from "../../../client/view/runs.ts";
+import type { Seen } from "../../../client/view/runs.ts";
 import { pendingRuns } from "../../../client/view/awaited.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
 import { ago, parseTime } from "../../../base/text.ts";
@@ -26,7 +24,8 @@ import {
   passedTo,
 } from "../../../client/view/fleet.ts";
 import { hasReason } from "../../../kube/errors.ts";
-import { withCluster, jobs, type Cluster } from "../../cluster/cluster.ts";
+import { withCluster, type Cluster } from "../../cluster/cluster.ts";
+import { jobsOf } from "../../cluster/jobs.ts";
 import {
   quote,
   type Call,
@@ -48,6 +47,7 @@ interface Run {
   tick: number | undefined;
   token: number;
   outcome: string | undefined;
+  startedAt: number;
   endedAt: number | undefined;
   /** Absent once the Job is deleted. */
   stored?: Job;
@@ -178,31 +178,33 @@ function refuseToWait(object: LockedCronJob, job: string): void {
 }
 
 async function read(cluster: Cluster, { operands: [name = ""] }: Call): Promise<Known> {
-  const { client, namespace } = cluster;
-  const [{ object, ledger, logs, runs: lines }, { items }] = await Promise.all([
-    historyOf({ ...cluster, name }),
-    client.list(jobs, { namespace, labelSelector: `${NAME_LABEL}=${name}` }),
-  ]);
+  const { object, ledger, logs, runs: lines } = await historyOf({ ...cluster, name });
   const past = runsOfLines(lines);
   const runs = new Map<string, Run>();
   for (const { job, tick, token = 0, outcome, startedAt, seconds = 0 } of past) {
     const endedAt = startedAt === undefined ? undefined : startedAt + seconds * 1000;
-    if (job !== undefined) runs.set(job, { job, tick, token, outcome, endedAt });
+    if (job !== undefined)
+      runs.set(job, { job, tick, token, outcome, startedAt: startedAt ?? tick, endedAt });
   }
-  for (const stored of items.filter(isRun)) {
-    const { name: job, tick, token = 0, outcome, finishedAt } = viewOf(stored);
-    runs.set(job, { job, tick, token, outcome, endedAt: finishedAt, stored });
+  for (const stored of await jobsOf(cluster.client, object)) {
+    const {
+      name: job,
+      createdAt,
+      tick = createdAt,
+      token = 0,
+      outcome,
+      finishedAt,
+    } = viewOf(stored);
+    runs.set(job, { job, tick, token, outcome, startedAt: createdAt, endedAt: finishedAt, stored });
   }
-  // A run of the CronJob controller has no token. It follows the runs of earlier times.
-  const native = new Set(
-    past.flatMap((run) => (run.replica === CRON_JOB_CONTROLLER ? [run.job] : [])),
-  );
+  // A Job that the operator has not created has no token. It follows the runs that started before it.
   const all = [...runs.values()];
-  const orderOf = ({ job, tick = 0, token }: Run): number =>
-    native.has(job)
-      ? Math.max(0, ...all.map((one) => ((one.tick ?? 0) < tick ? one.token : 0))) + 0.5
+  const orderOf = ({ token, outcome = "", startedAt }: Run): number =>
+    token === 0 && hasStarted({ outcome })
+      ? Math.max(0, ...all.map((one) => (one.startedAt <= startedAt ? one.token : 0))) + 0.5
       : token;
-  return { object, ledger, past, logs, runs: all.toSorted((a, b) => orderOf(a) - orderOf(b)) };
+  const sorted = all.toSorted((a, b) => orderOf(a) - orderOf(b) || a.startedAt - b.startedAt);
+  return { object, ledger, past, logs, runs: sorted };
 }
 
 /** If no run is active: the Job of one that has been requested or claimed. */

@@ -1,4 +1,5 @@
 /** The rows of the times that have a record of their own, or are due. */
+import { present } from "../../../base/present.ts";
 import { parseTime } from "../../../base/text.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
@@ -34,7 +35,7 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
   const shown = { ranges: shownRanges(ledger) };
   const newest = new Map(spannedLines(facts).map((one) => [one.line.tick, one]));
   const outcomes = withCoveredOutcomes(outcomesOf(facts, { ...span, most: MOST_ROWS }), facts);
-  for (const [tick, { state, line, successes, listed }] of outcomes) {
+  for (const [tick, { state, line, successes, listed, manualJob }] of outcomes) {
     const spanned = newest.get(tick);
     // A cancelled backfill may have had a time that never was one of the job.
     if (!listed && !spanned && line.job !== undefined) continue;
@@ -42,7 +43,14 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
       ? tick - listed.ms
       : (line.previous ?? (spanned && beginOfLast(spanned, facts.schedule)));
     const isWaiting = listed !== undefined && openAt(shown, tick) === undefined;
-    rows.set(tick, { tick, previous, state: isWaiting ? "Waiting" : state, successes, line });
+    rows.set(tick, {
+      tick,
+      previous,
+      state: isWaiting ? "Waiting" : state,
+      successes,
+      line,
+      ...present({ manualJob }),
+    });
   }
   const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(requestOf(retry)));
   for (const [state, runs] of [

@@ -18,6 +18,8 @@ export interface PeriodRow extends RunPeriod {
   successes: number;
   /** The line that counts. */
   line?: PastRun | undefined;
+  /** The Job of a manual run that may have done its work. */
+  manualJob?: string | undefined;
   /** What its period lacks, if other runs have done a part of it. */
   missing?: TimeSpan[] | undefined;
   /** The parts of its period that were done more than once. */

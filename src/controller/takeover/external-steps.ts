@@ -1,0 +1,87 @@
+/** The effects for Jobs that people and tools create from a taken-over CronJob. Only `stopExternal` changes such a Job. */
+import { FROM_CRON_JOB } from "../../api/cron-job.ts";
+import { splitKey } from "../../api/names.ts";
+import { EventReason } from "../../api/reasons.ts";
+import type { Job, LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import type { JobView } from "../../domain/job/job.ts";
+import { withExternalJob, type ExternalJob } from "../../domain/ledger/external-jobs.ts";
+import { withEntry } from "../../domain/ledger/ledger.ts";
+import { pastRunsOf } from "../../domain/status/last-runs.ts";
+import { requestedIn, withExternalEnd } from "../../domain/takeover/external-record.ts";
+import type { Needs, Step, Writes } from "../context.ts";
+import { warn } from "../events.ts";
+import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
+import { remove } from "../runs/delete.ts";
+import { failureText } from "../runs/end.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+
+/** @param whole the Job with its template, which no cache has; undefined if it could not be read */
+export function addExternal(
+  context: Needs<Writes>,
+  input: StepInput,
+  step: DecisionTo<"addExternal">,
+  whole: Job | undefined,
+): Promise<StepResult> {
+  const { name, uid, createdAt: tick, outcome } = step.job;
+  const requested =
+    whole?.metadata.uid === uid
+      ? requestedIn(whole, input.owner as LockedCronJob, context.correctedClock.now())
+      : undefined;
+  const added = withExternalJob(input.ledger, { name, uid, tick, ...present({ requested }) });
+  const entry = { ...entryOf(context, tick, "Launched", step), job: name, replica: FROM_CRON_JOB };
+  return commit(context, input, outcome === undefined ? withEntry(added, entry) : added, "added");
+}
+
+/** People use one name again and again. */
+async function readSame(
+  { jobs }: Needs<"jobs">,
+  { key }: StepInput,
+  { name, uid }: ExternalJob,
+): Promise<JobView | undefined> {
+  const job = await jobs.read(splitKey(key).namespace, name);
+  return job?.uid === uid ? job : undefined;
+}
+
+export const stopExternal: Step<"stopExternal", Writes | "jobs"> = async (
+  context,
+  input,
+  { job },
+) => {
+  // ORDER: the ledger says why before the Job is deleted, so that each replica knows why it is gone.
+  if (job.isStopped !== true) {
+    const marked = withExternalJob(input.ledger, { ...job, isStopped: true });
+    const { lost } = await writeLedger(context, input, marked);
+    if (lost !== undefined) return lost;
+  }
+  const live = await readSame(context, input, job);
+  const isRunning = live !== undefined && live.outcome === undefined && !live.deleting;
+  const failed = isRunning ? await remove(context, input, live, "Foreground") : undefined;
+  // The watch reports the deletion during the pause.
+  return { next: "pause", outcome: "stopped", ...failed };
+};
+
+export const endExternal: Step<"endExternal", Writes | "jobs"> = async (context, input, step) => {
+  const { job } = step;
+  // This replica's watch may lag, or the Job may have lost its owner.
+  const live = step.seen?.outcome === undefined ? await readSame(context, input, job) : undefined;
+  if (live !== undefined && live.outcome === undefined)
+    return { next: "pause", outcome: "it is still active" };
+  const seen = live ?? step.seen;
+  const exit =
+    seen?.outcome === "Failed" ? await context.jobs.exitOf(seen.namespace, seen.uid) : undefined;
+  const { ledger, calendar, key } = input;
+  const schedule = calendar?.ok === true ? calendar.schedule : undefined;
+  const next = withExternalEnd(
+    { owner: input.owner as LockedCronJob, ledger, schedule },
+    { job, seen, exit, now: context.correctedClock.now() },
+  );
+  const { lost } = await writeLedger(context, input, next);
+  if (lost !== undefined) return lost;
+  const line = pastRunsOf(next).at(-1);
+  if (line?.outcome === "Failed") {
+    context.history.addFailed(key, next, { job: job.name, jobUid: job.uid, exit, isCutOff: false });
+    warn(context, input, EventReason.RunFailed, failureText(line));
+  }
+  return decideAgain("recorded");
+};

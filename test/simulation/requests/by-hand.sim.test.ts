@@ -1,0 +1,368 @@
+import { describe, expect, it } from "vitest";
+import type { CronJob } from "../../../src/api/cron-job.ts";
+import type { Job } from "../../../src/api/types.ts";
+import { resources } from "../../../src/kube/kinds.ts";
+import { blockWith } from "../../../tools/docs/blocks.ts";
+import { jobOf } from "../takeover/cron-controller.ts";
+import { openOf, skipTo, statesOf } from "./open-times.ts";
+import { jobTemplate, withJobs, type World } from "./world.ts";
+
+const NIGHT = "2027-01-14T12:01:00Z";
+const DEFAULTS = { concurrencyPolicy: "Forbid" };
+const templateWith = (container: object) => ({
+  spec: { restartPolicy: "Never", containers: [{ name: "main", image: "work", ...container }] },
+});
+const USUAL = { env: [{ name: "MODE", value: "real" }] };
+
+/** `bill` is a taken-over CronJob, whose run of 12:01 fails. Its next time is 12:06. */
+function withFailure(spec: object, play: (w: World) => Promise<unknown>, seconds = 1) {
+  return withJobs({}, async (w) => {
+    w.api.create(resources.cronJobs, {
+      metadata: w.keyOf("bill"),
+      spec: {
+        schedule: "1,6 12 * * *",
+        concurrencyPolicy: "Forbid",
+        jobTemplate: { spec: { ...jobTemplate.spec, template: templateWith(USUAL) } },
+      },
+    } as never);
+    w.create("bill", { jobTemplate: undefined, cronJobRef: { name: "bill" }, ...spec });
+    w.pods("bill", { fails: true, seconds });
+    await w.until("12:01:30");
+    w.pods("bill", {});
+    await play(w);
+  });
+}
+
+/** As `kubectl create job --from=cronjob/bill`. */
+function create(w: World, name = "again", container: object = USUAL, controller = true) {
+  const cronJob = w.api.find("cronjobs", w.keyOf("bill")) as CronJob;
+  const { metadata } = jobOf(cronJob, name, { "cronjob.kubernetes.io/instantiate": "manual" });
+  const ownerReferences = [{ ...metadata.ownerReferences![0], controller }];
+  const spec = { backoffLimit: 0, template: templateWith(container) };
+  w.api.create(resources.jobs, { metadata: { ...metadata, ownerReferences }, spec } as never);
+  return name;
+}
+
+const trigger = async (w: World, flags = "") =>
+  /bill-m\w+/.exec(await w.ask(`trigger bill ${flags}`.trim()))![0];
+const exists = (w: World, name = "again") => w.api.find("jobs", w.keyOf(name)) !== undefined;
+const runsOfNight = (w: World) => w.periods("bill").filter((one) => one.endsWith("6 12:01")).length;
+
+describe.each([
+  ["a Job from the CronJob", async (w: World) => create(w)],
+  ["a trigger", (w: World) => trigger(w, "--override")],
+])("%s", (_, start) => {
+  it("puts the failed time in doubt, and each command names it and offers confirm first", () =>
+    withFailure({}, async (w) => {
+      const job = await start(w);
+      await w.wait();
+      expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+      for (const line of [
+        "status bill -o short",
+        "status bill -o wide",
+        "retry bill",
+        "retry bill --all",
+        "history bill --periods --check",
+      ]) {
+        const { out, error } = await w.run(line);
+        const said = (out + error).replaceAll(/\s+/g, " ");
+        expect(said).toMatch(new RegExp(`Job ${job} .*lockedcron confirm.*--unfinished`));
+      }
+      await w.wait();
+      expect(runsOfNight(w)).toBe(1);
+      await w.ask(`confirm bill --run ${job}`);
+      expect(await w.ask("history bill --periods --check")).toContain(`${job} (Succeeded)`);
+      await w.until("12:06:20");
+      expect(w.periods("bill").at(-1)).toBe("12:01 12:06");
+      expect(await statesOf(w, "bill")).toEqual(["Confirmed", "Done"]);
+    }));
+
+  it.each([{}, DEFAULTS])(
+    "leaves its doubt until a retry --unfinished has succeeded, with %j",
+    (spec) =>
+      withFailure(spec, async (w) => {
+        await start(w);
+        await w.wait();
+        w.pods("bill", { fails: true });
+        await w.ask(`retry bill --run ${NIGHT} --unfinished`);
+        await w.wait();
+        expect(await statesOf(w, "bill")).toEqual(["InDoubt"]);
+        w.pods("bill", {});
+        await w.ask(`retry bill --run ${NIGHT} --unfinished --wait`);
+        expect(await statesOf(w, "bill")).toEqual(["Done"]);
+      }),
+  );
+
+  it("ends the alert and the advice of a job without open times", () =>
+    withFailure(DEFAULTS, async (w) => {
+      expect(await w.ask("status bill -o short")).toContain("lockedcron retry");
+      const job = await start(w);
+      await w.wait();
+      expect(w.get("bill").status).toMatchObject({
+        consecutiveFailures: 0,
+        lastResult: "Succeeded",
+      });
+      for (const form of ["short", "wide"])
+        expect(await w.ask(`status bill -o ${form}`)).not.toContain("lockedcron retry");
+      expect((await w.run("list --problems")).out).not.toContain("bill");
+      expect(await w.run("retry bill")).toMatchObject({
+        code: 1,
+        error: expect.stringContaining(job),
+      });
+    }));
+
+  it("changes nothing for a time whose next one has come, also if that still waits", () =>
+    withFailure({}, async (w) => {
+      await w.ask("suspend bill");
+      await w.until("12:06:20");
+      await start(w);
+      await w.wait();
+      expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+      expect(openOf(w, "bill")).toEqual(["12:01 Failed"]);
+    }));
+
+  it("counts by its start, although it ends after the next time", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { seconds: 300 });
+      await start(w);
+      await w.until("12:07:00");
+      expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+    }));
+
+  it("counts as a further failure if it fails, and retry still means the scheduled time", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { fails: true });
+      await start(w);
+      await w.wait();
+      expect(w.get("bill").status!.consecutiveFailures).toBe(2);
+      expect(openOf(w, "bill")).toEqual(["12:01 Failed"]);
+      await w.ask("retry bill --all");
+      await w.wait();
+      expect(runsOfNight(w)).toBe(2);
+    }));
+
+  it.each([{}, DEFAULTS])("takes the place of a retry that waits behind it, with %j", (spec) =>
+    withFailure(spec, async (w) => {
+      w.pods("bill", { seconds: 40 });
+      await start(w);
+      await w.wait(10);
+      await w.ask(`retry bill --run ${NIGHT}`);
+      await w.wait(90);
+      expect(runsOfNight(w)).toBe(1);
+    }),
+  );
+
+  it("gets no retry beside it, although the policy allows overlap", () =>
+    withFailure(DEFAULTS, async (w) => {
+      w.api.patch("cronjobs", w.keyOf("bill"), { spec: { concurrencyPolicy: "Allow" } });
+      w.pods("bill", { seconds: 40 });
+      await start(w);
+      await w.wait(10);
+      await w.ask(`retry bill --run ${NIGHT}`);
+      await w.wait(90);
+      expect(runsOfNight(w)).toBe(1);
+    }));
+
+  it("puts a time in doubt whose own Job hangs beside it, and fails later", () =>
+    withFailure(
+      {},
+      async (w) => {
+        await start(w);
+        await w.until("12:03:30");
+        expect(await w.outcomes("bill")).toEqual(["Succeeded", "Failed"]);
+        expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+      },
+      120,
+    ));
+
+  it("leaves an automatic try alone, whose failure does not end the doubt", () =>
+    withFailure({ retry: { limit: 1, delaySeconds: 120 } }, async (w) => {
+      await start(w);
+      await w.wait();
+      w.pods("bill", { fails: true });
+      await w.until("12:04:00");
+      expect(runsOfNight(w)).toBe(2);
+      expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+    }));
+
+  it("makes the follower's advice name it too", () =>
+    withFailure({}, async (w) => {
+      w.create("mail", { after: [{ name: "bill" }] });
+      await w.ask(`confirm bill --run ${NIGHT}`);
+      w.pods("bill", { fails: true });
+      await w.until("12:06:30");
+      w.pods("bill", {});
+      const job = await start(w);
+      await w.wait();
+      const said = (await w.ask("status mail -o short")).replaceAll(/\s+/g, " ");
+      expect(said).toContain(job);
+      await w.ask(/confirm bill .*?--run \S+/.exec(said)![0]);
+      await w.wait();
+      expect(w.times("mail")).toEqual(["12:06"]);
+    }));
+});
+
+it("trigger says that a try waits, and how to stop that", () =>
+  withFailure({ retry: { limit: 1, delaySeconds: 120 } }, async (w) => {
+    await w.ask(/lockedcron (stop .*)/.exec(await w.ask("trigger bill"))![1]!);
+    await w.until("12:04:00");
+    expect(runsOfNight(w)).toBe(1);
+    expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+  }));
+
+it("a trigger with a changed variable leaves the advice to retry", () =>
+  withFailure({ ...DEFAULTS, manualRuns: { env: ["MODE"] } }, async (w) => {
+    await trigger(w, "--env MODE=dry");
+    await w.wait();
+    expect(await w.ask("status bill -o short")).toContain("lockedcron retry");
+  }));
+
+describe("a Job from the CronJob", () => {
+  it.each([
+    ["other arguments", { ...USUAL, args: ["--dry-run"] }, "Failed"],
+    ["another value of a variable", { env: [{ name: "MODE", value: "secret" }] }, "Failed"],
+    [
+      "a variable that a tool adds",
+      { env: [...USUAL.env, { name: "HASH", value: "secret" }] },
+      "InDoubt",
+    ],
+  ])("with %s gets its state, and no value is stored", (_, container, state) =>
+    withFailure({}, async (w) => {
+      create(w, "again", container);
+      await w.wait();
+      expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+      expect(openOf(w, "bill")).toEqual([`12:01 ${state}`]);
+      expect(w.ledgerText("bill")).not.toMatch(/secret|dry-run/);
+    }),
+  );
+
+  it.each(["bill-29999999", "bill-backfill01", "bill-rerun12345", "x"])(
+    "is a manual run under the name %s, also for release 0.3.0",
+    (name) =>
+      withFailure({}, async (w) => {
+        create(w, name);
+        await w.until("12:06:20");
+        expect(await statesOf(w, "bill")).toEqual(["InDoubt", "Done"]);
+        expect(w.periods("bill").at(-1)).toBe("12:01 12:06");
+        expect(JSON.parse(await w.ask("history bill -o json"))[1].job).toBe(name);
+        expect(await w.ask("history bill -o csv")).toContain(`,${name},`);
+        expect(JSON.parse(w.ledgerText("bill")).past.lines[1].split(",")[10]).toMatch(
+          /^bill-m\w{9}$/,
+        );
+      }),
+  );
+
+  it.each([true, false])(
+    "is shown and stopped, and the next Job of its name is not (controlled: %s)",
+    (controller) =>
+      withFailure({}, async (w) => {
+        w.pods("bill", { seconds: 600 });
+        create(w, "again", USUAL, controller);
+        await w.wait(10);
+        expect(w.get("bill").status!.activeCount).toBe(1);
+        expect(await w.ask("status bill -o wide")).toMatch(/again +(Running|Active)/);
+        expect(await w.ask("stop bill --run again --wait")).not.toContain("lockedcron retry");
+        expect(exists(w)).toBe(false);
+        expect(JSON.parse(await w.ask("history bill -o json"))[1]).toMatchObject({
+          job: "again",
+          reason: "StopRequested",
+          stoppedBy: { unverifiedUser: "admin" },
+        });
+        create(w, "again", USUAL, controller);
+        await w.wait();
+        expect(exists(w)).toBe(true);
+        expect(openOf(w, "bill")).toEqual(["12:01 Failed"]);
+        await w.ask("stop bill --wait");
+        expect(exists(w)).toBe(false);
+      }),
+  );
+
+  it("outlasts the job's time limit and the deletion of the reference", () =>
+    withFailure({ lock: { atMostSeconds: 10 } }, async (w) => {
+      w.pods("bill", { seconds: 600 });
+      create(w);
+      await w.wait(60);
+      w.api.delete("lockedcronjobs", w.keyOf("bill"));
+      await w.wait(60);
+      expect(exists(w)).toBe(true);
+    }));
+
+  it("is recorded once by three replicas, through restarts and a lost ledger", () =>
+    withFailure({}, async (w) => {
+      for (const slot of [1, 2]) w.replicas.start(slot);
+      for (const name of ["a", "b", "c"]) create(w, name);
+      await w.wait(70);
+      create(w, "d");
+      await w.wait();
+      expect(JSON.parse(w.ledgerText("bill")).externalJobs).toHaveLength(1);
+      await w.withoutOperator(() => w.api.delete("ledgers", w.keyOf("bill")));
+      await w.wait();
+      create(w, "e");
+      await w.wait();
+      const jobs = JSON.parse(await w.ask("history bill -o json")).map(
+        ({ job }: { job: string }) => job,
+      );
+      expect(jobs.slice(1).toSorted()).toEqual(["a", "b", "c", "d", "e"]);
+    }));
+
+  it("keeps its result if it is deleted as it ends", () =>
+    withFailure({}, async (w) => {
+      w.api.on<Job>("jobs", ({ after }) => {
+        if (after?.metadata.name === "again" && JSON.stringify(after).includes('"Complete"'))
+          w.stage.time.after(0, () => exists(w) && w.api.delete("jobs", w.keyOf("again")));
+      });
+      w.pods("bill", { seconds: 0 });
+      create(w);
+      await w.wait();
+      expect([exists(w), await w.outcomes("bill")]).toEqual([false, ["Failed", "Succeeded"]]);
+    }));
+
+  it("may have done the work if it vanishes while no replica runs", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { seconds: 15 });
+      create(w);
+      await w.wait(5);
+      await w.withoutOperator(() => w.api.delete("jobs", w.keyOf("again")));
+      await w.wait();
+      expect(w.get("bill").status!.activeCount).toBe(0);
+      expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+    }));
+
+  it("ends the alert also if no replica has seen the failure before it", () =>
+    withFailure(
+      {},
+      async (w) => {
+        await w.withoutOperator(async () => {
+          create(w);
+          await w.wait();
+        });
+        await w.wait();
+        expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+        expect(w.get("bill").status!.consecutiveFailures).toBe(0);
+        expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+      },
+      40,
+    ));
+});
+
+it("the manual's repair by hand prints what the page shows", () =>
+  withJobs(
+    {},
+    async (w) => {
+      const spec = { schedule: "0 2 * * *", jobTemplate };
+      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec } as never);
+      w.create("bill", { jobTemplate: undefined, cronJobRef: { name: "bill" } });
+      w.pods("bill", { fails: true });
+      await w.wait();
+      await skipTo(w, "2027-01-15T09:00Z");
+      w.pods("bill", {});
+      create(w, "bill-by-hand");
+      await w.wait();
+      const { error } = await w.run("retry bill");
+      w.replicas.killAll(true);
+      expect(`$ lockedcron retry bill\n${error}`).toBe(
+        blockWith("docs/daily-use.md", "$ lockedcron retry bill"),
+      );
+    },
+    { stepMs: 86_400_000 },
+  ));
