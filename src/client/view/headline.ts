@@ -261,8 +261,8 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
     isStopped && isDone(newest)
       ? "Stopped"
       : (runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told);
-  // A trigger or the retry of an older time does not do the newest one.
-  if (outcome === "Succeeded" && newest && isOpenState(newest.state))
+  // A trigger with changes, or the retry of an older time, does not do the newest one.
+  if (outcome === "Succeeded" && newest && isOpenState(newest.state) && !newest.manualJob)
     return isLeftByChoice(object, newest)
       ? headline("Idle", `Last time ${newest.line.outcome.toLowerCase()}`, unknown)
       : headline("Waiting", "Last time not done", unknown);

@@ -102,6 +102,7 @@ describe.each([
         consecutiveFailures: 0,
         lastResult: "Succeeded",
       });
+      expect(await w.ask("status bill -o short")).toMatch(/^team\/bill: Last run succeeded\n/);
       for (const form of ["short", "wide"])
         expect(await w.ask(`status bill -o ${form}`)).not.toContain("lockedcron retry");
       expect((await w.run("list --problems")).out).not.toContain("bill");
@@ -129,7 +130,7 @@ describe.each([
       expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
     }));
 
-  it("counts as a further failure if it fails, and retry still means the scheduled time", () =>
+  it("counts as a further failure if it fails, and leaves the time to a retry", () =>
     withFailure({}, async (w) => {
       w.pods("bill", { fails: true });
       await start(w);

@@ -97,19 +97,22 @@ it("open times are named until a person closes them", () =>
   No scheduled time is open.`);
   }));
 
-it("a successful trigger does not make a failed time done", () =>
-  play({ report: { ...NIGHTLY, concurrencyPolicy: "Forbid" } }, async (w) => {
-    await nights(w, "report", true);
-    w.pods("report", {});
-    await w.ask("trigger report --wait");
-    await w.wait();
-    expect(await top(w, "report")).toBe(`team/report: Last time not done
+it("a successful trigger with other arguments does not make a failed time done", () =>
+  play(
+    { report: { ...NIGHTLY, concurrencyPolicy: "Forbid", manualRuns: { args: true } } },
+    async (w) => {
+      await nights(w, "report", true);
+      w.pods("report", {});
+      await w.ask("trigger report --args=dry --wait");
+      await w.wait();
+      expect(await top(w, "report")).toBe(`team/report: Last time not done
   The run of Fri 15 Jan, 00:30 has not succeeded. The last success was of
   another run.
     To retry it: lockedcron retry report -n team --run report-29999490
     To confirm it, if its work is done:
     lockedcron confirm report -n team --run 2027-01-15T00:30:00+01:00`);
-  }));
+    },
+  ));
 
 it.each(["retry", "confirm", "skip"])(
   "after the retry of an older time, a job without a list has a problem until %s closes its last time",
@@ -129,16 +132,19 @@ it.each(["retry", "confirm", "skip"])(
 );
 
 it("a last time that a person has stopped is no problem", () =>
-  play({ report: { ...NIGHTLY, concurrencyPolicy: "Forbid" } }, async (w) => {
-    w.pods("report", { seconds: 600 });
-    await skipTo(w, "2027-01-14T23:31Z");
-    await w.ask("stop report");
-    w.pods("report", {});
-    await w.ask("trigger report --wait");
-    await w.wait(30);
-    expect(await top(w, "report")).toContain("Last time stopped");
-    expect(await w.ask("list --problems")).not.toContain("report");
-  }));
+  play(
+    { report: { ...NIGHTLY, concurrencyPolicy: "Forbid", manualRuns: { args: true } } },
+    async (w) => {
+      w.pods("report", { seconds: 600 });
+      await skipTo(w, "2027-01-14T23:31Z");
+      await w.ask("stop report");
+      w.pods("report", {});
+      await w.ask("trigger report --args=dry --wait");
+      await w.wait(30);
+      expect(await top(w, "report")).toContain("Last time stopped");
+      expect(await w.ask("list --problems")).not.toContain("report");
+    },
+  ));
 
 it("a blocked run names the time that it lacks", () =>
   play(
