@@ -5,7 +5,7 @@ import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
+import { merged, overlaps, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { shownJobTime } from "../time/local.ts";
 import { csvText } from "./csv.ts";
@@ -117,8 +117,14 @@ function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], spa
   // Each run of such a job is a row.
   if (isManual(object.spec)) return [];
   const triggered = jobsOfTriggers(object.metadata.name, past);
+  // Friday is skipped, and Saturday, which has both days, is repaired by hand. So the proof of Friday names that run too.
+  const sharesHours = (time: number): boolean =>
+    [{ tick: time }, ...past.filter(({ tick }) => tick === time)].some((period) =>
+      rows.some((row) => overlaps(spanOf(row), spanOf(period))),
+    );
   const isInSpan = ({ tick, mayHaveDone }: PastRun): boolean =>
-    (span.from <= tick && tick <= span.to) || rows.some((row) => row.tick === mayHaveDone);
+    (span.from <= tick && tick <= span.to) ||
+    (mayHaveDone !== undefined && sharesHours(mayHaveDone));
   return past
     .filter((line) => triggered.has(line.job ?? "") && hasStarted(line) && isInSpan(line))
     .toSorted((a, b) => Number(b.outcome === "Succeeded") - Number(a.outcome === "Succeeded"))
