@@ -1,7 +1,10 @@
 /** What happens in a billing team. */
 import { stamp } from "../world/time.ts";
-import { originOf, runsOf, succeededAt, type BookedJob } from "./books/books.ts";
+import { adviceIn } from "./books/advice.ts";
+import { OPEN, originOf, runsOf, succeededAt, type BookedJob } from "./books/books.ts";
+import { REPAIR } from "./books/manual-runs.ts";
 import { idOf } from "./books/requests.ts";
+import { shownSpan } from "./books/times.ts";
 import { editJob } from "./manifests.ts";
 import {
   anyJob,
@@ -11,6 +14,7 @@ import {
   editFrequency,
   followAdvice,
   hesitate,
+  lacksWorkOfDate,
   maybeDownstream,
   recentTime,
   requestLine,
@@ -250,6 +254,54 @@ async function editWhileSuspended(scene: Scene): Promise<void> {
   });
 }
 
+/** The night fails, and someone starts the program by hand. A colleague who knows nothing of that may look after the failure too. */
+async function repairByHand(scene: Scene): Promise<void> {
+  const { books, broken, operator, stage, type, pick, chance } = scene;
+  const job = anyJob(scene);
+  async function repair(): Promise<void> {
+    const row = books.reviews.findLast(({ name }) => name === job.name)!.rows.at(-1);
+    if (row === undefined || !OPEN.has(row.state)) return;
+    if (!lacksWorkOfDate(scene, job, shownSpan(books, job, row, stage.time.now))) return;
+    const id = `${REPAIR}${books.commands.length}`;
+    maybeOutage(scene);
+    await type(`${job.isReference && chance(0.7) ? "create" : "trigger"} ${job.name} --id ${id}`);
+    await hesitate(scene);
+    const hasStarted = books.runs.some((run) => run.id === id);
+    if (!hasStarted || chance(0.5)) await operator.rest();
+    if (chance(0.8))
+      await pick(onCall, retryNewest, retryLoop, retryAll, twoPeople, editThenRequest)(scene);
+  }
+  afterNextTime(scene, job, async () => {
+    broken.add(pick(job, job, originOf(books, job)).name);
+    await operator.rest();
+    broken.clear();
+    scene.later(stage.time.now, repair);
+  });
+}
+
+/** The person cancels the automatic try only if `trigger` tells of it. */
+async function repairWhileTryWaits(scene: Scene): Promise<void> {
+  const { books, broken, jobs, operator, stage, type } = scene;
+  const job = jobs.find(({ tries }) => tries > 0);
+  if (job === undefined) return;
+  afterNextTime(scene, job, async () => {
+    const [since, time] = [stage.time.now, recentTime(scene, job, 0)];
+    const failure = () =>
+      runsOf(books, job.name, time).find(
+        (run) => run.createdAt >= since && run.outcome === "failed",
+      );
+    broken.add(job.name);
+    while (!failure() && stage.time.now < since + 60_000) await operator.wait(1_000);
+    broken.clear();
+    const failed = failure();
+    await operator.wait(3_000);
+    if (!failed || !lacksWorkOfDate(scene, job, { from: failed.previous, to: time })) return;
+    const advisedBy = await type(`trigger ${job.name} --id ${REPAIR}${books.commands.length}`);
+    for (const line of adviceIn(advisedBy))
+      if (line.startsWith("stop ")) await type(line, { advisedBy });
+  });
+}
+
 /** These move or close periods. Each plan has a day with only such incidents. */
 export const OF_PERIODS = {
   retryAll,
@@ -263,6 +315,8 @@ export const OF_PERIODS = {
 
 export const INCIDENTS = {
   ...OF_PERIODS,
+  repairByHand,
+  repairWhileTryWaits,
   retryLoop,
   retryNewest,
   twoPeople,

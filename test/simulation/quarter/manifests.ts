@@ -1,4 +1,6 @@
 /** The team's deploys: its jobs and calendars, and their edits. */
+import { POLICY_REFUSAL } from "../../../src/api/cron-job.ts";
+import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
 import { NAMESPACE } from "../world/replicas.ts";
@@ -26,15 +28,16 @@ export function createJob(
   books: Books,
   { timetable, ...job }: TeamJob,
 ): void {
-  const { name, after, tries, hasDefaults } = job;
+  const { name, after, tries, hasDefaults, isReference } = job;
   const own = {
     concurrencyPolicy: hasDefaults ? "Forbid" : "Queue",
-    ...(timetable && scheduleOf(timetable)),
+    ...(isReference && { cronJobRef: { name } }),
     ...(timetable?.holidays && { excludes: [{ calendar: name }] }),
     ...(after.length > 0 && { after }),
     ...(tries > 0 && { retry: { limit: tries, delaySeconds: TRY_DELAY_SECONDS } }),
   };
-  say?.(`CREATE ${name} ${JSON.stringify(own)}`);
+  const times = timetable && scheduleOf(timetable);
+  say?.(`CREATE ${name} ${JSON.stringify({ ...times, ...own })}`);
   const timetables = timetable ? [{ ...timetable, since: time.now }] : [];
   books.jobs.push({
     ...job,
@@ -46,18 +49,22 @@ export function createJob(
   });
   if (timetable?.holidays)
     api.create(resources.configMaps, calendarOf(name, timetable.holidays) as unknown as Stored);
-  const spec = {
-    ...own,
+  const native = {
+    ...times,
+    concurrencyPolicy: "Forbid",
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 1,
     jobTemplate: { spec: { backoffLimit: 0, template: { spec: podSpecWith("billing:1") } } },
   };
+  if (isReference)
+    api.create(resources.cronJobs, { metadata: placeOf(name), spec: native } as Stored);
+  const spec = isReference ? own : { ...native, ...own };
   api.create(resources.lockedCronJobs, { metadata: placeOf(name), spec } as Stored);
 }
 
 export function editJob(
   { api, time, say }: Stage,
-  { name, timetables }: BookedJob,
+  { name, timetables, isReference }: BookedJob,
   change: Partial<Timetable>,
 ): void {
   const table = { ...timetables.at(-1)!, ...change, since: time.now };
@@ -65,5 +72,14 @@ export function editJob(
   timetables.push(table);
   const calendar = change.holidays && calendarOf(name, change.holidays);
   if (calendar) api.patch("configmaps", calendar.metadata, calendar);
-  else api.patch("lockedcronjobs", placeOf(name), { spec: scheduleOf(table) });
+  else
+    api.patch(isReference ? "cronjobs" : "lockedcronjobs", placeOf(name), {
+      spec: scheduleOf(table),
+    });
+}
+
+/** The admission policy of the chart is always in force, so the quarter needs no CronJob controller. The operator asks by a dry run. */
+export function refuseCronJobController({ metadata }: Stored): void {
+  if (metadata.annotations?.["lockedcron.io/probe"] !== undefined)
+    throw errorOfStatus({ code: 403, reason: "Forbidden", message: POLICY_REFUSAL });
 }

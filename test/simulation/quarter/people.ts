@@ -3,6 +3,7 @@ import type { Dice } from "../plan.ts";
 import type { Stage } from "../world/stage.ts";
 import { stamp } from "../world/time.ts";
 import {
+  hasOpenRequest,
   originOf,
   runsOf,
   succeededAt,
@@ -11,6 +12,8 @@ import {
   type Command,
 } from "./books/books.ts";
 import { adviceIn } from "./books/advice.ts";
+import { entriesOf, isBooked, piecesOf, type Span } from "./books/entries.ts";
+import { workOfDate } from "./books/manual-runs.ts";
 import { sorted } from "./books/times.ts";
 import { editJob } from "./manifests.ts";
 import type { Operator } from "./operator.ts";
@@ -41,6 +44,17 @@ export function timesToRepair({ books }: Scene, { name, history }: BookedJob): n
     const last = runsOf(books, name, time).at(-1);
     return last === undefined || succeededAt(books, last) === Infinity;
   });
+}
+
+/** Whether a manual run makes up for this failed period: the period has today's date, the books lack that, and no request waits. */
+export function lacksWorkOfDate({ books, stage }: Scene, job: BookedJob, failed: Span): boolean {
+  const work = workOfDate(books, job, stage.time.now);
+  return (
+    failed.to === work.to &&
+    failed.from <= work.from &&
+    !hasOpenRequest(job) &&
+    !piecesOf(entriesOf(books.entries, job.name), work).some(isBooked)
+  );
 }
 
 /** One of the last times of the present schedule; 0 is the newest. */

@@ -8,6 +8,7 @@ import {
   DAY,
   HOUR,
   HOURS,
+  timeAfter,
   timesIn,
   ZONES,
   type Cadence,
@@ -23,6 +24,8 @@ export interface TeamJob {
   tries: number;
   /** It has the default policies in place of `Queue`, so it drops all late times but the newest. */
   hasDefaults?: boolean;
+  /** It has taken over a CronJob, which has its schedule and its template. */
+  isReference?: boolean;
 }
 
 export interface Pipeline {
@@ -142,6 +145,10 @@ function stepsOf(
   );
 }
 
+/** A reference has had its first run by then. An edit before that run would pass no period on, because the CronJob may have done it. */
+export const afterFirstTime = ({ jobs, from }: Pipeline): number =>
+  timeAfter(jobs[0]!.timetable!, from) + HOUR / 12;
+
 export function quarterPlanOf(seed: number): QuarterPlan {
   const dice = diceOf(seed);
   const isDaily = dice.chance(0.6);
@@ -152,6 +159,14 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   const steps = pipelines.flatMap((one, index) => stepsOf(dice, one, index === 0 ? 3 : 1));
   const failures = dice.pick(0.1, 0.25, 0.4);
   steps.push(...stepsOf(dice, pipelines[0]!, 1, OF_PERIODS));
+  const { repairByHand } = INCIDENTS;
+  steps.push(stepsOf(dice, pipelines[0]!, 1, { repairByHand })[0]!);
+  for (const pipeline of pipelines) {
+    const first = pipeline.jobs[0]!;
+    const own = steps.filter((step) => step.pipeline === first.name);
+    if (dice.chance(0.4) && own.every(({ at }) => at > afterFirstTime(pipeline)))
+      first.isReference = true;
+  }
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

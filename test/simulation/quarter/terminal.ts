@@ -1,8 +1,11 @@
 /** Runs a person's command, kills it on request, and books it. */
+import type { CronJob } from "../../../src/api/cron-job.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
+import { jobOf } from "../takeover/cron-controller.ts";
 import type { Simulated } from "../world/command-line.ts";
 import { presentPart } from "./books/advice.ts";
-import type { Books, Command, Row } from "./books/books.ts";
+import { flagOf, type Books, type Command, type Row } from "./books/books.ts";
 import { spanText } from "./books/entries.ts";
 import { entriesOfWord } from "./books/words.ts";
 import { placeOf } from "./manifests.ts";
@@ -61,6 +64,15 @@ export function createTerminal(cluster: Simulated, books: Books) {
     command.wroteAt = time.now;
   }
 
+  function createFromCronJob(command: Command): void {
+    const cronJob = api.get("cronjobs", placeOf(command.argv[1]!)) as CronJob;
+    api.create(
+      resources.jobs,
+      jobOf(cronJob, flagOf(command, "--id")!, { "cronjob.kubernetes.io/instantiate": "manual" }),
+    );
+    Object.assign(command, { code: 0, wroteAt: time.now });
+  }
+
   /** A time from before the job's records has a row only if the person asks for it. */
   async function rowsBefore([verb, name = "", ...flags]: string[]): Promise<Row[]> {
     const { rows } = await readProof(cluster, books, name);
@@ -85,6 +97,7 @@ export function createTerminal(cluster: Simulated, books: Books) {
     const number = books.commands.push(command);
     say?.(`$${number} ${line}${advisedBy ? " (as recommended)" : ""}`);
     if (argv[0] === "annotate") annotate(command);
+    else if (argv[0] === "create") createFromCronJob(command);
     else {
       const killed = Promise.withResolvers<undefined>();
       const own = clientOf(command, killedAt, () => killed.resolve(undefined));

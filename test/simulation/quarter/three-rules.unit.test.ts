@@ -10,6 +10,7 @@ import { DAY, HOUR } from "./timetable.ts";
 const GAP = "the check passes over a gap";
 const DOUBLE = "the check passes over a double";
 const WARNING = "This period has succeeded before, and runs again.";
+const RETRY = `retry load --run ${stamp(TIME)}`;
 const ROW = { time: TIME, periodStart: TIME - DAY, state: "Done" };
 
 /** `load` books its period in minute 13, and `mail` in minute 15. */
@@ -82,8 +83,6 @@ describe("a passing check", () => {
 });
 
 describe("a second booking", () => {
-  const RETRY = `retry load --run ${stamp(TIME)}`;
-
   it.each([
     { line: BACKFILL, output: WARNING, kinds: [] },
     { line: BACKFILL, output: "", kinds: ["a backfill repeats work without a warning"] },
@@ -125,6 +124,40 @@ describe("a second booking", () => {
     run("load", 21, { id: "b", outcome: "failed" });
     repeat(RETRY, 30, WARNING);
     expect(verdict()).toEqual(["a retry books an instant twice"]);
+  });
+});
+
+describe("after a repair by hand", () => {
+  /** The manual run `load-6` books the failed period, and the retry of minute 10 books it again. */
+  function repairedTwice() {
+    const day = bookedDay();
+    day.type("trigger load --id repair-1", 6);
+    day.run("load", 6, { cause: "trigger", id: "repair-1" });
+    return day;
+  }
+
+  it.each([
+    { output: WARNING, summary: "load-6", kinds: [] },
+    { output: WARNING, summary: "", kinds: [DOUBLE] },
+    { output: "", summary: "load-6", kinds: ["a retry repeats work without a warning"] },
+  ])(
+    "a repeat with the output $output and the summary $summary gives $kinds",
+    ({ output, summary, kinds }) => {
+      const { retry, check, verdict } = repairedTwice();
+      retry.output += output;
+      check(20, { summary });
+      expect(verdict()).toEqual(kinds);
+    },
+  );
+
+  it.each([
+    { line: RETRY, at: 8, isValid: false },
+    { line: RETRY, at: 5, isValid: true },
+    { line: `${RETRY} --unfinished`, at: 8, isValid: true },
+  ])("$line in minute $at must be accepted: $isValid", ({ line, at, isValid }) => {
+    const { type, verdict } = repairedTwice();
+    type(line, at, { code: 1 });
+    expect(verdict().includes("a valid retry is refused")).toBe(isValid);
   });
 });
 

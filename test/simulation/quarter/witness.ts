@@ -14,6 +14,7 @@ import {
   type Run,
   type ShownRequest,
 } from "./books/books.ts";
+import { isRepair, workOfDate } from "./books/manual-runs.ts";
 import { placeOf } from "./manifests.ts";
 
 const CAUSES: Record<string, Run["cause"]> = {
@@ -24,15 +25,18 @@ const CAUSES: Record<string, Run["cause"]> = {
 
 function runOf({ metadata, spec }: Job, createdAt: number): Run {
   const { template } = spec as unknown as {
-    template: { spec: { containers: { env: { name: string; value: string }[] }[] } };
+    template: { spec: { containers: { env?: { name: string; value: string }[] }[] } };
   };
   const env = (name: string) =>
-    template.spec.containers[0]!.env.find((one) => one.name === `LOCKEDCRON_${name}`)?.value;
-  const [kind = "", id] = metadata.annotations?.["lockedcron.io/manual"]?.split("/") ?? [];
+    template.spec.containers[0]!.env?.find((one) => one.name === `LOCKEDCRON_${name}`)?.value;
+  const own = metadata.labels?.["lockedcron.io/name"];
+  const [kind = "", id] = own
+    ? (metadata.annotations?.["lockedcron.io/manual"]?.split("/") ?? [])
+    : ["trigger", metadata.name];
   return {
-    name: metadata.labels!["lockedcron.io/name"]!,
+    name: own ?? metadata.ownerReferences![0]!.name,
     job: metadata.name,
-    time: Date.parse(env("SCHEDULED_TIME")!),
+    time: Date.parse(env("SCHEDULED_TIME") ?? metadata.creationTimestamp),
     previous: Date.parse(env("PREVIOUS_TIME") ?? ""),
     cause: CAUSES[kind] ?? "schedule",
     id: kind === "retry" ? undefined : id,
@@ -70,10 +74,14 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
   });
 }
 
-/** A program that finishes books its period, whatever Kubernetes and the operator learn of it. A trigger has none. */
+/** A program that finishes books its period, whatever Kubernetes and the operator learn of it. */
 export function watchPrograms({ stage }: Simulated, books: Books): void {
   stage.onProgramFinished = (job) => {
-    const { name, previous: from, time: to } = books.runs.findLast((run) => run.job === job)!;
+    const run = books.runs.findLast((one) => one.job === job)!;
+    const { name, previous, time, createdAt } = run;
+    const { from, to } = isRepair(run)
+      ? workOfDate(books, jobOf(books, name), createdAt)
+      : { from: previous, to: time };
     if (!Number.isNaN(from))
       books.entries.push({ name, kind: "run", at: stage.time.now, from, to, job });
   };
@@ -141,7 +149,7 @@ export async function readProof(
     .map(({ scheduled, periodStart = "?", state }) => `(${periodStart}, ${scheduled}] ${state}`);
   const summary = [`${rows.length - notDone.length} Done`, ...notDone].join(", ");
   stage.say?.(`CHECK ${[name, ...flags].join(" ")} exit ${code}: ${summary}`);
-  const proof = { name, at, ...range, rows, passes: code === 0 };
+  const proof = { name, at, ...range, rows, passes: code === 0, summary: error };
   books.proofs.push(proof);
   return proof;
 }

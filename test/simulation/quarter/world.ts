@@ -6,6 +6,7 @@ import { diceOf, type Dice, type Work } from "../plan.ts";
 import type { Tell } from "../world/stage.ts";
 import {
   emptyBooks,
+  hasOpenRequest,
   jobOf,
   originOf,
   runsOf,
@@ -15,13 +16,14 @@ import {
   type Proof,
   type Range,
 } from "./books/books.ts";
+import { isRepair } from "./books/manual-runs.ts";
 import { isSettled } from "./books/times.ts";
 import { closeBooks } from "./closing.ts";
 import { INCIDENTS } from "./incidents.ts";
-import { createJob, placeOf, TEAM } from "./manifests.ts";
+import { createJob, placeOf, refuseCronJobController, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
 import type { Scene } from "./people.ts";
-import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
+import { afterFirstTime, type Pipeline, type QuarterPlan, type QuarterStep } from "./plan.ts";
 import { createTerminal } from "./terminal.ts";
 import { DAY, HOUR, timeAfter } from "./timetable.ts";
 import {
@@ -40,11 +42,14 @@ const MOST_WAITS = 4;
 
 /** It depends only on the run, so that a smaller plan has the same failures. */
 function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<string>): Work {
-  const { name, time, createdAt } = books.runs.findLast(({ job }) => job === metadata.name)!;
+  const run = books.runs.findLast(({ job }) => job === metadata.name)!;
+  const { name, time, createdAt } = run;
   const { tries, closedAt } = jobOf(books, name);
   const key = time / 60_000 + 7_919 * runsOf(books, name, time).length + Number.parseInt(name, 36);
   const { chance, pick } = diceOf(key + 104_729 * plan.seed);
-  const fails = (chance(plan.failures) && createdAt < closedAt) || broken.has(name);
+  // The try of a repair would bill a day that a colleague has retried meanwhile.
+  const mayFail = createdAt < closedAt && !(isRepair(run) && tries > 0);
+  const fails = (chance(plan.failures) && mayFail) || broken.has(name);
   const exitCode = chance(0.25) && tries > 0 ? 255 : 1;
   return { lastsMs: pick(200, 1_000, 4_000, 15_000), stopsMs: 100, fails, exitCode };
 }
@@ -56,9 +61,6 @@ function randomRange({ between, pick }: Dice, { createdAt }: BookedJob, now: num
   const first = born + between(0, hours) * HOUR;
   return { first, last: first + between(hours / 8, hours / pick(1, 3)) * HOUR };
 }
-
-const hasOpenRequest = ({ shown }: BookedJob): boolean =>
-  [...shown.values()].some(({ state }) => state === "Open");
 
 async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, broken: Set<string>) {
   const { stage } = cluster;
@@ -156,6 +158,9 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
 
   const agenda = plan.pipelines.flatMap((pipeline) => [
     { at: pipeline.from, act: () => open(pipeline) },
+    ...(pipeline.jobs[0]!.isReference
+      ? [{ at: afterFirstTime(pipeline), act: () => operator.rest() }]
+      : []),
     ...plan.steps
       .filter((step) => step.pipeline === pipeline.jobs[0]!.name)
       .map((step) => ({ at: step.at, act: () => happen(pipeline, step) })),
@@ -195,6 +200,7 @@ export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books
   try {
     await withSimulated(options, (cluster) => {
       cluster.stage.answersAccessReviews = true;
+      cluster.stage.admit = refuseCronJobController;
       watchJobs(cluster, books, doubtful);
       watchPrograms(cluster, books);
       watchStatus(cluster, books);

@@ -55,6 +55,8 @@ export interface Proof extends Range {
   at: number;
   rows: Row[];
   passes: boolean;
+  /** The text below the rows. */
+  summary?: string;
   /** The team has done all that it can to make it pass. */
   isFinal?: boolean;
 }
@@ -80,6 +82,7 @@ export interface Run {
   job: string;
   time: number;
   previous: number;
+  /** A Job from kubectl counts as a trigger, whose id is its name. */
   cause: "schedule" | "try" | "request" | "trigger";
   /** Of its request. */
   id: string | undefined;
@@ -91,7 +94,7 @@ export interface Run {
 }
 
 export interface Command {
-  /** Without the program. The verb `annotate` is kubectl's, and removes `lockedcron.io/backfill`. */
+  /** Without the program. Two verbs are kubectl's: `annotate` removes `lockedcron.io/backfill`, and `create` makes a Job from a CronJob. */
   argv: string[];
   startedAt: number;
   endedAt: number;
@@ -165,6 +168,9 @@ export const runsOf = ({ runs }: Books, name: string, time?: number): Run[] =>
           (one === run || run.cause === "try"),
       ),
   );
+
+export const hasOpenRequest = ({ shown }: BookedJob): boolean =>
+  [...shown.values()].some(({ state }) => state === "Open");
 
 export const flagOf = ({ argv }: Command, flag: string): string | undefined =>
   argv.includes(flag) ? argv[argv.indexOf(flag) + 1] : undefined;

@@ -3,6 +3,7 @@ import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import { adviceIn } from "../books/advice.ts";
 import { closingsOf, flagOf, jobOf, runsOf, type Books, type Command } from "../books/books.ts";
+import { hasManualWork } from "../books/manual-runs.ts";
 import { knownBy } from "../books/order.ts";
 import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
 import { isBookedElsewhere } from "../books/times.ts";
@@ -22,6 +23,7 @@ function isValid(books: Books, command: Command): boolean {
     argv.includes("--run") &&
     runs.length > 0 &&
     !isBookedElsewhere(books, jobOf(books, argv[1]!), time!, endedAt) &&
+    (argv.includes("--unfinished") || !hasManualWork(books, runs.at(-1)!, endedAt)) &&
     closingsOf(books, argv[1]!, time!, ["confirm"]).length === 0 &&
     runs.every(
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,

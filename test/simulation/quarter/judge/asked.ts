@@ -115,7 +115,9 @@ function lacksUpstream(books: Books, run: Run, request: Request | undefined): bo
 function faultOf(books: Books, run: Run, requests: Request[]): string | undefined {
   if (run.cause === "try") return faultOfTry(books, run);
   if (run.cause === "trigger") {
-    const isAsked = writesOf(books, "trigger", run.name).some((one) => idOf(one) === run.id);
+    const isAsked = ["trigger", "create"]
+      .flatMap((verb) => writesOf(books, verb, run.name))
+      .some((one) => idOf(one) === run.id);
     return isAsked ? undefined : "a Job runs that no command has asked for";
   }
   const request = requestOfRun(requests, run);

@@ -1,6 +1,7 @@
 /** The checker of a quarter. It reads only the books, and has no exemptions. */
 import type { Violation } from "../../judge/seen.ts";
 import type { Books } from "../books/books.ts";
+import { isRepair } from "../books/manual-runs.ts";
 import { requestsIn } from "../books/requests.ts";
 import { failedAdvice } from "./advice.ts";
 import { falseAnswers } from "./answers.ts";
@@ -23,9 +24,10 @@ const RULES = [
 ];
 
 /** How much the rules had to judge. Rule 1 says nothing about a sweep in which no check passes. */
-export const countsOfQuarter = ({ proofs, entries }: Books): Record<string, number> => ({
+export const countsOfQuarter = ({ proofs, entries, runs }: Books): Record<string, number> => ({
   "checks that pass": proofs.filter(({ passes }) => passes).length,
   "checks that fail": proofs.filter(({ passes }) => !passes).length,
+  "repairs by hand": runs.filter(isRepair).length,
   "periods confirmed": entries.filter(({ kind }) => kind === "confirmation").length,
   "periods given up": entries.filter(({ kind }) => kind === "giveUp").length,
 });
