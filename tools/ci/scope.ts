@@ -78,6 +78,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/crd/migrate-deploys.test.ts": "test/crd/migrate.test.ts",
   "test/crd/migrate-many.test.ts": "test/crd/migrate.test.ts",
   "test/crd/one-namespace.test.ts": "test/crd/operate.test.ts",
+  "test/crd/reference-policy.test.ts": "test/domain/conflicts/rules.test.ts",
   "test/crd/requested.test.ts": "test/crd/operate.test.ts",
   "test/crd/watched-namespaces.test.ts": "test/chaos/tenants.test.ts",
   "test/crd/written-yaml.test.ts": "test/cli/convert.test.ts",

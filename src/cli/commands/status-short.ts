@@ -9,6 +9,7 @@ import { offsetsOf, readableTime } from "../../client/time/readable.ts";
 import { commandOf } from "../../client/view/actions.ts";
 import { membersText } from "../../client/view/fleet.ts";
 import { headlineOf } from "../../client/view/headline.ts";
+import { overlapText } from "../../client/view/overlap.ts";
 import { recentRuns } from "../../client/view/recent.ts";
 import { progressText, shownRequests } from "../../client/view/requests.ts";
 import { endCause } from "../../client/view/run-text.ts";
@@ -102,6 +103,7 @@ function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
     ["Next run:", nextRunText(facts)],
     ["Skips:", skipsText(object)],
     ["Schedule:", scheduleWords(object)],
+    ["Overlap:", overlapText(object)],
     ["Fleet:", membersText(object)],
   ] as const;
   return rows.flatMap(([label, text]) => (text ? [[label, text] as const] : []));

@@ -6,6 +6,7 @@ import { readAllowed } from "../../client/records.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { wasEvicted } from "../../client/view/exit.ts";
 import type { Surroundings } from "../../client/view/forecast.ts";
+import { overlapText } from "../../client/view/overlap.ts";
 import { recentRuns } from "../../client/view/recent.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { endSentence } from "../../client/view/run-text.ts";
@@ -260,6 +261,7 @@ function factRows(facts: JobFacts, presence: Presence): string[][] {
     ["Warning:", conditionOf(object, ConditionType.ScheduleEditSafe)?.message],
     ["Suspended:", suspendedText(object, now)],
     ["Policy:", spec.concurrencyPolicy ?? "Forbid"],
+    ["Overlap:", overlapText(object)],
     [
       "After:",
       after

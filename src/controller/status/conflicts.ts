@@ -2,6 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import { conflictsIn, conflictSummary, type Spec } from "../../domain/conflicts/index.ts";
 import type { Provided } from "../../domain/job/provider.ts";
+import { deploysOf } from "../../domain/manual/deploys.ts";
 import { keptTemplateFacts } from "../caches/templates.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
@@ -11,6 +12,8 @@ export type ConflictCheck = (key: Key, owner: Provided, now: number) => string |
 interface Answer {
   message: string | undefined;
   year: number;
+  /** A manifest that begins to state a default does not change the spec. */
+  statesPolicy: boolean | undefined;
   /** One for each fact about other jobs that the rules have read: whether it is still the same. */
   premises: (() => boolean)[];
 }
@@ -29,19 +32,22 @@ export function createConflictCheck({ owners, relations }: Caches): ConflictChec
     const { spec } = owner;
     const year = new Date(now).getUTCFullYear();
     const known = answers.get(spec);
-    if (known?.year === year && known.premises.every((holds) => holds())) return known.message;
+    const { statesPolicy } = deploysOf(owner);
+    const isCurrent = known?.year === year && known.statesPolicy === statesPolicy;
+    if (isCurrent && known.premises.every((holds) => holds())) return known.message;
     const premises: Answer["premises"] = [];
     const conflicts = conflictsIn({
       key,
       spec,
       year,
       written: owner.written ?? spec,
+      statesPolicy,
       template: () => keptTemplateFacts(spec),
       specOf: recording(specOf, premises),
       isSemaphore: recording(isSemaphore, premises),
     });
     const message = conflictSummary(conflicts);
-    answers.set(spec, { message, year, premises });
+    answers.set(spec, { message, year, statesPolicy, premises });
     return message;
   };
 }

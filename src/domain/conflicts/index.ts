@@ -27,7 +27,7 @@ import {
   templateEndsRunSooner,
 } from "./locks.ts";
 import { withoutScheduledTimes } from "./manual.ts";
-import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
+import { cronJobReplacesLateRuns, fallbackRuledOut, forbidIgnored } from "../takeover/conflicts.ts";
 import { inheritedTimeDropped, periodDropped, wrongPeriodPair } from "./period.ts";
 import {
   containersRestart,
@@ -46,6 +46,7 @@ export type { Conflict, ConflictFacts, Spec } from "./rule.ts";
 /** ORDER: the gravest first, because the status has room for only a few. */
 export const CONFLICT_RULES = {
   withoutScheduledTimes,
+  forbidIgnored,
   periodTooLong,
   wrongPeriodPair,
   periodDropped,

@@ -1,7 +1,17 @@
 /** What the operator's copy of a LockedCronJob keeps of its managedFields, about people and deploys. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { fieldAt } from "../../base/is-record.ts";
+import { parseJson } from "../../base/json.ts";
 import { present } from "../../base/present.ts";
-import { deployerOf, hasFieldsToRelease, managersOf } from "./managers.ts";
+import {
+  deployerOf,
+  hasFieldsToRelease,
+  isApplier,
+  LAST_APPLIED,
+  managersOf,
+  owns,
+  type Path,
+} from "./managers.ts";
 
 export interface DeployFacts {
   hasFieldsToRelease?: true;
@@ -9,6 +19,8 @@ export interface DeployFacts {
   isSuspendedByHand?: true;
   /** The field manager of the deploy that has written false there. */
   resumedBy?: string;
+  /** It has a cronJobRef, and its manifest is known to state its concurrencyPolicy. */
+  statesPolicy?: true;
 }
 
 type Kept = LockedCronJob & { deploys?: DeployFacts };
@@ -24,6 +36,18 @@ export function deployFacts(object: LockedCronJob): Pick<Kept, "deploys"> {
     hasFieldsToRelease: hasFieldsToRelease(object) || undefined,
     isSuspendedByHand: (isSuspended && deployer === undefined) || undefined,
     resumedBy: isSuspended ? undefined : deployer,
+    statesPolicy:
+      (object.spec.cronJobRef && isStated(object, ["spec", "concurrencyPolicy"])) || undefined,
   });
   return Object.keys(deploys).length === 0 ? {} : { deploys };
+}
+
+/**
+ * Whether the value of a field is known to come from a manifest, and not from the default of the CRD. Only server-side apply owns
+ * just what it has sent. `kubectl create`, Helm 3 and client-side apply own the defaults too, but the last one stores its manifest.
+ */
+function isStated(object: LockedCronJob, path: Path): boolean {
+  if (managersOf(object).some((entry) => isApplier(entry) && owns(entry, path))) return true;
+  const applied = parseJson(object.metadata.annotations?.[LAST_APPLIED] ?? "{}");
+  return fieldAt(applied, path) === fieldAt(object, path);
 }

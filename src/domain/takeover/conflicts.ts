@@ -19,3 +19,13 @@ export function cronJobReplacesLateRuns({ spec, written }: ConflictFacts): Confl
     "All has no effect, because the CronJob has concurrencyPolicy Replace. Set concurrencyPolicy to Queue here, or remove catchUp",
   );
 }
+
+/** The API server refuses Allow and Replace in a reference, but cannot tell Forbid from its own default. */
+export function forbidIgnored({ spec, written, statesPolicy }: ConflictFacts): Conflict[] {
+  const isWanted = statesPolicy === true && written.concurrencyPolicy === "Forbid";
+  if (!isWanted || spec.concurrencyPolicy === "Forbid") return [];
+  return conflictAt(
+    "concurrencyPolicy",
+    `Forbid has no effect, because the policy comes from CronJob ${written.cronJobRef?.name}, which has ${spec.concurrencyPolicy}. Set Forbid there, or remove it here`,
+  );
+}

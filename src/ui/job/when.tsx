@@ -4,6 +4,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { comingTimes, knownTimes } from "../../client/view/coming-times.ts";
 import { here, standsBack } from "../../client/view/fleet.ts";
 import { forecastsOf, forecastText } from "../../client/view/forecast.ts";
+import { overlapText } from "../../client/view/overlap.ts";
 import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
@@ -16,6 +17,7 @@ import { movesInWords } from "../../client/view/schedule.ts";
 export function When({ object }: { object: LockedCronJob }) {
   const parts = useMemo(() => partsOf(object), [object]);
   const first = timesFrom(object.spec);
+  const overlap = overlapText(object);
   return (
     <section>
       <h2>When it runs</h2>
@@ -40,6 +42,7 @@ export function When({ object }: { object: LockedCronJob }) {
         ))}
       </ul>
       {object.spec.businessDays && <p>{movesInWords(object.spec.businessDays)}.</p>}
+      {overlap && <p>{overlap}</p>}
       <NextTimes object={object} parts={parts} />
     </section>
   );
