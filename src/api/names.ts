@@ -117,6 +117,8 @@ export const PENDING_BACKFILL_ANNOTATION = `${GROUP}/pending-backfill`;
 export const POD_END_PREFIX = `${GROUP}/pod.`;
 /** On the Job of a run with spec.retry, or of a job that needs each time: a pod that exits with 0 after it was told to stop is no success. */
 export const CHECK_PODS_ANNOTATION = `${GROUP}/check-pods`;
+/** On a Job: a hash of the jobTemplate that it was made from. */
+export const TEMPLATE_HASH_ANNOTATION = `${GROUP}/template-hash`;
 /** `kubectl create job --from=cronjob/…` writes it, and tools recognise manual Jobs by it. */
 export const INSTANTIATE_ANNOTATION = "cronjob.kubernetes.io/instantiate";
 export const PROCESS_ANNOTATION = `${GROUP}/process`;

@@ -157,7 +157,7 @@ export const TROUBLE: Rows = {
     "Check the date. `0 0 31 2 *` is 31 February.",
   ],
   NeverStarted: [
-    "Its pods did not start within `pendingTimeoutSeconds`. The run has failed.",
+    "Its pods did not start within `pendingTimeoutSeconds`, or could not start from a template that has changed since. The run has failed.",
     "Correct what the message names. Then run `lockedcron retry NAME`.",
   ],
   NoBusinessDay: [

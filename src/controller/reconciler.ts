@@ -20,6 +20,7 @@ import { duePriority } from "./queue/sweeper.ts";
 import { again, done, retry, type Outcome } from "./queue/workqueue.ts";
 import type { StandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./caches/schedules.ts";
+import { keptTemplateHash } from "./caches/templates.ts";
 import type { Setbacks } from "./health/setbacks.ts";
 
 export interface ReconcilerOptions {
@@ -172,6 +173,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     owner,
     schedule: owner === undefined ? undefined : options.schedules.of(key, owner),
     scheduleOf: (text: string) => timesOfSpec(context, key, specOfText(text)),
+    templateHash: () => keptTemplateHash(owner?.spec),
     ...context.extensions.snapshotOf(key, owner, ledger),
     generation: record?.generation,
     mark: context.marks.of(key),

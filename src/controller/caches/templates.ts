@@ -3,6 +3,7 @@ import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/template.ts";
+import { templateHash } from "../../domain/job/build.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
 import type { Provided, Provider } from "../../domain/job/provider.ts";
 import { KubeError, noAnswer, undefinedIfGone } from "../../kube/errors.ts";
@@ -18,6 +19,7 @@ const MAX_CLASS_NAME = 253;
 interface Omitted {
   length: number;
   hash: number;
+  templateHash: string;
   facts: TemplateFacts | undefined;
   priorityClass: string | undefined;
 }
@@ -52,7 +54,13 @@ export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, .
   if (text === undefined || text.length <= MAX_KEPT_TEMPLATE) return holding(spec as S, text);
   const facts = jobTemplate && templateFactsOf(jobTemplate);
   const [hash, priorityClass] = [hashOf(spec, text), priorityClassIn(jobTemplate)];
-  return holding(spec as S, { length: text.length, hash, facts, priorityClass });
+  return holding(spec as S, {
+    length: text.length,
+    hash,
+    templateHash: templateHash(text),
+    facts,
+    priorityClass,
+  });
 }
 
 /** Characters of JSON, also of a template that is not kept. */
@@ -64,6 +72,12 @@ export function keptTemplateFacts(spec: LockedCronJob["spec"]): TemplateFacts | 
   if (typeof kept === "object") return kept.facts;
   const { jobTemplate } = spec;
   return jobTemplate && templateFactsOf(jobTemplate);
+}
+
+/** What a Job of this spec would have as its `templateHash`. undefined: the template is not known. */
+export function keptTemplateHash(spec: object = {}): string | undefined {
+  const kept = templateIn(spec);
+  return typeof kept === "string" ? templateHash(kept) : kept?.templateHash;
 }
 
 /** Also of a template that is not kept. One that names no class is not parsed. */

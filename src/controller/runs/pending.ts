@@ -1,4 +1,4 @@
-/** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds ends the run. Time limits also end a suspended Job here. */
+/** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds or a new template ends the run. Time limits also end a suspended Job here. */
 import { kubectlIn } from "../../api/commands.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
@@ -6,6 +6,7 @@ import { replaceRun } from "../../domain/ledger/ledger.ts";
 import { pendingOf, type Pending } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import { cut } from "../../base/text.ts";
+import { keptTemplateHash } from "../caches/templates.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
@@ -20,11 +21,17 @@ const PAUSE = { minMs: 15_000, maxMs: 300_000 };
 const STAYS =
   ". No other cluster gets the run, because the operator cannot set activeDeadlineSeconds of the Job";
 
-export const lookAtPods: Step<"lookAtPods", Writes | "jobs"> = async (context, input, step) => {
+export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async (
+  context,
+  input,
+  step,
+) => {
   const { run, job, isLate, moves } = step;
   if (job.suspended === true && isLate) return stopUnlessChanged(context, input, step);
   let found: Pending | undefined;
+  let isOutdated: boolean;
   try {
+    isOutdated = step.isOutdated === true && (await hasOldTemplate(context, input, job));
     found = job.unready === true ? await find(context, job) : undefined;
   } catch (error) {
     return { next: "pause", error, outcome: "its pods could not be read" };
@@ -37,9 +44,11 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs"> = async (context, i
     refusal = await context.jobs.expire(job).then(undefined, (error: unknown) => error);
     if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
-  if (found?.hasBegun === false && isLate) {
-    const seconds = input.owner?.spec.pendingTimeoutSeconds;
-    const message = `Job ${job.name} did not start within pendingTimeoutSeconds (${seconds}): ${causeOf(found, job)}`;
+  if (found !== undefined && (isLate ? !found.hasBegun : isOutdated && found.failsToStart)) {
+    const why = isLate
+      ? `did not start within pendingTimeoutSeconds (${input.owner?.spec.pendingTimeoutSeconds})`
+      : "could not start, and was ended because the template has changed and the next time is due";
+    const message = `Job ${job.name} ${why}: ${causeOf(found, job)}`;
     // ORDER: after its pods were read. The Job may have run and lost its pods.
     return stopUnlessChanged(context, input, { run, job, reason: Reason.NeverStarted, message });
   }
@@ -73,6 +82,16 @@ async function stopUnlessChanged(
   const live = await context.jobs.read(job.namespace, job.name);
   if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
   return stop(context, input, { do: "stop", run, job, reason, message });
+}
+
+/** Our copy of the template may be older than the one from which another replica has made the Job. */
+async function hasOldTemplate(
+  context: Needs<"owners">,
+  { key }: StepInput,
+  job: JobView,
+): Promise<boolean> {
+  const live = keptTemplateHash((await context.owners.read(key))?.spec);
+  return live !== undefined && live !== job.templateHash;
 }
 
 async function find(context: Needs<"jobs">, job: JobView): Promise<Pending | undefined> {

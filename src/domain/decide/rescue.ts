@@ -1,11 +1,12 @@
-/** The ways out of a run that goes nowhere: a person stops it, its pods do not start in time, or its Job stays suspended. */
+/** The ways out of a run that goes nowhere: a person stops it, its pods do not start in time or have an outdated template, or its Job stays suspended. */
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
+import { dueIn } from "../ledger/backlog.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { jobsToStop } from "../manual/manual.ts";
 import { isClockWrong } from "./clock.ts";
-import type { DecisionInput } from "./types.ts";
-import { isTime, lookSoon, unlessPaused } from "./timing.ts";
+import { ledgerOf, type DecisionInput } from "./types.ts";
+import { hasWaited, isTime, lookSoon, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
 /** Why the run has to end now; undefined when it goes on. */
@@ -42,13 +43,34 @@ export function lookAtPods(input: DecisionInput, run: Run): Decision | undefined
   // The start of a Job has a time in whole seconds, and no run gets less than its time.
   const isLate = isTime(input, job.startedAt + (seconds + 1) * 1000 + input.rank * HEAD_START_MS);
   if (!isLate && !isTime(input, job.startedAt + FIRST_LOOK_MS)) return undefined;
-  return isLate || input.rank === 0 ? unlessPaused(input, { ...step, isLate }) : lookSoon(input);
+  if (!isLate && input.rank > 0) return lookSoon(input);
+  const isOutdated = hasOldTemplate(input, job) && isNextTimeDue(input, run, job);
+  return unlessPaused(input, { ...step, isLate, ...(isOutdated && { isOutdated }) });
 }
 
-/** The end of a run whose time is over does not wait until the next run can start. */
+/** The deploy that changes a template may also bring the missing Secret. Then the old pod starts within this time, ms. */
+const DEPLOY_MS = 30_000;
+
+function hasOldTemplate(input: DecisionInput, { templateHash }: JobView): boolean {
+  const current = input.templateHash?.();
+  if (templateHash === undefined || current === undefined) return false;
+  return current !== templateHash && hasWaited(input, `template ${current}`, DEPLOY_MS);
+}
+
+/** A scheduled time waits. Or one has come since the Job was created, and was skipped, missed or started beside it. */
+function isNextTimeDue(input: DecisionInput, run: Run, job: JobView): boolean {
+  const ledger = ledgerOf(input);
+  if (ledger === undefined || input.schedule?.ok !== true) return false;
+  if (ledger.suspended === true || input.clusterPause !== undefined) return false;
+  const { schedule } = input.schedule;
+  const hasCome = ledger.lastTick > run.tick && schedule.dueAt(ledger.lastTick) > job.createdAt;
+  return hasCome || dueIn(ledger, schedule, input.now) !== undefined;
+}
+
+/** The end of a run whose time is over, or whose template is outdated, does not wait until the next run can start. */
 export function afterTimeLimit(input: DecisionInput, run: Run): Decision | undefined {
   const step = lookAtPods(input, run);
-  return step?.do === "lookAtPods" && step.isLate ? step : undefined;
+  return step?.do === "lookAtPods" && (step.isLate || step.isOutdated === true) ? step : undefined;
 }
 
 /**

@@ -92,8 +92,18 @@ export type Action =
   | { do: "stop"; run: Run; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
-  /** Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `moves`: another cluster may still start the run. */
-  | { do: "lookAtPods"; run: Run; job: JobView; isLate: boolean; moves?: boolean }
+  /**
+   * Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `isOutdated`: the template has changed, and the next
+   * time is due. `moves`: another cluster may still start the run.
+   */
+  | {
+      do: "lookAtPods";
+      run: Run;
+      job: JobView;
+      isLate: boolean;
+      isOutdated?: boolean;
+      moves?: boolean;
+    }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
   | { do: "takeName"; run: Run }
   /** Deletes a placeholder. Its finalizer keeps it while it is needed. */
@@ -151,7 +161,8 @@ export function abandon(run: Run, reason: Reason, message: string): Decision {
 /** Names a step on a Job. After it has failed or found nothing, it has a pause, and all other steps go on. */
 export function stepId(step: Action): string {
   const of = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
-  return `${step.do} ${of}${"isLate" in step && step.isLate ? " late" : ""}`;
+  const outdated = "isOutdated" in step && step.isOutdated ? " outdated" : "";
+  return `${step.do} ${of}${outdated}${"isLate" in step && step.isLate ? " late" : ""}`;
 }
 
 /**

@@ -53,6 +53,8 @@ export interface Snapshot extends OutsideFacts {
   schedule: ParseScheduleResult | undefined;
   /** Reads the schedule that a ledger has from before an edit. */
   scheduleOf?(text: string): Schedule | undefined;
+  /** What a new Job would have as its `templateHash`. */
+  templateHash?(): string | undefined;
   ledger: LedgerState;
   /** Of the Ledger object. */
   generation?: number | undefined;

@@ -26,6 +26,7 @@ import {
   SCHEDULED_TIME_ENV,
   SCHEDULED_TIMESTAMP_ANNOTATION,
   splitKey,
+  TEMPLATE_HASH_ANNOTATION,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
   TOKEN_ENV,
@@ -43,6 +44,7 @@ import type {
   ObjectMeta,
   PodTemplate,
 } from "../../api/types.ts";
+import { hash32 } from "../../base/hash.ts";
 import { present } from "../../base/present.ts";
 import { fixedMove, hasMovedPeriods } from "../ledger/moved-periods.ts";
 import { needsEachTime } from "../open-times/list.ts";
@@ -97,6 +99,12 @@ export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
   };
 }
 
+/**
+ * Jobs store this hash, so another formula would make an upgrade look like an edit of each template.
+ * @param json the jobTemplate as the API server sends it, which has a fixed order of keys
+ */
+export const templateHash = (json: string): string => hash32(json).toString(16);
+
 export type NewJob = Omit<Job, "metadata"> & { metadata: Partial<ObjectMeta> };
 
 /**
@@ -141,6 +149,7 @@ export function buildJob(
         // The Job itself also gets this policy from a podFailurePolicy, without the author's choice.
         ...(watchesPods &&
           spec["podReplacementPolicy"] !== "Failed" && { [CHECK_PODS_ANNOTATION]: "true" }),
+        [TEMPLATE_HASH_ANNOTATION]: templateHash(JSON.stringify(jobTemplate)),
         [ATTEMPT_ANNOTATION]: String(attempt),
         [LOCK_VALUE_ANNOTATION]: run.lockValue,
         ...(run.lock === undefined ? {} : { [LOCK_TERMS_ANNOTATION]: JSON.stringify(run.lock) }),

@@ -13,6 +13,7 @@ import {
   PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
   RUN_ID_ANNOTATION,
+  TEMPLATE_HASH_ANNOTATION,
   TICK_ANNOTATION,
   TOKEN_ANNOTATION,
 } from "../../api/names.ts";
@@ -56,6 +57,10 @@ export interface JobView {
   shortLived?: true;
   /** It should have a pod that is ready, and has none. */
   unready?: true;
+  /** Of the template that it was made from. Only while it is unready, and not of a Job of release 0.3.0 or older. */
+  templateHash?: string;
+  /** The number of its active pods, if it has provably had no others. Only while it is unready. */
+  firstPods?: number;
   /** The Job has not ended, and has `spec.suspend: true`. A queue such as Kueue, a person or the operator has set it. */
   suspended?: true;
   /** The Job was created suspended, and its spec was never changed. So it has had no pod. */
@@ -172,13 +177,14 @@ export function restartsInPlace({ spec }: Job): boolean {
   return restartPolicy === "OnFailure" || containers.some((one) => one.restartPolicy !== undefined);
 }
 
-function isPodless(job: Job): boolean {
+/** The number of its active pods. undefined: one is ready, or the Job may have had others. */
+function firstPodsOf(job: Job): number | undefined {
   const { status = {} } = job;
   const { ready = 0, succeeded = 0, failed = 0, active = 0, terminating = 0 } = status;
   const uncounted = Object.values(status.uncountedTerminatedPods ?? {}).flat().length;
-  if (ready + active + terminating + succeeded + failed + uncounted > 0) return false;
+  if (ready + terminating + succeeded + failed + uncounted > 0) return undefined;
   const has = (type: string): boolean => conditionOf({ status }, type) !== undefined;
-  return !has("Suspended") && !has("Complete") && countsEachPod(job);
+  return !has("Suspended") && !has("Complete") && countsEachPod(job) ? active : undefined;
 }
 
 /** What few Jobs have. */
@@ -187,16 +193,22 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
   const { ready = 0, succeeded = 0, failed = 0 } = status;
   const isSuspended = conditionOf({ status }, "Suspended")?.status === "True";
   const suspended = !isOver && spec?.["suspend"] === true;
+  const unready = !isOver && !suspended && !isSuspended && ready === 0;
+  const firstPods = firstPodsOf(job);
   const flag = (is: boolean | undefined): true | undefined => (is === true ? true : undefined);
   return present({
     deletedAt: time(metadata.deletionTimestamp),
     cascades: flag(metadata.finalizers?.some((name) => CASCADE_FINALIZERS.includes(name))),
     shortLived: flag((spec?.ttlSecondsAfterFinished ?? Infinity) < SHORT_TTL),
-    unready: flag(!isOver && !suspended && !isSuspended && ready === 0),
+    ...(unready && {
+      unready,
+      firstPods,
+      templateHash: short(metadata.annotations?.[TEMPLATE_HASH_ANNOTATION]),
+    }),
     suspended: flag(suspended),
     // Kubernetes removes status.startTime when it suspends a Job, and does not count the pods that it deletes then.
     neverResumed: flag(suspended && metadata.generation === 1),
-    podless: flag(isPodless(job)),
+    podless: flag(firstPods === 0),
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     checksPods: flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true"),

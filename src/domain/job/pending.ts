@@ -1,7 +1,7 @@
 /** Whether the pods of a run fail to start, and why. Pure. */
-import type { Event, Pod } from "../../api/types.ts";
+import type { ContainerStatus, Event, Pod } from "../../api/types.ts";
 import type { JobView } from "./job.ts";
-import { podTrouble } from "./pods.ts";
+import { containersOf, podTrouble } from "./pods.ts";
 
 export interface Pending {
   /** The pod that waits; undefined: the Job has none. */
@@ -12,6 +12,8 @@ export interface Pending {
   hasBegun: boolean;
   /** An event says that Kubernetes has refused a pod of the Job. */
   isRefused: boolean;
+  /** Kubernetes has tried to start each pod and has failed, and no container of any kind can have started. */
+  failsToStart: boolean;
 }
 
 export const isRefusedPod = ({ reason }: Event): boolean => reason === "FailedCreate";
@@ -28,22 +30,43 @@ export function pendingOf(
   const hasBegun = job.hasEndedPods === true || pods.some(hasStarted);
   if (waiting.length === 0 && hasBegun) return undefined;
   const cause = podTrouble({ pods: waiting, warnings }, job.name, now);
+  const isRefused = warnings.some(isRefusedPod);
+  const hasFailed = pods.length === 0 ? isRefused : pods.every(failsAtFirstContainer);
   return {
     pod: waiting[0]?.metadata.name,
     cause,
     hasBegun,
-    isRefused: warnings.some(isRefusedPod),
+    isRefused,
+    failsToStart: hasFailed && pods.length === job.firstPods,
   };
 }
 
 const phaseOf = ({ status }: Pod): string => status?.phase ?? "Pending";
 
 const hasStarted = (pod: Pod): boolean =>
-  phaseOf(pod) !== "Pending" ||
-  (pod.status?.containerStatuses ?? []).some(
-    ({ state, lastState }) =>
-      (state?.running ?? state?.terminated ?? lastState?.terminated) !== undefined,
+  phaseOf(pod) !== "Pending" || (pod.status?.containerStatuses ?? []).some(hasRun);
+
+const hasRun = ({ state, lastState }: ContainerStatus): boolean =>
+  (state?.running ?? state?.terminated ?? lastState?.terminated) !== undefined;
+
+/** The kubelet's reasons for a wrong image, and for a wrong setting such as a variable from a missing Secret. */
+const START_ERRORS: readonly string[] = [
+  "ErrImagePull",
+  "ImagePullBackOff",
+  "ErrImageNeverPull",
+  "InvalidImageName",
+  "CreateContainerConfigError",
+];
+
+/** An init container may do the work, such as a dump that the main container only uploads. */
+function failsAtFirstContainer(pod: Pod): boolean {
+  const containers = containersOf(pod.status ?? {});
+  return (
+    phaseOf(pod) === "Pending" &&
+    !containers.some(hasRun) &&
+    containers.some(({ state }) => START_ERRORS.includes(state?.waiting?.reason ?? ""))
   );
+}
 
 /** A sidecar is an init container, too, and runs for as long as the pod waits. */
 function initialises({ spec, status }: Pod): boolean {

@@ -1,11 +1,20 @@
 /** A run whose pods do not start. */
 import { describe, expect, it } from "vitest";
-import type { Event, Pod } from "../../../src/api/types.ts";
+import type { Event, LockedCronJob, Pod } from "../../../src/api/types.ts";
+import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import { lookAtPods } from "../../../src/controller/runs/pending.ts";
+import { templateHash } from "../../../src/domain/job/build.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
-import { aJobView, aLedger, aStartedRun, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import {
+  aJobView,
+  aLedger,
+  aLockedCronJob,
+  aStartedRun,
+  MINUTE,
+  NOON,
+} from "../../../tools/samples/objects.ts";
 
 const JOB = aJobView().name;
 const aPod = (status: Pod["status"], spec: Pod["spec"] = {}): Pod =>
@@ -30,12 +39,14 @@ interface Scene {
   live?: Partial<JobView>;
   pending?: string;
   ageMs?: number;
+  /** The cache says that the Job is outdated, and the API server has this object. */
+  owner?: LockedCronJob;
   /** In a fleet: the answer to the patch that ends a Job without a pod. */
   expire?: () => Promise<void>;
 }
 
 async function look(
-  { pods, events = [], job, live, pending, ageMs = MINUTE, expire }: Scene,
+  { pods, events = [], job, live, pending, ageMs = MINUTE, expire, owner }: Scene,
   isLate = false,
 ) {
   const written: Ledger[] = [];
@@ -44,6 +55,7 @@ async function look(
     clock: { now: () => NOON + ageMs },
     ledgers: ledgersInto(written),
     events: { event: (_, __, reason) => void told.push(reason) },
+    owners: { read: async () => owner && keptOfLockedCronJob(owner) },
     jobs: {
       podsOf: async () => pods,
       warningsAbout: async (_, name) => events.filter((one) => one.involvedObject.name === name),
@@ -59,6 +71,7 @@ async function look(
     ...step,
     do: "lookAtPods",
     ...(expire && { moves: true }),
+    isOutdated: owner !== undefined,
     reason: "PodsPending",
   });
   return { result, told, writes: written.length, run: written.at(-1)?.runs[0] ?? run };
@@ -174,4 +187,13 @@ it("a Job without a pod stays in this cluster while no event says that its pod i
   await look({ pods: [], expire });
   await look({ pods: [], events: [warning(JOB, "FailedDelete")], expire });
   expect(patches).toBe(0);
+});
+
+it("an old copy of the template ends no Job that has the present one", async () => {
+  const owner = aLockedCronJob();
+  const stopOf = async (hash: string) =>
+    (await look({ pods: [aPod(noImage)], job: { firstPods: 1, templateHash: hash }, owner })).run
+      .stop;
+  expect(await stopOf(templateHash(JSON.stringify(owner.spec.jobTemplate)))).toBeUndefined();
+  expect(await stopOf("old")).toMatchObject({ reason: "NeverStarted" });
 });

@@ -33,7 +33,14 @@ function built(
 describe("the Job of an attempt", () => {
   it("can be told from any other, and says all that a lost ledger has to know", () => {
     expect(viewOf({ ...built(), metadata: { ...aJob().metadata, ...built().metadata } })).toEqual(
-      aJobView({ token: 7, attempt: 3, unready: true, podless: true }),
+      aJobView({
+        token: 7,
+        attempt: 3,
+        unready: true,
+        podless: true,
+        firstPods: 0,
+        templateHash: "cb3b4537",
+      }),
     );
   });
 

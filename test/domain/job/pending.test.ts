@@ -1,6 +1,7 @@
 /** Whether the pods of a run fail to start. */
 import { describe, expect, it } from "vitest";
 import type { Pod } from "../../../src/api/types.ts";
+import { viewOf } from "../../../src/domain/job/job.ts";
 import { pendingOf } from "../../../src/domain/job/pending.ts";
 import { aJob, aJobView, NOON } from "../../../tools/samples/objects.ts";
 
@@ -56,6 +57,7 @@ describe("a run waits", () => {
       cause: undefined,
       hasBegun: false,
       isRefused: false,
+      failsToStart: false,
     });
   });
 
@@ -85,4 +87,59 @@ describe("a run waits", () => {
 it("a run that does not get on has the cause in the words of Kubernetes", () => {
   const state = { waiting: { reason: "ImagePullBackOff", message: "no such image" } };
   expect(pending(withContainer({ state }))?.cause).toContain("ImagePullBackOff");
+});
+
+describe("a new template", () => {
+  const waitsWith = (reason: string) => ({ state: { waiting: { reason } } });
+  const noImage = withContainer(waitsWith("ImagePullBackOff"));
+  const afterInit = (status: object): Pod =>
+    aPod(
+      { ...noImage.status, initContainerStatuses: [{ name: "proxy", ...status }] },
+      { initContainers },
+    );
+  const refusal = { metadata: {}, involvedObject: { name: job.name }, reason: "FailedCreate" };
+
+  function mayEnd(pods: Pod[], fields: object = {}): boolean | undefined {
+    const view = viewOf({ ...aJob(), status: { active: pods.length }, ...fields });
+    return pendingOf(view, pods, [refusal], NOON)?.failsToStart;
+  }
+
+  it.each<[string, Pod[]]>([
+    ["whose pod is refused", []],
+    ["whose image cannot be pulled", [noImage]],
+    ["that lacks a Secret", [withContainer(waitsWith("CreateContainerConfigError"))]],
+    [
+      "whose init container has a wrong image",
+      [aPod({ initContainerStatuses: [waitsWith("InvalidImageName")] })],
+    ],
+  ])("may end a run %s", (_, pods) => {
+    expect(mayEnd(pods)).toBe(true);
+  });
+
+  it.each<[string, Pod[], object]>([
+    ["that waits for a node", [waiting], {}],
+    ["that waits for a pull", [withContainer(waitsWith("ContainerCreating"))], {}],
+    ["of which one pod may still start", [noImage, waiting], {}],
+    ["whose init container has finished", [afterInit({ state: terminated })], {}],
+    ["whose init container ran before", [afterInit({ lastState: terminated })], {}],
+    ["whose sidecar runs", [afterInit({ state: running })], {}],
+    ["whose first pod is gone", [noImage], { status: { active: 1, failed: 1 } }],
+    ["whose pod is gone, and not counted yet", [], { status: { active: 1 } }],
+    [
+      "whose Job may have been suspended",
+      [noImage],
+      { metadata: aJob({ generation: 3 }).metadata },
+    ],
+    [
+      "whose Job does not count each pod",
+      [],
+      { spec: { podFailurePolicy: { rules: [{ action: "Ignore" }] } } },
+    ],
+  ])("ends no run %s", (_, pods, fields) => {
+    expect(mayEnd(pods, fields)).toBe(false);
+  });
+
+  it("ends no run that has no pod for an unknown reason", () => {
+    expect(pendingOf({ ...job, firstPods: 0 }, [], [], NOON)?.failsToStart).toBe(false);
+  });
 });

@@ -260,13 +260,17 @@ function mayBeUnseen({ seen, rules }: Model, run: Run, at: number): boolean {
 /** The reasons for which the operator may have stopped this run by then. */
 function causesToStop(m: Model, run: Run, at: number): string[] {
   const { policy, pendingSeconds = Infinity, atMostSeconds = Infinity } = m.rules;
+  const isNextDue = m.times.some(
+    (due) => due.run !== run && due.time <= at && decidedAt(due) > run.sentAt,
+  );
   const isAwaited =
-    m.times.some((due) => due.run !== run && due.time <= at && decidedAt(due) > run.sentAt) ||
+    isNextDue ||
     m.requests.some(
       ({ id, kind, at: asked }) => kind === "trigger" && id !== run.request && asked <= at,
     );
   const limit = run.createdAt + pendingSeconds * 1000 - NOTICE_MS;
   return [
+    ...(run.wasOutdated === true && isNextDue && run.runningAt > at ? ["NeverStarted"] : []),
     ...(policy === "Replace" && isAwaited ? ["Replaced"] : []),
     ...(m.stops.some((stop) => stop.job === run.job && stop.at <= at) ? ["StopRequested"] : []),
     ...(limit <= at && run.runningAt > limit ? ["NeverStarted"] : []),

@@ -242,6 +242,8 @@ export interface Run {
   programSucceededAt?: number;
   deletedAt: number;
   deletedByOperator?: boolean;
+  /** When its Job was deleted, its LockedCronJob had another image. */
+  wasOutdated?: boolean;
   /** The backup had its Job and no pod yet. So it got a new pod after the restore, which lived for so long. */
   revived?: Span;
 }

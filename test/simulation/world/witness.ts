@@ -12,6 +12,7 @@ import type { Ledger, Run as LedgerRun } from "../../../src/domain/ledger/ledger
 import { healthOf } from "../../../src/domain/status/condition-of.ts";
 import { isManual } from "../judge/model.ts";
 import { entryOfLine, type Run, type Seen, type Subject, type Wait } from "../judge/seen.ts";
+import { imageOf } from "../takeover/seen.ts";
 import type { Stage } from "./stage.ts";
 
 /** The variable that a trigger may set. */
@@ -84,6 +85,12 @@ export function startWitness(stage: Scene, seen: Seen) {
     }
   }
 
+  /** By the uid of the LockedCronJob. */
+  const templates = new Map<string, JobTemplate | undefined>();
+  api.on<LockedCronJob>("lockedcronjobs", ({ after }) => {
+    if (after !== undefined) templates.set(after.metadata.uid, after.spec.jobTemplate);
+  });
+
   api.on<Job>("jobs", ({ before, after }) => {
     if (before === undefined) return noteCreated(after!);
     const { name, uid } = before.metadata;
@@ -102,6 +109,8 @@ export function startWitness(stage: Scene, seen: Seen) {
     if (isDeleted && run.deletedAt === Infinity) {
       run.deletedAt = time.now;
       run.deletedByOperator = stage.sentAt !== undefined;
+      const template = templates.get(before.metadata.ownerReferences?.[0]?.uid ?? "");
+      run.wasOutdated = template !== undefined && imageOf(template.spec) !== imageOf(before.spec);
     }
   });
 
