@@ -170,6 +170,7 @@ function stageOf(name: string): Stage {
         (seen) => (typeof text === "string" ? seen.includes(text) : text.test(seen)),
       );
     },
+    kubectl: (words) => kubectl(`-n ${NAMESPACE} ${words}`),
     failPod: () => failPod(name),
     async losePod() {
       await kubectl(`-n ${NAMESPACE} delete pod --force ${(await podOf(name)).metadata.name}`);

@@ -27,6 +27,7 @@ export interface Stage {
   ask(name: string, value: string | object): Promise<void>;
   /** Waits until the JSON of its ledger, or that of another scene, has this text. */
   ledgerHas(text: string | RegExp, scene?: string): Promise<void>;
+  kubectl(words: string): Promise<string>;
   failPod(): Promise<void>;
   /** Deletes its pod by force, so that no node reports the end. */
   losePod(): Promise<void>;
@@ -389,6 +390,24 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.command("confirm", "--run=2024-01-01T00:00:00Z", "--note=by hand");
       await s.command("skip", "--next");
       await s.ledgerHas('"skips"');
+    },
+  },
+  // One Job from its CronJob is active, and another one may have done the work of a stopped time.
+  "by-hand": {
+    needs: "manualJob",
+    async play(s) {
+      await s.takeOver("@yearly");
+      await s.edit({ concurrencyPolicy: "Queue" });
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", "--from=2025-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.ledgerHas(STARTED);
+      await s.command("stop", "--wait");
+      await s.kubectl("create job by-hand-active --from=cronjob/by-hand");
+      await s.kubectl(
+        `patch cronjob by-hand -p ${JSON.stringify({ spec: { jobTemplate: { spec: SHORT } } })}`,
+      );
+      await s.kubectl("create job by-hand-done --from=cronjob/by-hand");
+      await s.ledgerHas('"manualJob"');
     },
   },
   // The line of several missed times has their interval, which came with the same release as openTimes.

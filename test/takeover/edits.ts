@@ -128,6 +128,20 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     expect(ours(site, "skip")).toEqual([]);
   },
 
+  async "the history has a Job of kubectl as unchanged, and stop ends it"(site) {
+    await taken(site, "hand", { ...LASTING, schedule: NEVER });
+    await site.kubectl("create job repair --from=cronjob/hand");
+    await until("it is active", async () => (await site.get("hand")).status?.activeCount === 1);
+    expect((await site.command("logs", "hand")).error).toContain("Job repair has no log yet");
+    expect((await site.command("stop", "hand", "--run", "repair", "--wait")).code).toBe(0);
+    const [line] = JSON.parse((await site.command("history", "hand", "-o", "json")).out);
+    expect([line.job, line.reason, line.requested]).toEqual([
+      "repair",
+      "StopRequested",
+      { tool: "kubectl-create" },
+    ]);
+  },
+
   async "with Replace, the Job by hand goes first"(site) {
     await behindJobByHand(site, "replace", { concurrencyPolicy: "Replace" });
     await until("a run starts", () => ours(site, "replace").length > 0);
