@@ -158,6 +158,7 @@ it("shows the open days of last month and retries them all in 3 taps", async () 
   expect(await page.locator(".period-list").innerText()).toMatch(hoursOf(9));
   await tap(button("Retry 3 open"));
   expect(await dialog().innerText()).toMatch(hoursOf(22));
+  expect(await dialog().innerText()).toContain("retried must read LOCKEDCRON_");
   await expectUsable();
   await tap(button("Retry", dialog()));
   await button("Close").tap();
@@ -283,8 +284,10 @@ itInAll("asks for a check before it retries a failed repetition, also without a 
   await visit("again");
   await tap(button("Earlier"), day(16, "1 in doubt"), button("Backfill", page.locator(".choice")));
   await dialog().getByText(hoursOf(16)).waitFor();
+  expect(await dialog().innerText()).toContain("again must read LOCKEDCRON_");
   await tap(button("Cancel"), button("Retry"));
   expect(await dialog().innerText()).toMatch(hoursOf(16));
+  expect(await dialog().innerText()).toContain("again must read LOCKEDCRON_");
   expect(await button("Retry", dialog()).isDisabled()).toBe(true);
   await tap(
     dialog().getByLabel("its work is not done"),
@@ -302,6 +305,7 @@ itInAll("retries the open days in a whole pipeline", async () => {
   await visit("first");
   await tap(button("Retry all 3"));
   await dialog().getByText("second: 3 times from").waitFor();
+  expect(await dialog().innerText()).toMatch(/first must read.*second must read/s);
   expect(
     await dialog()
       .getByText(/^Periods: \w+ 8 .* 10 .*; \w+ 21 .* 22 /)

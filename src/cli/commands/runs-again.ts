@@ -15,6 +15,7 @@ import { Refusal } from "../../domain/manual/change.ts";
 import { findRequest, type RunRequest } from "../../domain/requests/request.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/cluster.ts";
+import { lateStartWarner } from "../cluster/late-start.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor, tellWait } from "../cluster/request.ts";
 import { carryOut } from "../cluster/write.ts";
@@ -48,9 +49,14 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
   changeOf: (seen: Read) => Result,
   approve?: Approval,
 ): Promise<Result> {
+  const warnIfLate = lateStartWarner(named, io);
   async function planned(seen: Read): Promise<Result & { stages: Stage[]; plan: string }> {
     const change = changeOf(seen);
     const stages = needsPlan(call) ? await readPlan(named, seen as Read & Records, change) : [];
+    const { asked, repeats, tick } = change;
+    if (asked) await warnIfLate(seen.object, repeats?.first ?? tick ?? asked.from);
+    for (const { records, periods } of stages.slice(1))
+      await warnIfLate(records.object, periods[0]?.tick);
     return {
       ...change,
       stages,

@@ -39,6 +39,8 @@ export type WantedRuns = Omit<QueuedBackfill, "uid" | "schedule" | "token" | "up
 export interface RunsChange extends Change {
   /** Absent if it was asked for before. */
   asked?: QueuedBackfill;
+  /** Of a single retry. With `@every`, the range of the request begins before it. */
+  tick?: number;
   /** Only a new backfill has them. */
   repeats?: BackfillRepeats;
 }

@@ -30,7 +30,11 @@ export type Choice = Span & Pick<Backfill, "policy">;
  * A backfill has one range. So this requests the first open times in a row, and says what is left.
  * @throws Refusal when the choice has no time that may start
  */
-export function startRequested(records: Records, choice: Choice, now: number): Change {
+export function startRequested(
+  records: Records,
+  choice: Choice,
+  now: number,
+): Change & { first?: number } {
   const { object, ledger } = records;
   refuseStuck(object);
   const schedule = scheduleOf(object);
@@ -68,7 +72,7 @@ export function startRequested(records: Records, choice: Choice, now: number): C
       ? "Nothing is left to review, so the condition Restored and its alert end."
       : toDismiss(object),
   ].join("\n");
-  return { text, body: { annotations, isExact: true } };
+  return { text, first: next.first, body: { annotations, isExact: true } };
 }
 
 export const AWAITS_PERSON: readonly TimeState[] = ["Open", "Unknown", "ScheduleChanged"];

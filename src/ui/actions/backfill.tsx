@@ -8,6 +8,7 @@ import { repeatText } from "../../client/view/repeats.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check, TimeField, TimeHint } from "./fields.tsx";
+import { LateStart } from "./late-start.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -58,10 +59,11 @@ export function Backfill({ object, ...given }: Props) {
       last: range.from,
       count: 1,
     };
-    return { ...change, repeats, text: whichText(object, times, isAtOnce) };
+    return { ...change, repeats, tick: times.first, text: whichText(object, times, isAtOnce) };
   };
   const {
     text,
+    tick,
     repeats: shown,
     refusal,
   } = records && isComplete ? tryOut(() => changeOf(records)) : {};
@@ -94,6 +96,7 @@ export function Backfill({ object, ...given }: Props) {
           {periodText(object, [{ tick: shown.last, previous: shown.begin }])}
         </p>
       )}
+      <LateStart object={object} tick={tick} />
       <StillOpen objects={[object]} />
       <TimeField label={LABELS.from} text={from} change={setFrom} isRequired />
       <TimeField label={LABELS.to} text={to} change={setTo} isRequired />

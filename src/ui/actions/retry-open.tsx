@@ -16,6 +16,7 @@ import { readRecords } from "../pipeline/records.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchText, retryBatches, retryOfBatch, tooManyText } from "./batches.ts";
 import { Check } from "./fields.tsx";
+import { LateStart } from "./late-start.tsx";
 import { askButton, Question, QuestionOption } from "./question.tsx";
 import { Retry, useRunsOfTime } from "./retry.tsx";
 import { changing, newId } from "./steps.ts";
@@ -113,6 +114,7 @@ function RetryOpen({ object, ticks: chosen }: Props) {
         Each runs with its own period and the present Job template, unless it is done by then. An
         old run may have done a part of its work.
       </p>
+      <LateStart object={object} tick={ticks[0]} />
       {succeeded > 0 && (
         <p>
           <strong>{succeeded} of them had succeeded before a later run did not.</strong>

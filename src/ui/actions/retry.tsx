@@ -16,6 +16,7 @@ import { useKept } from "../periods/use-kept.ts";
 import type { Run } from "../runs/run.ts";
 import { runsIn, useRecords } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
+import { LateStart } from "./late-start.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { TimeList } from "./time-list.tsx";
@@ -85,6 +86,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
     >
       <TimeList object={object} ticks={[tick]} />
       <p>This run starts again for its whole period, with the present Job template.</p>
+      <LateStart object={object} tick={tick} />
       <p>
         If the old run started, it may have done a part of its work. Check that repeating it does no
         harm.

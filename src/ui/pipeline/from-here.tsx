@@ -4,6 +4,7 @@ import { briefOf } from "../../client/requests/retry-refusals.ts";
 import { nameOf } from "../../client/view/stage.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { batchText } from "../actions/batches.ts";
+import { LateStart } from "../actions/late-start.tsx";
 import { Question } from "../actions/question.tsx";
 import { newId } from "../actions/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -50,6 +51,7 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
                 )}
                 <div>{periodText(stage.records.object, stage.periods)}</div>
                 <div class="warning">{warningsOf(stage, now.peek()).join(" ")}</div>
+                <LateStart object={stage.records.object} tick={stage.periods[0]?.tick} />
               </li>
             ))}
           </ol>

@@ -15,7 +15,7 @@ import { Lines } from "./lines.tsx";
 import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
 import { useKeptLogs } from "./use-kept-logs.ts";
-import { useTemplate } from "./use-template.ts";
+import { useTemplate } from "../cluster/use-template.ts";
 import type { WatchedJob } from "./watch-job.ts";
 
 interface LogProps {

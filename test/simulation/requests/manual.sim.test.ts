@@ -25,7 +25,8 @@ it("the commands of docs/periods.md print what the page shows", () =>
     { billing: NIGHTLY },
     async (w) => {
       await failBut(w, "billing", 16);
-      for (const { text, output } of blocksOf("docs/periods.md")) {
+      const blocks = blocksOf("docs/periods.md").filter(({ language }) => language === "sh");
+      for (const { text, output } of blocks) {
         for (const line of text.trim().split("\n"))
           expect(await w.command(...argvOf(line))).toMatchObject({
             code: 0,

@@ -25,6 +25,7 @@ import {
   warnIfUnheard,
   workingReplicas,
 } from "../../cluster/presence.ts";
+import { lateStartWarner } from "../../cluster/late-start.ts";
 import { notATime, rangeProblems, TIME_DETAILS } from "../span-flags.ts";
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
@@ -92,17 +93,18 @@ ${TIME_DETAILS}`,
 const read = (named: Named): Promise<Records> =>
   recordsOf(named, "restored needs the history, to see which times were started");
 
-const change = (named: Named, io: Io, changeOf: (records: Records) => Change) =>
+const change = <T extends Change>(named: Named, io: Io, changeOf: (records: Records) => T) =>
   carryOut(named, io, () => read(named), changeOf);
 
 async function start(cluster: Cluster, { operands, values }: Call, io: Io): Promise<ExitCode> {
   const [now, policy] = [io.now(), (values.policy ?? "Forbid") as Choice["policy"]];
   const named = { ...cluster, name: operands[0] ?? "" };
-  const { object, body } = await change(named, io, (all) => {
+  const { object, body, first } = await change(named, io, (all) => {
     const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
     const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
     return startRequested(all, { ...span, policy }, now);
   });
+  await lateStartWarner(cluster, io)(object, first);
   await warnIfUnheard(cluster, body === undefined ? [] : [object], io);
   return 0;
 }

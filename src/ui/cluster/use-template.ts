@@ -1,7 +1,7 @@
 import { useEffect, useState } from "preact/hooks";
 import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { readTemplate } from "../../client/template.ts";
-import { useCluster } from "../cluster/cluster.ts";
+import { useCluster } from "./cluster.ts";
 
 /** undefined while the CronJob of a reference has not been read. */
 export function useTemplate(object: LockedCronJob): JobTemplate | undefined {
