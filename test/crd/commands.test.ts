@@ -356,7 +356,7 @@ describe("lockedcron", () => {
     const { code, out } = await command("status", "seconds", "-n", "team");
     expect(code).toBe(0);
     expect(out).toMatch(
-      /^Name: +team\/seconds\nState: .*\nSchedule: +\*\/2 \* \* \* \* \* \(UTC\)\n/,
+      /^Name: +team\/seconds\nState: .*\nNext run: .*\nSchedule: +\*\/2 \* \* \* \* \* \(UTC\)\n/,
     );
     expect(out).toMatch(
       /\nRuns:\n {2}NAME .*\n(.* Waiting .*\n)? {2}seconds-\d+ +Suspended +\d+s +spec.suspend of the Job is true\n/,

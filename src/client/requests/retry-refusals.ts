@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
+import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { isExternal, jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, type PastRun } from "../../domain/history/past-run.ts";
@@ -112,13 +113,11 @@ export function refuseInDoubt(
   const { object } = records;
   refuseRestored(records, open.first);
   const next = (row && missingText(object, row)) ?? "Check its results.";
+  const manualJob = row?.manualJob ?? manualRepairs(records.past).get(open.first)?.job;
   const doubt =
-    (row && manualWorkText(object, row)) ??
+    manualWorkText(object, { tick: open.first, manualJob }) ??
     `a run may have done the work of ${shownJobTime(object, open.first)}.`;
-  const choices = choicesAt(
-    { ...open, ...present({ manualJob: row?.manualJob }) },
-    row?.missing !== undefined,
-  );
+  const choices = choicesAt({ ...open, ...present({ manualJob }) }, row?.missing !== undefined);
   throw new Refusal(`${doubt} ${next}${actionsText(object, choices)}`);
 }
 

@@ -4,6 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
+import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
@@ -111,6 +112,9 @@ export function retryRequested(
   if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
+  // A run that is being stopped has no line yet, so its time is not in doubt yet.
+  if (isEnding && !isUnfinished && manualRepairs(records.past).has(tick))
+    refuseInDoubt(records, { first: tick }, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself, or beside a manual run that may be doing its work.
   const hasManual = runs.some(

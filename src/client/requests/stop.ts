@@ -3,6 +3,7 @@ import { STOP_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
+import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/manual/queued-request.ts";
 import { coverage } from "../../domain/periods/coverage.ts";
@@ -101,9 +102,12 @@ export function stopRequested(
       coverage({ owner: seen.object, past: seen.past ?? [] }, spanOf(run ?? { tick })).some(
         wasDone,
       );
+    const repair = manualRepairs(seen.past ?? []).get(tick ?? NaN);
     const then = hasSucceeded
       ? "Its time has succeeded before."
-      : `If its work is still to do: ${retry}`;
+      : repair
+        ? `Job ${repair.job}, a manual run, may have done its work.`
+        : `If its work is still to do: ${retry}`;
     text.push(`A stopped run is not repeated. ${then}`);
   }
   const stoppers = stopperAnnotations(seen, added, now);

@@ -107,7 +107,7 @@ export const missingText = (
 /** undefined unless a manual run may have done the work of the row. */
 export const manualWorkText = (
   object: LockedCronJob,
-  { tick, manualJob }: PeriodRow,
+  { tick, manualJob }: Pick<PeriodRow, "tick" | "manualJob">,
 ): string | undefined =>
   manualJob &&
   `Job ${manualJob} was a manual run, and may have done the work of ${shownJobTime(object, tick)}.`;

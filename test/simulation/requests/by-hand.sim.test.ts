@@ -26,7 +26,7 @@ function withFailure(spec: object, play: (w: World) => Promise<unknown>, seconds
       },
     } as never);
     w.create("bill", { jobTemplate: undefined, cronJobRef: { name: "bill" }, ...spec });
-    w.pods("bill", { fails: true, seconds });
+    w.pods("bill", { fails: true, seconds, stopsMs: 20_000 });
     await w.until("12:01:30");
     w.pods("bill", {});
     await play(w);
@@ -174,6 +174,23 @@ describe.each([
         expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
       },
       120,
+    ));
+
+  it("keeps retry from repeating a time whose own Job is still being stopped", () =>
+    withFailure(
+      {},
+      async (w) => {
+        const job = await start(w);
+        await w.wait();
+        expect(await w.ask("stop bill")).toContain(`Job ${job}, a manual run`);
+        await w.wait(5);
+        expect(w.get("bill").status!.activeCount).toBe(1);
+        expect(await w.run("retry bill")).toMatchObject({
+          code: 1,
+          error: expect.stringContaining(job),
+        });
+      },
+      600,
     ));
 
   it("leaves an automatic try alone, whose failure does not end the doubt", () =>
