@@ -111,12 +111,13 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
-  if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), ...all];
+  const giveUp = { purpose: "give it up", verb: "skip", tick };
+  if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), giveUp, ...all];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
-    ...(state === "Repeated" ? [] : [{ purpose: "give it up", verb: "skip", tick }]),
+    ...(state === "Repeated" ? [] : [giveUp]),
   ];
 }

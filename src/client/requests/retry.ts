@@ -112,10 +112,10 @@ export function retryRequested(
   if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
-  // A run that is being stopped has no line yet, so its time is not in doubt yet.
-  if (isEnding && !isUnfinished && manualRepairs(records.past).has(tick))
-    refuseInDoubt(records, { first: tick }, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
+  // The state of a time that is given up, or whose run is still being stopped, does not show this doubt.
+  if (!listed && !isUnfinished && manualRepairs(records.past).has(tick))
+    refuseInDoubt(records, { first: tick }, row);
   // With Allow, there may never be a moment without an active run. But one time never runs beside itself, or beside a manual run that may be doing its work.
   const hasManual = runs.some(
     (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,

@@ -49,10 +49,12 @@ export function periodRows(records: Records, span: Span, now: number): PeriodRow
   const pieces = coverageOf(records);
   const all = withGaps(records, knownRows(records, span, now), pieces, span);
   const end = bisect(all, ({ tick }) => tick > span.to);
-  const extra = Number(answersForSpan(records, all, end, span));
-  const chosen = withCoverage(records, all, pieces)
-    .slice(0, end + extra)
-    .filter(({ tick }) => span.from <= tick);
+  const extra = all.findIndex(
+    (row, index) => index >= end && answersForSpan(records, row, all, end, span),
+  );
+  const chosen = withCoverage(records, all, pieces).filter(
+    ({ tick }, index) => (index < end || index === extra) && span.from <= tick,
+  );
   if (chosen.length < MOST_ROWS) return chosen;
   throw new Refusal(
     `the span has more than ${MAX_LISTED_TIMES} scheduled times. Choose a shorter one with --from and --to`,
@@ -62,16 +64,17 @@ export function periodRows(records: Records, span: Span, now: number): PeriodRow
 /**
  * A daily job is suspended on 15 January, and edited on 2 February. The 18 dropped times have one line, in February, and January is
  * not done until their period is. The row of 1 February in a faultless job also reaches into January, but has no time of it.
+ * @param row one after the span. Rows of backfills may lie before it
  * @param next the place of the first row after the span
  */
 function answersForSpan(
   { object, ledger }: Records,
+  row: PeriodRow,
   rows: readonly PeriodRow[],
   next: number,
   span: Span,
 ): boolean {
-  const row = rows[next];
-  if (row?.previous === undefined || row.previous >= span.to) return false;
+  if (row.previous === undefined || row.previous >= span.to) return false;
   const { previous } = row;
   const hasRoomForTime =
     next === 0 ||
@@ -92,7 +95,9 @@ function answersForSpan(
     (hasUnnamedTimes && previous < ledger.anchor) ||
     isOriginEdited ||
     rows.slice(next).some((one) => isDropped(one) && one.tick <= startedAt);
-  return hasRoomForTime && mayLackTimes;
+  // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
+  const mayBeDenser = isDropped(row) && (row.line?.count ?? timesFrom(object.spec)) !== undefined;
+  return mayBeDenser || (hasRoomForTime && mayLackTimes);
 }
 
 /** @param wanted the name of a Job, or a scheduled time @throws Refusal */

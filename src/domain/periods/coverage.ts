@@ -32,6 +32,8 @@ export interface Piece extends TimeSpan {
   line?: PastRun | undefined;
   /** An active run or a waiting try has it. */
   isAtWork: boolean;
+  /** It is given up, and a manual run may have done it all the same. */
+  mayBeRepaired?: true;
 }
 
 /** It needs no run. */
@@ -88,6 +90,7 @@ function ofLines(records: PeriodRecords): Evidence[] {
       ...spanOf(line),
       apply(tally) {
         if (tally.is === "notDone") tally.is = "inDoubt";
+        if (tally.is === "givenUp") tally.mayBeRepaired = true;
       },
     }));
   return [...results, ...doubts];

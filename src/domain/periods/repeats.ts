@@ -45,7 +45,8 @@ export function countDone(
 ): Omit<RepeatCounts, "cutsOpen"> {
   const all = periods.map((period) => within(covered, spanOf(period)));
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
-  const isUnknown = ({ is }: Piece): boolean => is === "unknown" || is === "inDoubt";
+  const isUnknown = ({ is, mayBeRepaired }: Piece): boolean =>
+    is === "unknown" || is === "inDoubt" || mayBeRepaired === true;
   return {
     succeeded: succeeded.length,
     partly: succeeded.filter((pieces) => !pieces.every(wasDone)).length,

@@ -61,6 +61,8 @@ async function repair(scene: Scene, job: BookedJob, rows: Row[], round: number):
     if (decision?.startsWith("retry")) {
       await type(decision);
       await operator.rest();
+      // The retries of two rounds have not helped, as when the job before it lacks that time.
+      if (round > 1) await pasteAdvice(scene, `status ${job.name}`, new Set());
     } else if (decision !== undefined) await type(decision);
     else if (REPEATABLE.has(row.state)) failed.push(row);
   }

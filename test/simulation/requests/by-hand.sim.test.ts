@@ -193,6 +193,18 @@ describe.each([
       600,
     ));
 
+  it("still guards retry and backfill after the time is given up", () =>
+    withFailure({}, async (w) => {
+      const job = await start(w);
+      await w.wait();
+      await w.ask(`skip bill --run ${NIGHT}`);
+      expect(await w.run(`retry bill --run ${NIGHT}`)).toMatchObject({
+        code: 1,
+        error: expect.stringContaining(job),
+      });
+      expect(await w.ask(`backfill bill --from ${NIGHT} --to ${NIGHT}`)).toContain("not known");
+    }));
+
   it("leaves an automatic try alone, whose failure does not end the doubt", () =>
     withFailure({ retry: { limit: 1, delaySeconds: 120 } }, async (w) => {
       await start(w);
