@@ -82,7 +82,7 @@ export async function readSeen(
   client: KubeClient,
   { namespace, name }: { namespace: string; name: string },
 ): Promise<Seen> {
-  const object = await client.get(resources.lockedCronJobs, { namespace, name });
+  const object = withReference(await client.get(resources.lockedCronJobs, { namespace, name }));
   return { object, ledger: await readLedger(client, object) };
 }
 

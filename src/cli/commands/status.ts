@@ -45,6 +45,7 @@ import {
   type Cluster,
 } from "../cluster/cluster.ts";
 import { jobsOf } from "../cluster/jobs.ts";
+import { lateStartWarner } from "../cluster/late-start.ts";
 import { readSurroundings } from "../cluster/surroundings.ts";
 import { onClocks } from "./next/index.ts";
 import { readSlotRows, SLOTS_HEAD } from "../cluster/slots.ts";
@@ -152,6 +153,9 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
         evictionNote({ object: current, ledger }),
     );
   }
+  // `retry` warns too, but its run starts at once.
+  const oldest = current.status?.openTimes?.oldest;
+  if (oldest !== undefined) await lateStartWarner(cluster, io)(current, parseTime(oldest));
   return 0;
 }
 

@@ -127,6 +127,7 @@ export function retryRequested(
   const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
   const notes = [
     ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
+    ...(hasManual ? ["It does not start if the active manual run may have done its work."] : []),
     ...(waitingTries(records).some((one) => one.tick === tick)
       ? ["It takes the place of the next try of spec.retry."]
       : []),

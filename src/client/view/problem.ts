@@ -303,7 +303,9 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
   const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
   const listed = hasNoTime ? undefined : openAt(listOfStatus(object.status), tick);
-  const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : [again];
+  // A further trigger would close no open time, and those have their own advice.
+  const isDetour = hasNoTime && job !== undefined && Boolean(object.status?.openTimes?.count);
+  const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : isDetour ? [] : [again];
   // That problem has its own choices.
   const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, ...repairs];
   return { reason, text, job, tick, actions };

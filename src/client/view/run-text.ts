@@ -25,10 +25,10 @@ interface NamedRun {
 
 /** Begins a sentence. The Job of a retry looks like that of a backfill, so both are just the run of their time. */
 export function runName(object: LockedCronJob, run: NamedRun): string {
-  if (isExternal(run)) return `The manual Job ${run.job}`;
   const { tick, job = "", count = 1, manual = manualKindOf(object.metadata.name, job) } = run;
   if (tick === undefined) return manual === "trigger" ? "A requested run" : "A run";
   const time = shownJobTime(object, tick);
+  if (isExternal(run)) return `The manual Job ${job} of ${time}`;
   if (count > 1) return `${count} runs up to ${time}`;
   const which = run.try === undefined ? "" : ` (${tryText(object, run.try)})`;
   if (manual === "trigger") return `The run requested on ${time}${which}`;

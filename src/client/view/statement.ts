@@ -5,6 +5,7 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
 import { countOf, isRepeatable } from "../../domain/open-times/list.ts";
 import { listOfStatus } from "../../domain/open-times/status.ts";
@@ -158,7 +159,10 @@ export function openTimesText(object: LockedCronJob): string {
   const which = unknown === undefined ? `: ${spansText(object, ranges)}` : since;
   const doubts = countOf(listed.filter((range) => !isRepeatable(range)));
   const doubt = ` ${count === 1 ? "Its work" : `The work of ${doubts} of them`} may be done all the same.`;
-  return `${openText(count)}${which}.${doubts > 0 ? doubt : ""}`;
+  const repair = [...manualRepairs(recentRuns({ object })).values()].findLast(({ job }) =>
+    listed.some(({ manualJob }) => manualJob === job),
+  );
+  return `${openText(count)}${which}.${doubts > 0 ? doubt : ""}${repair ? ` ${endSentence(object, repair)}` : ""}`;
 }
 
 export function waitStatement({ object, now, named }: JobFacts, wait: WaitingStatus): Statement {

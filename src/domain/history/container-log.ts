@@ -79,7 +79,7 @@ function whyDeleted(run: Logless): string[] {
   const limit = `spec.${outcome === "Failed" ? "failed" : "successful"}JobsHistoryLimit`;
   const ttl = spec?.["ttlSecondsAfterFinished"] === undefined ? "" : " and ttlSecondsAfterFinished";
   return [
-    `Old Jobs are deleted with their pods. To keep more of them, raise ${limit}${ttl}.`,
+    `A deleted Job takes its pods with it. To keep more old Jobs, raise ${limit}${ttl}, in the object that has the Job template.`,
     ...(spec === undefined && reason === "BackoffLimitExceeded" ? [ON_FAILURE] : []),
   ];
 }

@@ -9,8 +9,13 @@ import type { PastRun } from "./past-run.ts";
 export function manualRepairs(past: readonly PastRun[]): Map<number, PastRun> {
   const repairs = new Map<number, PastRun>();
   for (const line of past) {
-    if (line.mayHaveDone !== undefined) repairs.set(line.mayHaveDone, line);
-    else if (line.outcome === "Succeeded") repairs.delete(line.tick);
+    const { tick, mayHaveDone, outcome } = line;
+    if (mayHaveDone === undefined) {
+      if (outcome === "Succeeded") repairs.delete(tick);
+    } else if (outcome === "Succeeded" || !repairs.has(mayHaveDone)) {
+      // A later run that was stopped must not hide a success.
+      repairs.set(mayHaveDone, line);
+    }
   }
   return repairs;
 }

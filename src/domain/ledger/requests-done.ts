@@ -17,8 +17,10 @@ import {
   type Stopper,
 } from "../manual/queued-request.ts";
 import { asManual, findRequest, isCancellable } from "../requests/request.ts";
+import { activeExternalJobs } from "./external-jobs.ts";
 import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "./ledger.ts";
 import {
+  aliasOf,
   backfillOf,
   fieldsOf,
   manualJobName,
@@ -221,6 +223,7 @@ function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: 
   const { name } = owner.metadata;
   const jobs = [
     ...ledger.runs.map(({ jobName }) => jobName),
+    ...activeExternalJobs(ledger).map((job) => aliasOf(name, job.uid)),
     ...(ledger.retries ?? []).map(({ id, tick }) =>
       manualJobName(name, { kind: "retry", id }, tick),
     ),

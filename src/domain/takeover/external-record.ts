@@ -100,7 +100,8 @@ export function withExternalEnd(
   const { owner, ledger } = facts;
   const { name, uid, tick, requested } = job;
   const { result, ...ending } = endOf(job, seen, now);
-  const mayHaveWorked = result.outcome === "Succeeded" || seen === undefined;
+  // No watch has the pods of a stopped one, and its program may finish within the grace period.
+  const mayHaveWorked = result.outcome !== "Failed";
   const past: PastRun = {
     ...result,
     tick,

@@ -93,7 +93,7 @@ export function RunActions({
   const { ledger } = useRecords(object);
   const offered = useOffered(object, run.tick);
   if (!mayChange(client, object.metadata.namespace)) return null;
-  const open = openRuns({ object, ledger }).find(({ job }) => job === run.job);
+  const open = openRuns({ object, ledger }).find(({ job }) => job === run.job && !run.isNameReused);
   if (open !== undefined && open.isEnding !== true) {
     const isRequested = jobsToStop(object).includes(stopNameOf(open));
     return isRequested ? null : askButton("Stop", <Stop object={object} job={open.job} />);

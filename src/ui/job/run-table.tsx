@@ -40,12 +40,7 @@ export function RunTable({ object, pods, runs }: OfJob & { runs: readonly Folded
         </thead>
         <tbody>
           {shown.map((folded) => (
-            <RunRow
-              key={folded.run.alias ?? idOf(folded.run)}
-              object={object}
-              pods={pods}
-              {...folded}
-            />
+            <RunRow key={idOf(folded.run)} object={object} pods={pods} {...folded} />
           ))}
         </tbody>
       </table>

@@ -100,7 +100,8 @@ export function stateText(
   if (isRequested) return "A retry or a backfill waits";
   if (standing === "passed") return whyPassedOn(row);
   if (missing !== undefined) return "Partly done by other runs";
-  if (state === "InDoubt" && row.manualJob) return `May be done by the manual Job ${row.manualJob}`;
+  if (state === "InDoubt" && row.manualJob)
+    return `May be done by the manual Job ${row.manualJob}. Its scheduled run did not succeed`;
   if (state === "Repeated" && successes > 1) return `Succeeded ${successes} times`;
   if (state === "InDoubt" && successes > 0) return "In doubt, after an earlier success";
   if (state === "Unknown" && successes > 0)

@@ -16,6 +16,8 @@ export interface Run extends Omit<PastRun, "outcome"> {
   message?: string;
   /** What has become of its scheduled time, in a job with a list of open times. */
   timeState?: OutcomeState;
+  /** A later Job has the name of its own, which a person has deleted. */
+  isNameReused?: true;
   /** What it waits for. */
   on?: WaitingStatus["on"];
   /** Its place in a run with several tries. */

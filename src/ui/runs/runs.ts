@@ -10,7 +10,7 @@ import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns, type History } from "../../domain/history/history.ts";
 import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
-import { kindOfRun, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
+import { isExternal, kindOfRun, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
 import { isResolution, runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
 import { triesOf } from "../../domain/history/tries.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
@@ -30,11 +30,20 @@ import { openBackfills } from "../../client/view/requests.ts";
 export type { Run, State } from "./run.ts";
 
 /** Names a run in an address: by its Job, or by its scheduled time if it has none. `lockedcron logs --run` takes the same. */
-export const idOf = ({ job, tick }: Pick<Run, "job" | "tick">): string => job ?? rfc3339(tick);
+export const idOf = ({
+  job,
+  tick,
+  isNameReused,
+}: Pick<Run, "job" | "tick" | "isNameReused">): string =>
+  job === undefined || isNameReused ? rfc3339(tick) : job;
 
 /** A request that never started has only the name of a Job. */
-export const jobWithLog = ({ job, state }: Pick<Run, "job" | "state">): string | undefined =>
-  state === "Missed" || state === "Skipped" ? undefined : job;
+export const jobWithLog = ({
+  job,
+  state,
+  isNameReused,
+}: Pick<Run, "job" | "state" | "isNameReused">): string | undefined =>
+  state === "Missed" || state === "Skipped" || isNameReused ? undefined : job;
 
 /** A run gets its Job later. Its old address still leads to it. */
 export const runIn = (runs: readonly Run[], id: string): Run | undefined =>
@@ -64,9 +73,19 @@ export function runsOf({ object, ledger, history, named }: Known, now: number): 
     ...nextTries(object, ledger),
   ];
   const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
-  const here = [...known.filter((run) => !isCancelledRepeat(run, known)), ...active];
+  const here = withReusedNames([
+    ...known.filter((run) => !isCancelledRepeat(run, known)),
+    ...active,
+  ]);
   const runs = [...here, ...newestElsewhere(object, here), ...requested, ...coming];
   return withTries(object, runs).toSorted((a, b) => a.tick - b.tick);
+}
+
+function withReusedNames(runs: readonly Run[]): Run[] {
+  const newest = new Map(runs.filter(isExternal).map((run) => [run.job, run]));
+  return runs.map((run) =>
+    isExternal(run) && newest.get(run.job) !== run ? { ...run, isNameReused: true } : run,
+  );
 }
 
 /** A time that a person has closed with others, or whose success is outdated, gets a further run that says so. */

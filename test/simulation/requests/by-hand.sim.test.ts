@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { CronJob } from "../../../src/api/cron-job.ts";
 import type { Job } from "../../../src/api/types.ts";
+import { EMPTY } from "../../../src/domain/history/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
 import { blockWith } from "../../../tools/docs/blocks.ts";
 import { jobOf } from "../takeover/cron-controller.ts";
 import { openOf, skipTo, statesOf } from "./open-times.ts";
@@ -120,6 +122,7 @@ describe.each([
       await w.wait();
       expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
       expect(openOf(w, "bill")).toEqual(["12:01 Failed"]);
+      expect((await w.run("status bill")).error).toContain("must read LOCKEDCRON_SCHEDULED_DATE");
     }));
 
   it("counts by its start, although it ends after the next time", () =>
@@ -286,12 +289,14 @@ describe("a Job from the CronJob", () => {
     "is shown and stopped, and the next Job of its name is not (controlled: %s)",
     (controller) =>
       withFailure({}, async (w) => {
-        w.pods("bill", { seconds: 600 });
+        w.pods("bill", { seconds: 600, stopsMs: 20_000 });
         create(w, "again", USUAL, controller);
         await w.wait(10);
         expect(w.get("bill").status!.activeCount).toBe(1);
         expect(await w.ask("status bill -o wide")).toMatch(/again +(Running|Active)/);
-        expect(await w.ask("stop bill --run again --wait")).not.toContain("lockedcron retry");
+        const said = await w.ask("stop bill --run again --wait");
+        expect(said).toContain("The next run starts at 2027-01-14T12:06");
+        expect(said).not.toContain("lockedcron retry");
         expect(exists(w)).toBe(false);
         expect(JSON.parse(await w.ask("history bill -o json"))[1]).toMatchObject({
           job: "again",
@@ -301,11 +306,38 @@ describe("a Job from the CronJob", () => {
         create(w, "again", USUAL, controller);
         await w.wait();
         expect(exists(w)).toBe(true);
-        expect(openOf(w, "bill")).toEqual(["12:01 Failed"]);
+        // Its program may have finished within the grace period.
+        expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
         await w.ask("stop bill --wait");
         expect(exists(w)).toBe(false);
       }),
   );
+
+  it("keeps its success in view when a later Job of its name fails", () =>
+    withFailure({}, async (w) => {
+      create(w);
+      await w.until("12:02:00");
+      w.api.delete("jobs", w.keyOf("again"));
+      w.pods("bill", { fails: true });
+      create(w);
+      await w.wait();
+      const said = (await w.ask("status bill -o short")).replaceAll(/\s+/g, " ");
+      expect(said).toContain("Job again of Thu 14 Jan, 12:01:30 succeeded");
+      expect(said).not.toContain("lockedcron trigger");
+      expect((await w.run("logs bill --run 12:01:30")).error).toContain(
+        "deleted and created again",
+      );
+      const known = {
+        object: w.get("bill"),
+        ledger: JSON.parse(w.ledgerText("bill")),
+        history: EMPTY,
+      };
+      const runs = runsOf(known, w.stage.time.now).filter(({ job }) => job === "again");
+      expect(runs.map((run) => [runIn(runs, idOf(run))?.state, jobWithLog(run)])).toEqual([
+        ["Succeeded", undefined],
+        ["Failed", "again"],
+      ]);
+    }));
 
   it("outlasts the job's time limit and the deletion of the reference", () =>
     withFailure({ lock: { atMostSeconds: 10 } }, async (w) => {

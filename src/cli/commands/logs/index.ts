@@ -240,6 +240,10 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
   const run = runs.findLast((one) => one.job === wanted || one.tick === tick);
   if (run !== undefined) return run;
   const missed = past.findLast((one) => one.tick === tick);
+  if (missed?.alias !== undefined)
+    throw new Error(
+      `the log of that run is gone, because Job ${missed.job} was deleted and created again`,
+    );
   const text =
     missed === undefined
       ? `--run: ${quote(wanted)} is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs. Write the name of a Job, or a day or a scheduled time`
