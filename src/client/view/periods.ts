@@ -78,6 +78,7 @@ function answersForSpan(
   const { previous } = row;
   const hasRoomForTime =
     next === 0 ||
+    row.line?.count !== undefined ||
     rows.slice(0, next).some((one) => one.tick - (one.previous ?? 0) <= span.to - previous);
   const isDropped = ({ line }: PeriodRow): boolean =>
     line !== undefined && !endsPeriod(line) && !passesPeriodOn(line);

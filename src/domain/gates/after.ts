@@ -89,11 +89,13 @@ function repairText(progress: Progress): string {
   if (line?.job !== undefined && mayHaveFinished(line))
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
   const { time, through } = progress;
-  const { listed, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
+  const { listed, manualJob, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
   if (line !== undefined && listed !== undefined) return listedText(progress, listed);
   const run = ["--run", rfc3339(time)];
   const retry = commandFor(owner.metadata, "retry", ...run);
   if (successes > 0 && through === undefined) return doubtText(owner, run, `${retry} --downstream`);
+  if (manualJob !== undefined)
+    return `. Job ${manualJob}, a manual run, may have done its work${doubtText(owner, run, retry)}`;
   const command = through === undefined ? retry : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
