@@ -116,18 +116,12 @@ export function retryRequested(
   // The state of a time that is given up, or whose run is still being stopped, does not show this doubt.
   if (!listed && !isUnfinished && manualRepairs(records.past).has(tick))
     refuseInDoubt(records, { first: tick }, row);
-  // With Allow, there may never be a moment without an active run. But one time never runs beside itself, or beside a manual run that may be doing its work.
-  const hasManual = runs.some(
-    (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,
-  );
-  const isBeside = object.spec.concurrencyPolicy === "Allow" && !isEnding && !hasManual;
+  const { policy, waits } = startOf(records, runs, tick, isEnding);
   const from = fromFor(object, tick);
-  const policy = isBeside ? "Allow" : "Forbid";
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
   const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
   const notes = [
-    ...(isBeside || openRuns(records).length === 0 ? [] : [AFTER_OTHERS]),
-    ...(hasManual ? ["It does not start if the active manual run may have done its work."] : []),
+    ...waits,
     ...(waitingTries(records).some((one) => one.tick === tick)
       ? ["It takes the place of the next try of spec.retry."]
       : []),
@@ -148,6 +142,26 @@ export function retryRequested(
   );
   if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
   return { ...change, id, job, tick, text, notes };
+}
+
+/**
+ * With Allow, there may never be a moment without an active run, so a retry starts beside them. But one time never runs beside
+ * itself, or beside a manual run that may be doing its work.
+ */
+function startOf(
+  records: Records,
+  runs: readonly Run[],
+  tick: number,
+  isEnding: boolean,
+): { policy: "Allow" | "Forbid"; waits: string[] } {
+  if (runs.some((one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick))
+    return {
+      policy: "Forbid",
+      waits: [AFTER_OTHERS, "It does not start if the active manual run may have done its work."],
+    };
+  if (records.object.spec.concurrencyPolicy === "Allow" && !isEnding)
+    return { policy: "Allow", waits: [] };
+  return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };
 }
 
 /** A run that is being stopped may still succeed, so it counts as newer than the request. */
