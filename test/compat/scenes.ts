@@ -396,16 +396,22 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "by-hand": {
     needs: "manualJob",
     async play(s) {
+      const editJob = (spec: object) =>
+        s.kubectl(
+          `patch cronjob by-hand -p ${JSON.stringify({ spec: { jobTemplate: { spec } } })}`,
+        );
+      const newYear = `${new Date().getUTCFullYear()}-01-01T00:00:00Z`;
       await s.takeOver("@yearly");
+      // No node ends a pod here, so the Job to stop gets none.
+      await editJob({ parallelism: 0 });
       await s.edit({ concurrencyPolicy: "Queue" });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", "--from=2025-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.command("backfill", `--from=${newYear}`, `--to=${newYear}`);
       await s.ledgerHas(STARTED);
-      await s.command("stop", "--wait");
+      await s.command("stop");
+      await s.ledgerHas('"runs":[]');
       await s.kubectl("create job by-hand-active --from=cronjob/by-hand");
-      await s.kubectl(
-        `patch cronjob by-hand -p ${JSON.stringify({ spec: { jobTemplate: { spec: SHORT } } })}`,
-      );
+      await editJob(SHORT);
       await s.kubectl("create job by-hand-done --from=cronjob/by-hand");
       await s.ledgerHas('"manualJob"');
     },

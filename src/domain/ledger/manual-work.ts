@@ -4,6 +4,7 @@ import { runsOfLines, type PastRun } from "../history/past-run.ts";
 import { between, lastOf } from "../open-times/list.ts";
 import { isDone, outcomeAt } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { hasTime } from "./backlog.ts";
 import type { Ledger } from "./ledger.ts";
 import { isScheduled, isUsual } from "./period.ts";
 
@@ -25,9 +26,13 @@ export function timeOfManualWork(
   const { owner, ledger, schedule } = facts;
   const past = runsOfLines(ledger.past?.lines);
   const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
+  // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
+  const isTime = schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
   // The present schedule lacks the times from before an edit.
   const recorded = [
-    ledger.lastTick,
+    isTime ? ledger.lastTick : 0,
+    ledger.lastLaunched ?? 0,
+    ledger.lastMissed ?? 0,
     ...(ledger.carried ?? []),
     ...past.filter((line) => isScheduled(owner, line)).map(({ tick }) => tick),
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),

@@ -45,12 +45,14 @@ export function decideExternal(
 function isNews({ metadata }: LockedCronJob, ledger: Ledger, job: JobView): boolean {
   const endedAt = job.finishedAt ?? job.deletedAt ?? Infinity;
   if (endedAt < parseTime(metadata.creationTimestamp)) return false;
-  const isInLostLedger =
-    ledger.externalJobs === undefined &&
-    ledger.decisions.some(
-      ({ replica, tick, outcome }) =>
-        replica === FROM_CRON_JOB && outcome !== undefined && tick >= job.createdAt,
-    );
+  // A rebuilt ledger has the decisions of the status, but not the entries of their Jobs.
+  const isInLostLedger = ledger.decisions.some(
+    ({ replica, tick, outcome }) =>
+      replica === FROM_CRON_JOB &&
+      outcome !== undefined &&
+      tick >= job.createdAt &&
+      (ledger.externalJobs ?? []).every((one) => one.tick !== tick),
+  );
   if (isInLostLedger && job.outcome !== undefined) return false;
   return job.outcome === "Complete" || endedAt + STALE_MS > lastResult(ledger);
 }
