@@ -27,7 +27,7 @@ import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import { withList } from "../../domain/open-times/list.ts";
 import { voidSkips, voidSkipText } from "../../domain/open-times/skips.ts";
 import {
-  firstPeriod,
+  firstOwnPeriod,
   withFirstPeriodPassedOn,
   withoutPeriodsUpTo,
 } from "../../domain/periods/first.ts";
@@ -102,9 +102,7 @@ export async function rebase(
     const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
     return commit(context, input, recorded, outcome);
   }
-  // A CronJob or another cluster may have run the first times.
-  const isAlone = owner.spec.cronJobRef === undefined && owner.spec.fleet === undefined;
-  const firstBegin = isAlone ? firstPeriod(ledger, old)?.previous : undefined;
+  const firstBegin = firstOwnPeriod(owner, ledger, old)?.previous;
   return (await writeMissed(context, input, next, { ...missed, firstBegin }, decided)) ?? done();
 }
 

@@ -1,4 +1,5 @@
 /** Where the first period of a job begins, if its first times get no run. No earlier line tells, and after an edit no schedule. Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { addPast, newIn, runsOfLines } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -9,7 +10,24 @@ import type { Schedule } from "../schedule/schedule.ts";
 
 /** undefined once the schedule has decided a time. */
 export function firstPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
-  if (ledger.lastTick > 0 || own === undefined) return undefined;
+  return ledger.lastTick > 0 ? undefined : nextPeriod(ledger, own);
+}
+
+/** The first period that is this job's to do, until it has had a run. A reference continues after the last time of its CronJob. */
+export function firstOwnPeriod(
+  { spec }: LockedCronJob,
+  ledger: Ledger,
+  own: Schedule | undefined,
+): RunPeriod | undefined {
+  // Another cluster may have run the first times.
+  if (spec.fleet !== undefined) return undefined;
+  if (spec.cronJobRef === undefined) return firstPeriod(ledger, own);
+  const hasRun = ledger.lastLaunched !== undefined || ledger.runs.some(({ manual }) => !manual);
+  return hasRun ? undefined : nextPeriod(ledger, own);
+}
+
+function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
+  if (own === undefined) return undefined;
   const { from, schedule } = backlogOf(ledger, own);
   const tick = schedule.next(from);
   return tick === null ? undefined : { tick, previous: own.previous(tick) ?? undefined };

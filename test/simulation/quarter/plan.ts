@@ -8,7 +8,6 @@ import {
   DAY,
   HOUR,
   HOURS,
-  timeAfter,
   timesIn,
   ZONES,
   type Cadence,
@@ -145,10 +144,6 @@ function stepsOf(
   );
 }
 
-/** A reference has had its first run by then. An edit before that run would pass no period on, because the CronJob may have done it. */
-export const afterFirstTime = ({ jobs, from }: Pipeline): number =>
-  timeAfter(jobs[0]!.timetable!, from) + HOUR / 12;
-
 export function quarterPlanOf(seed: number): QuarterPlan {
   const dice = diceOf(seed);
   const isDaily = dice.chance(0.6);
@@ -161,12 +156,7 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   steps.push(...stepsOf(dice, pipelines[0]!, 1, OF_PERIODS));
   const { repairByHand } = INCIDENTS;
   steps.push(stepsOf(dice, pipelines[0]!, 1, { repairByHand })[0]!);
-  for (const pipeline of pipelines) {
-    const first = pipeline.jobs[0]!;
-    const own = steps.filter((step) => step.pipeline === first.name);
-    if (dice.chance(0.4) && own.every(({ at }) => at > afterFirstTime(pipeline)))
-      first.isReference = true;
-  }
+  for (const { jobs } of pipelines) if (dice.chance(0.4)) jobs[0]!.isReference = true;
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

@@ -23,7 +23,7 @@ import { INCIDENTS } from "./incidents.ts";
 import { createJob, placeOf, refuseCronJobController, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
 import type { Scene } from "./people.ts";
-import { afterFirstTime, type Pipeline, type QuarterPlan, type QuarterStep } from "./plan.ts";
+import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
 import { createTerminal } from "./terminal.ts";
 import { DAY, HOUR, timeAfter } from "./timetable.ts";
 import {
@@ -158,9 +158,6 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
 
   const agenda = plan.pipelines.flatMap((pipeline) => [
     { at: pipeline.from, act: () => open(pipeline) },
-    ...(pipeline.jobs[0]!.isReference
-      ? [{ at: afterFirstTime(pipeline), act: () => operator.rest() }]
-      : []),
     ...plan.steps
       .filter((step) => step.pipeline === pipeline.jobs[0]!.name)
       .map((step) => ({ at: step.at, act: () => happen(pipeline, step) })),
