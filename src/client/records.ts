@@ -21,7 +21,15 @@ export async function readKept(
   stored: LockedCronJob,
   historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
 ): Promise<Kept & Seen> {
-  const object = await withPresentSchedule(client, stored);
+  return readRuns(client, await withPresentSchedule(client, stored), historyIn);
+}
+
+/** The same without a look at the CronJob of a reference, for callers that need no schedule. */
+export async function readRuns(
+  client: KubeClient,
+  object: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Kept & Seen> {
   const named = { client, ...object.metadata };
   // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
   const ledger = ownLedger(object, await find(named, resources.ledgers));

@@ -5,7 +5,7 @@ import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Job } from "../../api/types.ts";
 import { commandFor } from "../../client/reader.ts";
-import { readKept } from "../../client/records.ts";
+import { readRuns } from "../../client/records.ts";
 import { actionsFor, actionsText } from "../../client/view/actions.ts";
 import { lastTryOf, type End, type LastTry, type Observed } from "../../client/view/awaited.ts";
 import { isInFleet } from "../../client/view/fleet.ts";
@@ -93,7 +93,7 @@ async function observe({
   const labelSelector = `${NAME_LABEL}=${name}`;
   const listed = await undefinedIfForbidden(client.list(jobs, { namespace, labelSelector }));
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
-  const { ledger, runs } = (await undefinedIfForbidden(readKept(client, object, historyIn))) ?? {};
+  const { ledger, runs } = (await undefinedIfForbidden(readRuns(client, object, historyIn))) ?? {};
   const items = listed?.items.filter(isRun) ?? [];
   return { seen: { object, ledger, past: runsOfLines(runs), jobs: items.map(viewOf) }, items };
 }

@@ -1,6 +1,6 @@
 /** Keeps `status` from recommending `logs` for a run whose end has deleted its log. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { readKept } from "../../client/records.ts";
+import { readRuns } from "../../client/records.ts";
 import { readTemplate } from "../../client/template.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { whyDeletedAtEnd, whyNotKept } from "../../domain/history/container-log.ts";
@@ -19,7 +19,7 @@ export async function whyLogIsLost(
   if (podsOfJob(found, job).length > 0) return undefined;
   // The status must also work for people who may not read the History.
   const { logs = [], runs } =
-    (await readKept(client, object, historyIn).catch(() => undefined)) ?? {};
+    (await readRuns(client, object, historyIn).catch(() => undefined)) ?? {};
   const line = runsOfLines(runs).findLast((one) => one.job === job);
   if (line === undefined || logs.some((log) => log.job === job && log.container !== ""))
     return undefined;

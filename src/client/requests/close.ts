@@ -40,6 +40,8 @@ export interface Word extends SpanTexts {
 }
 
 export interface WordChange extends Change {
+  /** It has all the times that the word closes. */
+  closed?: RunPeriod;
   /** Whether the records after the operator's answer have the word. Absent if the write alone settles it. */
   isRecorded?: (after: Records) => boolean;
 }
@@ -112,6 +114,7 @@ export function closeRequested(
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
     text: TEXTS[action](`the time ${time}`) + period + early,
+    closed: row,
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
     isRecorded(after) {
       const outcome = outcomeIn(after, tick);
@@ -173,6 +176,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       : "";
   return {
     text: TEXTS[action](times) + doubt + rest,
+    closed: { tick: seen.to, previous: seen.from - 1 },
     body: resolutionBody(records, word, { action, ...seen }, now),
     isRecorded: ({ ledger }) =>
       closableIn(ledger, seen.from, seen.to).length === 0 &&

@@ -8,6 +8,7 @@ import { Refusal } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
+import { notesOnConfirm } from "../view/manual-runs.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { outcomeIn, toListPeriods } from "../view/periods.ts";
 import { lacksQueue, openBackfills } from "../view/requests.ts";
@@ -24,6 +25,12 @@ const MOST_CONFIRMED = 250;
  * @throws Refusal when the run has succeeded, or is being repeated
  */
 export function confirmRequested(records: Records, word: Word, now: number): WordChange {
+  const change = confirmation(records, word, now);
+  const notes = change.closed ? notesOnConfirm(records, [change.closed]) : [];
+  return { ...change, text: [change.text, ...notes].join("\n") };
+}
+
+function confirmation(records: Records, word: Word, now: number): WordChange {
   const { object, past, ledger } = records;
   const { run: wanted, from, note } = word;
   if (from !== undefined) return closeRequested(records, "Confirm", word, now);
@@ -67,7 +74,11 @@ export function confirmRequested(records: Records, word: Word, now: number): Wor
       body: { annotations, isExact: true },
     };
   const signed = resolutionBody(records, word, { action: "Confirm", ...oneTime(ledger, run) }, now);
-  return { text, body: { annotations: { ...annotations, ...signed.annotations }, isExact: true } };
+  return {
+    text,
+    closed: run,
+    body: { annotations: { ...annotations, ...signed.annotations }, isExact: true },
+  };
 }
 
 /** The Job that does the work of this run again, or is requested to. */

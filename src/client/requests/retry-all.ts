@@ -20,6 +20,7 @@ import type { TypedSpan } from "../time/read.ts";
 import { movedInNote } from "../time/run.ts";
 import { actionsText } from "../view/actions.ts";
 import { waitsForTurn } from "../view/fleet.ts";
+import { notesOnRetry } from "../view/manual-runs.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { choicesAt, rangesText, requireList, unknownTimesText } from "../view/open-times.ts";
 import { findPeriodRow, periodRowAt, timeNamed } from "../view/periods.ts";
@@ -87,6 +88,7 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
   const text = [
     `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
     ...repeatWarning(records, periods),
+    ...notesOnRetry(records, periods),
     earlier !== "" &&
       `A time starts only if ${earlier} has succeeded for it. Otherwise retry it there, with --downstream.`,
     ...notes,

@@ -121,6 +121,11 @@ export function refuseInDoubt(
   throw new Refusal(`${doubt} ${next}${actionsText(object, choices)}`);
 }
 
+/** The state of a time that is given up, or whose run is still being stopped, does not show the doubt from a manual run. */
+export function refuseRepaired(records: Records, tick: number, row: PeriodRow | undefined): void {
+  if (manualRepairs(records.past).has(tick)) refuseInDoubt(records, { first: tick }, row);
+}
+
 /** A retry does no instant twice, also if the run that has done it had another scheduled time. */
 export function refuseCovered(records: Records, row: PeriodRow, isChecked: boolean): void {
   const { object } = records;

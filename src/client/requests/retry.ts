@@ -4,7 +4,6 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { manualJobName } from "../../domain/manual/manual.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
@@ -18,6 +17,7 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
+import { notesOnRetry } from "../view/manual-runs.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { findPeriodRow, outcomeIn } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
@@ -42,6 +42,7 @@ import {
   refuseDone,
   refuseDoubt,
   refuseInDoubt,
+  refuseRepaired,
   refuseRestored,
   refuseTriggered,
   refuseUnlisted,
@@ -113,15 +114,14 @@ export function retryRequested(
   if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
-  // The state of a time that is given up, or whose run is still being stopped, does not show this doubt.
-  if (!listed && !isUnfinished && manualRepairs(records.past).has(tick))
-    refuseInDoubt(records, { first: tick }, row);
+  if (!listed && !isUnfinished) refuseRepaired(records, tick, row);
   const { policy, waits } = startOf(records, runs, tick, isEnding);
   const from = fromFor(object, tick);
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
   const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
   const notes = [
     ...waits,
+    ...notesOnRetry(records, [{ tick }]),
     ...(waitingTries(records).some((one) => one.tick === tick)
       ? ["It takes the place of the next try of spec.retry."]
       : []),
@@ -155,10 +155,7 @@ function startOf(
   isEnding: boolean,
 ): { policy: "Allow" | "Forbid"; waits: string[] } {
   if (runs.some((one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick))
-    return {
-      policy: "Forbid",
-      waits: [AFTER_OTHERS, "It does not start if the active manual run may have done its work."],
-    };
+    return { policy: "Forbid", waits: [AFTER_OTHERS] };
   if (records.object.spec.concurrencyPolicy === "Allow" && !isEnding)
     return { policy: "Allow", waits: [] };
   return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };

@@ -135,21 +135,26 @@ export function beforeRepeat(object: LockedCronJob, cause: Cause): Action[] {
   return jobs.length === 1 ? actionsFor(object, { ...cause, on: jobs[0] }) : jobs.flatMap(toSee);
 }
 
+const RETRY_UNFINISHED: Action = {
+  purpose: "retry it, if its work is not done",
+  verb: "retry",
+  words: ["--unfinished"],
+};
+
 /** For a run that may have done its work. Each command names the Job, so it acts once if two people paste it. */
 export function choicesFor(job: string, isTriggered: boolean): Action[] {
-  const purpose = "retry it, if its work is not done";
   return [
     { purpose: "confirm it, if its work is done", verb: "confirm", job },
     isTriggered
-      ? { purpose, verb: "trigger", words: ["--id", job] }
-      : { purpose, verb: "retry", job, words: ["--unfinished"] },
+      ? { ...RETRY_UNFINISHED, verb: "trigger", words: ["--id", job] }
+      : { ...RETRY_UNFINISHED, job },
   ];
 }
 
 /** For a time whose work a manual run may have done. */
 export const choicesAfterManual = (tick: number, manualJob: string): Action[] => [
   { purpose: `confirm it, if Job ${manualJob} has done its work`, verb: "confirm", tick },
-  { purpose: "retry it, if its work is not done", verb: "retry", tick, words: ["--unfinished"] },
+  { ...RETRY_UNFINISHED, tick },
 ];
 
 /**

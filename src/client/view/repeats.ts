@@ -51,6 +51,16 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
       brief: `A run of ${some(active)} is active now, and may be repeated.`,
       full: `A run of ${some(active)} is active now, and may be repeated even if it succeeds.`,
     },
+    ...repeats.manualJobs.map((job) => ({
+      note: `work of manual Job ${job} may be repeated`,
+      brief: `The work of Job ${job}, a manual run, may be repeated.`,
+      full: `Job ${job}, a manual run, has no result yet, and its work may be repeated even if it succeeds.`,
+    })),
+    repeats.overlapEachOther > 0 && {
+      note: "periods overlap, so hours may be repeated",
+      brief: "Its periods overlap, so hours may be repeated.",
+      full: "These periods are from different schedules and overlap, so hours may be repeated.",
+    },
     ofNextRun > 0 && {
       note: `${ofNextRun} may be repeated by a scheduled run`,
       brief: `A scheduled run may repeat ${some(ofNextRun)}.`,

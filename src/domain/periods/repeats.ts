@@ -6,6 +6,7 @@ import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import { mayBeSkipped } from "../open-times/skips.ts";
 import { coverage, mayBeDone, type Piece } from "./coverage.ts";
 import type { PeriodRecords } from "./lines.ts";
+import { openManualRuns } from "./manual-runs.ts";
 import { ALL_TIME, merged, overlaps, spanOf, within } from "./span.ts";
 
 /** The pieces of each period that is asked for. The records are read once. */
@@ -28,21 +29,30 @@ export interface RepeatCounts {
   active: number;
   /** Open times of which the new runs do only a part, so that no retry can repair them any more. */
   cutsOpen: number;
+  /** They begin before the period before them ends, as when a follower repeats the times of two schedules of its origin. */
+  overlapEachOther: number;
+  /** The Jobs of the manual runs that may still do work of these periods. */
+  manualJobs: string[];
 }
 
+/** @param periods oldest first */
 export const countRepeats = (
   records: PeriodRecords,
   periods: readonly RunPeriod[],
 ): RepeatCounts => ({
   ...countDone(coverage(withoutHarmlessTries(records, periods), ALL_TIME), periods),
   cutsOpen: countCut(records, periods),
+  overlapEachOther: periods.filter(
+    ({ previous = Infinity }, index) => previous < (periods[index - 1]?.tick ?? -Infinity),
+  ).length,
+  manualJobs: openManualRuns(records, periods.map(spanOf)).map(({ job }) => job),
 });
 
 /** @param covered the coverage of all time */
 export function countDone(
   covered: readonly Piece[],
   periods: readonly RunPeriod[],
-): Omit<RepeatCounts, "cutsOpen"> {
+): Pick<RepeatCounts, "succeeded" | "partly" | "unknown" | "active"> {
   const all = periods.map((period) => within(covered, spanOf(period)));
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
   const isUnknown = ({ is, mayBeRepaired }: Piece): boolean =>

@@ -3,6 +3,7 @@ import type { VNode } from "preact";
 import type { LockedCronJob } from "../../api/types.ts";
 import { confirmRequested } from "../../client/requests/confirm.ts";
 import { skipRequested, unskipRequested } from "../../client/requests/skip.ts";
+import { manualRunsOf, mayRepeatText } from "../../client/view/manual-runs.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
@@ -67,7 +68,8 @@ export const resolveButton = (
 export function Resolve({ object, kind, ticks, job }: Props) {
   const { client, now } = useCluster();
   const { ledger } = useRecords(object);
-  const { past = [] } = useKept(object) ?? {};
+  const kept = useKept(object);
+  const { past = [] } = kept ?? {};
   const ofJob = job && linesOfTimes(object, past).find((line) => line.job === job);
   const [note, setNote] = useNote(`${kind} ${objectKey(object)}`);
   const { verb, done, effect, request } = KINDS[kind];
@@ -106,6 +108,13 @@ export function Resolve({ object, kind, ticks, job }: Props) {
       )}
       {ofJob && <TimeList object={object} ticks={[ofJob.tick]} />}
       <p>{effect}</p>
+      {kind === "Confirm" &&
+        kept &&
+        manualRunsOf(kept, ofJob ? [ofJob] : ticks.map((tick) => ({ tick }))).map((run) => (
+          <p key={run.job}>
+            <strong>{mayRepeatText(kept, run)}</strong>
+          </p>
+        ))}
       {kind === "Skip" && object.spec.cronJobRef?.fallback && (
         <p>If the operator is down then, cronJobRef.fallback starts the run anyway.</p>
       )}

@@ -13,7 +13,7 @@ import {
 } from "./books/books.ts";
 import { adviceIn } from "./books/advice.ts";
 import { entriesOf, isBooked, piecesOf, type Span } from "./books/entries.ts";
-import { workOfDate } from "./books/manual-runs.ts";
+import { isRepair, workOfDate } from "./books/manual-runs.ts";
 import { sorted } from "./books/times.ts";
 import { editJob } from "./manifests.ts";
 import type { Operator } from "./operator.ts";
@@ -119,6 +119,9 @@ export async function followAdvice(scene: Scene, advisedBy: Command, most = 3): 
   const advice = adviceIn(advisedBy);
   if (advice.length === 0 || most === 0) return;
   const line = scene.pick(...advice);
+  // A confirmation books work by hand. Beside an active repair, that would be a double of two people, which no product can prevent.
+  const isBeingRepaired = scene.books.runs.some((run) => isRepair(run) && run.endedAt === Infinity);
+  if (line.startsWith("confirm ") && isBeingRepaired) return;
   let command = await scene.type(line, { advisedBy });
   if (line.includes(" --dry-run"))
     command = await scene.type(line.replace(" --dry-run", ""), { advisedBy });

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import type { CronJob } from "../../../src/api/cron-job.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { EMPTY } from "../../../src/domain/history/history.ts";
+import { runsOfLines } from "../../../src/domain/history/past-run.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
 import { blockWith } from "../../../tools/docs/blocks.ts";
@@ -125,6 +126,18 @@ describe.each([
       expect((await w.run("status bill")).error).toContain("must read LOCKEDCRON_SCHEDULED_DATE");
     }));
 
+  it("puts the time in doubt also after a deploy has created the CronJob again", () =>
+    withFailure({}, async (w) => {
+      const { spec } = w.api.get("cronjobs", w.keyOf("bill")) as CronJob;
+      w.api.delete("cronjobs", w.keyOf("bill"));
+      await w.wait(5);
+      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec } as never);
+      await w.wait(40);
+      await start(w);
+      await w.wait();
+      expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+    }));
+
   it("counts by its start, although it ends after the next time", () =>
     withFailure({}, async (w) => {
       w.pods("bill", { seconds: 300 });
@@ -153,6 +166,24 @@ describe.each([
       await w.ask(`retry bill --run ${NIGHT}`);
       await w.wait(90);
       expect(runsOfNight(w)).toBe(1);
+    }),
+  );
+
+  it.each([
+    `confirm bill --run ${NIGHT}`,
+    `confirm bill --from ${NIGHT} --to ${NIGHT}`,
+    `backfill bill --from ${NIGHT} --to ${NIGHT}`,
+    `retry bill --run ${NIGHT}`,
+    "retry bill --all",
+  ])("is named by %s while it is active", (line) =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { seconds: 40 });
+      const job = await start(w);
+      await w.wait(10);
+      expect(
+        await w.ask("backfill bill --from 2027-01-13 --to 2027-01-13 --dry-run"),
+      ).not.toContain(job);
+      expect(await w.ask(line)).toContain(`Job ${job}, a manual run`);
     }),
   );
 
@@ -241,6 +272,19 @@ it("trigger says that a try waits, and how to stop that", () =>
     await w.until("12:04:00");
     expect(runsOfNight(w)).toBe(1);
     expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+  }));
+
+it("retry says that the try of a trigger waits, and how to stop that", () =>
+  withFailure({}, async (w) => {
+    w.edit("bill", { retry: { limit: 1, delaySeconds: 120 } });
+    w.pods("bill", { fails: true });
+    await trigger(w);
+    await w.wait(10);
+    w.pods("bill", {});
+    await w.ask(/lockedcron (stop .*)/.exec(await w.ask(`retry bill --run ${NIGHT}`))![1]!);
+    await w.until("12:05:00");
+    expect((await w.outcomes("bill")).filter((one) => one === "Succeeded")).toHaveLength(1);
+    expect(await statesOf(w, "bill")).toEqual(["Done"]);
   }));
 
 it("a trigger with a changed variable leaves the advice to retry", () =>
@@ -365,6 +409,18 @@ describe("a Job from the CronJob", () => {
         ({ job }: { job: string }) => job,
       );
       expect(jobs.slice(1).toSorted()).toEqual(["a", "b", "c", "d", "e"]);
+    }));
+
+  it("is not recorded again if the next one follows the loss of the ledger within a minute", () =>
+    withFailure({}, async (w) => {
+      create(w, "a");
+      await w.wait(10);
+      await w.withoutOperator(() => w.api.delete("ledgers", w.keyOf("bill")));
+      await w.wait(20);
+      create(w, "b");
+      await w.wait();
+      const lines = JSON.parse(w.ledgerText("bill")).past.lines;
+      expect(runsOfLines(lines).map(({ job }) => job)).toEqual(["b"]);
     }));
 
   it("keeps its result if it is deleted as it ends", () =>

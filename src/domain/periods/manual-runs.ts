@@ -1,0 +1,41 @@
+/** The manual runs that have no result yet, and may be doing the work of a scheduled time. Pure. */
+import { activeExternalJobs } from "../ledger/external-jobs.ts";
+import { timeOfManualWork } from "../ledger/manual-work.ts";
+import { isOfTrigger, requestOf } from "../ledger/retries.ts";
+import { manualJobName } from "../manual/manual.ts";
+import type { PeriodRecords } from "./lines.ts";
+import { overlaps, spanOf, type TimeSpan } from "./span.ts";
+
+export interface OpenManualRun {
+  job: string;
+  /** The scheduled time whose work it may do, ms. */
+  time: number;
+  /** It is the next automatic try of a trigger, and has not started. */
+  isWaiting: boolean;
+}
+
+/** Those whose work shares hours with one of these spans. */
+export function openManualRuns(
+  { owner, ledger, past, schedule }: PeriodRecords,
+  spans: readonly TimeSpan[],
+): OpenManualRun[] {
+  if (ledger === undefined) return [];
+  const external = activeExternalJobs(ledger).map((one) => ({ ...one, isWaiting: false }));
+  const triggers = ledger.runs
+    .filter(({ ended, manual }) => !ended && isOfTrigger(manual))
+    .map(({ jobName: name, tick, manual }) => ({ ...manual, name, tick, isWaiting: false }));
+  const tries = (ledger.retries ?? [])
+    .filter((retry) => isOfTrigger(requestOf(retry)))
+    .map((retry) => ({
+      name: manualJobName(owner.metadata.name, requestOf(retry), retry.tick),
+      tick: retry.tick,
+      isWaiting: true,
+    }));
+  return [...external, ...triggers, ...tries].flatMap((run) => {
+    const time = timeOfManualWork({ owner, ledger, schedule }, run);
+    if (time === undefined) return [];
+    const work = spanOf(past.findLast(({ tick }) => tick === time) ?? { tick: time });
+    const isMeant = spans.some((span) => overlaps(span, work));
+    return isMeant ? { job: run.name, time, isWaiting: run.isWaiting } : [];
+  });
+}
