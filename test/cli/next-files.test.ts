@@ -103,13 +103,13 @@ test.each([
 });
 
 test("too many jobs or runs are refused with their limit", async () => {
-  expect((await next("kind: LockedCronJob\n---\n".repeat(50_001))).error).toContain(
-    "the limit is 50000",
+  expect((await next("kind: LockedCronJob\n---\n".repeat(500_001))).error).toContain(
+    "the limit is 500000",
   );
-  const jobs = Array.from({ length: 51 }, (_, i) => job(`j${i}`, 'schedule: "@daily"'));
+  const jobs = Array.from({ length: 1_101 }, (_, i) => job(`j${i}`, 'schedule: "@daily"'));
   expect(await next(together(...jobs), "--count=10000")).toEqual({
     code: 1,
     out: "",
-    error: expect.stringContaining("limit of 500000. Write --count 9803"),
+    error: expect.stringContaining("limit of 11000000. Write --count 9990"),
   });
 });

@@ -9,7 +9,6 @@ import {
 } from "../../../domain/schedule/index.ts";
 import { quote, type Call } from "../../framework/command.ts";
 import { dateColumns, requireOneGroup, rowsWhere, textColumns } from "./columns.ts";
-import { MAX_ROWS } from "./limits.ts";
 import { dayOf, findDate, rangeEnd, weekdayOf } from "./spellings.ts";
 import {
   cellOf,
@@ -98,10 +97,6 @@ function layoutOf(all: Row[], lists: Call["lists"], notes: string[]): Layout {
   const [rows, decided] = rowsWhere(all, lists.where ?? [], notes);
   if (rows.length === 0 && all.length > 0)
     throw new Error("no row matches each --where. Remove one");
-  if (rows.length > MAX_ROWS)
-    throw new Error(
-      `it has ${rows.length} rows, and the limit is ${MAX_ROWS}. Export fewer years, or choose rows with --where`,
-    );
   if (!decided.has(SECTION)) requireOneGroup(rows, SECTION, "", "");
   const dates = dateColumns(rows);
   const chosen = chosenColumns(rows, dates, lists.column ?? []);

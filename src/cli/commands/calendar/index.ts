@@ -4,7 +4,7 @@ import { quote, type CommandSpec } from "../../framework/command.ts";
 import { ofOperator } from "../../framework/flags.ts";
 import { OF_OBJECT_NAME } from "../lint/advice.ts";
 import { OBJECT_NAME } from "../lint/forms.ts";
-import { MAX_JSON_DEPTH, MAX_ROWS } from "./limits.ts";
+import { MAX_JSON_DEPTH } from "./limits.ts";
 
 export const calendar: CommandSpec = {
   example: "lockedcron calendar holidays.csv --name holidays",
@@ -14,7 +14,7 @@ If the file has several meanings, it prints no ConfigMap, and names the flag tha
 
 Columns are separated by commas, semicolons, tabs or |, and there may be one for each year. Two-digit years are 1969 to 2068, and 01-Feb-27 has the day first. Save Excel, PDF and HTML tables as CSV first. An iCalendar file becomes a list of dates up to ten years ahead, or is stored whole if it has timed events.
 
-The file may have 4 MiB, ${MAX_ROWS} rows after --where, and ${MAX_JSON_DEPTH} levels of JSON.`,
+The file may have 4 MiB and ${MAX_JSON_DEPTH} levels of JSON.`,
   operand: { value: "FILE", suggest: "file" },
   // oxfmt-ignore
   flags: [

@@ -7,7 +7,7 @@ import { findingText, type PlacedFinding } from "../lint/finding.ts";
 import { resultOf } from "../lint/given-calendars.ts";
 import { judgeFiles } from "../lint/judge.ts";
 import { MAX_JOBS, MAX_RUNS } from "./limits.ts";
-import { nameOf, outputOf } from "./output.ts";
+import { nameOf, printPreviews } from "./output.ts";
 import { previewOf, type Preview, type PreviewOptions } from "./preview.ts";
 import { DEFAULT_COUNT } from "./question.ts";
 
@@ -27,19 +27,20 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
     now,
   };
   refuseManyRuns(options);
-  const previews: Preview[] = [];
-  for (const job of verdict.jobs) {
-    const say = (severity: PlacedFinding["severity"], text: string): undefined =>
-      void findings.push({ place: job.place, severity, message: `${nameOf(job)} ${text}` });
-    const last = options.jobs.get(job.key) ?? job;
-    if (last !== job) {
-      say("warning", `is also in ${last.place}, and only that one is shown`);
-      continue;
+  async function* previews(): AsyncGenerator<Preview> {
+    for (const job of verdict.jobs) {
+      const say = (severity: PlacedFinding["severity"], text: string): undefined =>
+        void findings.push({ place: job.place, severity, message: `${nameOf(job)} ${text}` });
+      const last = options.jobs.get(job.key) ?? job;
+      if (last !== job) {
+        say("warning", `is also in ${last.place}, and only that one is shown`);
+        continue;
+      }
+      const preview = await previewOf(job, options, say);
+      if (preview !== undefined && preview.runs.length > 0) yield preview;
     }
-    const preview = await previewOf(job, options, say);
-    if (preview !== undefined && preview.runs.length > 0) previews.push(preview);
   }
-  for (const part of outputOf(previews, values.output === "json")) if (!(await io.out(part))) break;
+  await printPreviews(io, previews(), values.output === "json");
   for (const finding of findings) io.error(findingText(finding));
   if (findings.some(({ severity }) => severity === "error")) return 1;
   if (verdict.jobs.length > 0) return 0;

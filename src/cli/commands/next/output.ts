@@ -2,6 +2,7 @@
 import { splitKey } from "../../../api/names.ts";
 import { formatInstant } from "../../../domain/schedule/index.ts";
 import { table } from "../../cluster/cluster.ts";
+import type { Io } from "../../framework/command.ts";
 import type { GivenJob } from "../lint/judge.ts";
 import type { Preview } from "./preview.ts";
 
@@ -48,11 +49,22 @@ function textOf({ job, origin, schedule, runs }: Preview): string {
   return `${nameOf(job)} (${[...zones].join(", ")})${source}\n${table([columns, ...rows])}`;
 }
 
-/** One job at a time, because the text of all runs needs far more memory than their times. Each preview has a run. */
-export function* outputOf(previews: readonly Preview[], isJson: boolean): Generator<string> {
-  for (const [i, preview] of previews.entries())
-    yield isJson
-      ? (i === 0 ? "[" : ",") + JSON.stringify(entriesOf(preview), null, 2).slice(1, -2)
-      : (i === 0 ? "" : "\n") + textOf(preview);
-  if (isJson) yield previews.length === 0 ? "[]\n" : "\n]\n";
+/** Prints one job at a time, so that the memory does not grow with the number of runs. Each preview has a run. */
+export async function printPreviews(
+  io: Io,
+  previews: AsyncIterable<Preview>,
+  isJson: boolean,
+): Promise<void> {
+  let isFirst = true;
+  let hasReader = true;
+  // The errors of later jobs decide the exit code, also after `head` has closed the pipe.
+  for await (const preview of previews) {
+    hasReader &&= await io.out(
+      isJson
+        ? (isFirst ? "[" : ",") + JSON.stringify(entriesOf(preview), null, 2).slice(1, -2)
+        : (isFirst ? "" : "\n") + textOf(preview),
+    );
+    isFirst = false;
+  }
+  if (isJson && hasReader) await io.out(isFirst ? "[]\n" : "\n]\n");
 }
