@@ -41,7 +41,8 @@ export const isClosed = ({ is }: Piece): boolean =>
   is === "doneOnce" || is === "doneAgain" || is === "confirmed" || is === "givenUp";
 
 /** A run of it could be the second one. */
-export const mayBeDone = ({ is, timesDone }: Piece): boolean => timesDone > 0 || is === "inDoubt";
+export const mayBeDone = ({ is, timesDone, mayBeRepaired }: Piece): boolean =>
+  timesDone > 0 || is === "inDoubt" || mayBeRepaired === true;
 
 /** A piece while the records are being added up. */
 interface Tally extends Piece {

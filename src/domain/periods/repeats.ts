@@ -55,8 +55,7 @@ export function countDone(
 ): Pick<RepeatCounts, "succeeded" | "partly" | "unknown" | "active"> {
   const all = periods.map((period) => within(covered, spanOf(period)));
   const succeeded = all.filter((pieces) => pieces.some(wasDone));
-  const isUnknown = ({ is, mayBeRepaired }: Piece): boolean =>
-    is === "unknown" || is === "inDoubt" || mayBeRepaired === true;
+  const isUnknown = (piece: Piece): boolean => piece.is === "unknown" || mayBeDone(piece);
   return {
     succeeded: succeeded.length,
     partly: succeeded.filter((pieces) => !pieces.every(wasDone)).length,

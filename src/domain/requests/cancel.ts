@@ -10,6 +10,8 @@ import { addMissedJob, type Entry, type Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
+import { linesOfTimes } from "../open-times/outcome.ts";
+import type { PeriodRecords } from "../periods/lines.ts";
 import { piecesByPeriod, wasDone } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { withRequestEnded } from "./end.ts";
@@ -108,7 +110,7 @@ export const withoutAdvice = (message: string): string => message.split(ADVICE)[
 
 /** Each job of a pipeline has its own rest, so the command has no `--downstream`. */
 function restText(
-  { owner, schedule }: { owner: LockedCronJob; schedule?: Schedule | undefined },
+  { owner, schedule, past }: PeriodRecords,
   { kind, to, source }: RunRequest,
   left: readonly RunPeriod[],
   later: number,
@@ -126,7 +128,13 @@ function restText(
   const isSame = ({ tick }: RunPeriod, place: number): boolean =>
     written === undefined ||
     (place === 0 ? hasTime(written, tick) : written.next(left[place - 1]?.tick ?? 0) === tick);
-  if (!left.every(isSame))
+  // The backfill of a follower would also repeat the times that it has had under an older schedule of its origin.
+  const isOlderTime = ({ tick }: RunPeriod): boolean =>
+    first.tick < tick &&
+    tick < last.tick &&
+    schedule?.origin !== undefined &&
+    !hasTime(schedule.origin, tick);
+  if (!left.every(isSame) || linesOfTimes(owner, past).some(isOlderTime))
     return `${text}. A new backfill would have other times, so check it with --dry-run`;
   return `${text}${ADVICE}${commandFor(owner.metadata, "backfill", "--from", from, "--to", end)}`;
 }
