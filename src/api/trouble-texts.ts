@@ -37,7 +37,7 @@ export const TROUBLE: Rows = {
   ],
   CronJobActive: [
     "A CronJob with the same name is not suspended. Unless the admission policy refuses its Jobs, a time can run twice.",
-    "Run `lockedcron migrate NAME` to suspend it. If a tool deploys the CronJob, [use a reference](../migrate.md#take-over-a-cronjob).",
+    "Run `lockedcron migrate NAME` to suspend it. If you have never moved it, run `lockedcron suspend NAME` first. If a tool deploys the CronJob, [use a reference](../migrate.md#take-over-a-cronjob).",
   ],
   CronJobGivenBack: [
     "The CronJob of `cronJobRef` starts its runs again, because it was migrated back.",

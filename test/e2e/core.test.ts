@@ -1,5 +1,6 @@
 /** The life of an installation on a real node, in order: installed, running, killed, upgraded, removed, back again. */
 import { afterAll, beforeAll, expect, test } from "vitest";
+import { followAdvice } from "../cli/advice.ts";
 import { itInAll } from "../harness/long.ts";
 import { call } from "../../tools/lab/call.ts";
 import { answerToController, cronJob, reference } from "../takeover/site.ts";
@@ -76,6 +77,11 @@ test("lockedcron logs follows a failed run, and the end of its log outlives its 
 
   const kept = () => kubectl("get", "history", "broken", "--output=jsonpath={.spec.logs}");
   await until("the operator has kept the end of the log", () => kept().catch(() => ""));
+  const lastResult = () =>
+    kubectl("get", "lcj", "broken", "--output=jsonpath={.status.lastResult}");
+  await until("the status has the failure", lastResult, (result) => result === "Failed");
+  const place = [`--kubeconfig=${site.cluster.kubeconfigPath}`, `--namespace=${WORK}`];
+  expect((await followAdvice("read its log", "broken", ...place)).out).toBe("started\nno disk\n");
   await kubectl("delete", "jobs", "--selector=lockedcron.io/name=broken");
   const { code, out, error } = await lockedcron("logs");
   expect([code, out]).toEqual([0, "started\nno disk\n"]);

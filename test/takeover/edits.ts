@@ -142,6 +142,19 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     ]);
   },
 
+  async "the advice for a busy mutex leads to its holder"(site) {
+    const lock = { mutexes: ["advised"], waitSeconds: 3_600 };
+    const spec = { ...LASTING, schedule: NEVER };
+    await Promise.all(["holder", "waiter"].map((name) => taken(site, name, spec, { lock })));
+    await site.command("trigger", "holder");
+    await until("it has a Job", async () =>
+      (await site.get("holder")).status?.active?.find(({ uid }) => uid),
+    );
+    await site.command("trigger", "waiter");
+    await site.says("waiter", "MutexesAvailable", "MutexBusy");
+    expect((await site.follow("waiter", "see who holds it")).out).toMatch(/advised .*holder/);
+  },
+
   async "with Replace, the Job by hand goes first"(site) {
     await behindJobByHand(site, "replace", { concurrencyPolicy: "Replace" });
     await until("a run starts", () => ours(site, "replace").length > 0);

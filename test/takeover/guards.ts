@@ -55,7 +55,13 @@ export async function twinWithoutMove(site: Site): Promise<void> {
   const spec = { schedule: WAITING, jobTemplate: templateOf("app:1") };
   await site.create(cronJob("twin", spec), locked("twin", spec));
   expect(await site.says("twin", "Ready", "CronJobActive")).toContain("a time can run twice");
-  await site.kubectl('patch cronjob twin -p {"spec":{"suspend":true}}');
+  // After the first step, the two are no problem any more, so both come from one output.
+  const { out } = await site.command("status", "twin", "-o", "short");
+  for (const [, advice] of out.matchAll(
+    /^ +To (?:stop the double runs|go on)[^:]*:\s+lockedcron (\w+)/gm,
+  ))
+    expect(await site.command(advice!, "twin")).toMatchObject({ code: 0 });
+  expect((await site.cronJob("twin")).spec.suspend).toBe(true);
   await site.says("twin", "Ready", "Scheduled");
 }
 

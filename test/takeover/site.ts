@@ -15,6 +15,7 @@ import { call } from "../../tools/lab/call.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { startReplica, type Replica, type ReplicaOptions } from "../../tools/lab/replica.ts";
 import { until } from "../../tools/until.ts";
+import { followAdvice } from "../cli/advice.ts";
 
 export interface SeenJob {
   name: string;
@@ -97,6 +98,8 @@ export async function openSite(namespace: string, values: object = {}) {
       kubectl("create -f -", { apiVersion: "v1", kind: "List", items }),
     command: (...argv: string[]) =>
       call([...argv, "--kubeconfig", kubeconfig, "-n", namespace], "", Date.now),
+    follow: (name: string, purpose: string) =>
+      followAdvice(purpose, name, "--kubeconfig", kubeconfig, "-n", namespace),
     cronJob: (name: string) => client.get(resources.cronJobs, { namespace, name }),
     async replica(name: string, more: Partial<ReplicaOptions> = {}) {
       const flags = [`--watch-namespaces=${namespace}`, `--cluster-id=${namespace}`, ...PATIENT];

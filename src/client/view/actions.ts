@@ -12,6 +12,7 @@ import { outcomeAt } from "../../domain/open-times/outcome.ts";
 import { listOfStatus } from "../../domain/open-times/status.ts";
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
+import { isCopy } from "../../domain/takeover/takeover.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { jobTime } from "../time/local.ts";
@@ -94,7 +95,7 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
       return job === undefined ? [] : choicesFor(job, triggered.has(job));
     }
     case Reason.CronJobActive:
-      return spec.cronJobRef ? [] : [{ purpose: "suspend the CronJob", verb: "migrate" }];
+      return spec.cronJobRef ? [] : besideCronJob(object);
     case Reason.UpstreamFailed: {
       if (on === undefined) return [];
       // Some of the times may need a backfill, and others a retry.
@@ -108,6 +109,15 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   }
   const isItself = on?.kind === KIND && on.name === metadata.name;
   return [...inFleet(object, reason), ...(isItself ? [] : toSee(on))];
+}
+
+/** Without a move before, `migrate` refuses while both start runs. */
+function besideCronJob(object: LockedCronJob): Action[] {
+  if (isCopy(object)) return [{ purpose: "suspend the CronJob", verb: "migrate" }];
+  return [
+    { purpose: "stop the double runs", verb: "suspend" },
+    { purpose: "go on without the CronJob after that", verb: "migrate" },
+  ];
 }
 
 export const whileActive = (job: string): Action[] => [

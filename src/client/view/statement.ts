@@ -59,7 +59,7 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
     const details = state.troubles.get(job ?? "");
     return {
       ...told,
-      sentence: `${run} cannot start its pod: ${reason}.`,
+      sentence: `${run} cannot start its pod: ${reason}. If you correct the template, only later Jobs get that.`,
       details,
       needsDetails: true,
     };

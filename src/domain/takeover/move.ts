@@ -1,6 +1,7 @@
-/** The mark of a move from or to CronJob that has begun and not ended. */
+/** The mark of a move from or to CronJob: its direction while it is under way, and then the time that it has handed over. */
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
 
 interface Marked {
   metadata: Partial<ObjectMeta>;
@@ -17,3 +18,7 @@ export function markIn(object: Marked | undefined): Direction | undefined {
 }
 
 export const isUnderWay = (object: Marked | undefined): boolean => markIn(object) !== undefined;
+
+/** The last time of the CronJob that a move has handed over, ms; 0 unless a move to it has ended, and none back has begun. */
+export const doneUntilOf = ({ metadata }: Marked): number =>
+  parseTime(metadata.annotations?.[DONE_UNTIL_ANNOTATION]);

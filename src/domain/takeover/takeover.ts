@@ -1,6 +1,6 @@
 /** What to do next for one CronJob: who has it, and how it is given back (docs/design/extensions.md#takeovers). Pure. */
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
-import { DONE_UNTIL_ANNOTATION, keyOf } from "../../api/names.ts";
+import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { backlogOf, handOverAt } from "../ledger/backlog.ts";
@@ -10,7 +10,7 @@ import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
 import { holdIn, lastTimeOf, openAfter, SETTLE_MS, timeUpTo, type Hold } from "./hold.ts";
 import { fallsBack, keep, statusStep } from "./keep.ts";
 import { nextLease } from "./lease.ts";
-import { markIn } from "./move.ts";
+import { doneUntilOf, markIn } from "./move.ts";
 import { specWith } from "./reference.ts";
 import { lastingRuleOf } from "./rules.ts";
 import { isListed, statusNews } from "./true-status.ts";
@@ -112,8 +112,7 @@ function atRest(f: TakeoverFacts, owner: LockedCronJob): Ledger | undefined {
 }
 
 /** `lockedcron migrate` has copied the CronJob of its name. */
-export const isCopy = ({ metadata }: LockedCronJob): boolean =>
-  parseTime(metadata.annotations?.[DONE_UNTIL_ANNOTATION]) > 0;
+export const isCopy = ({ metadata }: LockedCronJob): boolean => doneUntilOf({ metadata }) > 0;
 
 function keeps(f: TakeoverFacts, owner: LockedCronJob): boolean {
   if (refers(f, owner)) {

@@ -4,12 +4,12 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/view/fleet.ts";
-import { isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
-import { activeRunsOf, decidedUntil, doneUntilOf, haveEnded, isSuspended, may } from "./state.ts";
+import { activeRunsOf, decidedUntil, haveEnded, isSuspended, may } from "./state.ts";
 import type { Move, Pair, Step } from "./state.ts";
 
 export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Promise<Step[]> {

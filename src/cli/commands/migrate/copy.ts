@@ -4,7 +4,7 @@ import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
-import { isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -13,7 +13,6 @@ import { edit } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import {
   activeJobsOf,
-  doneUntilOf,
   haveEnded,
   isSuspended,
   lastTimeOf,

@@ -3,7 +3,7 @@ import { keyOf } from "../../../api/names.ts";
 import { FROM_CRON_JOB } from "../../../api/spec/index.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { yamlOf } from "../../../client/yaml/write.ts";
-import { isUnderWay } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isUnderWay } from "../../../domain/takeover/move.ts";
 import type { KubeClient } from "../../../kube/index.ts";
 import { explain, type ExitCode, type Io } from "../../framework/command.ts";
 import { withoutServerFields } from "../convert/kinds.ts";
@@ -11,7 +11,6 @@ import { asOther } from "./hand-over.ts";
 import { planOf, wayOf, type Wish } from "./plan.ts";
 import { referenceIn, referenceTo } from "./reference.ts";
 import type { Subject } from "./select.ts";
-import { doneUntilOf } from "./state.ts";
 import { underWay } from "../../../client/view/move.ts";
 
 export async function printManifests(

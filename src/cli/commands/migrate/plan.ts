@@ -3,7 +3,7 @@ import { keyOf, MAX_NAME_LENGTH } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import { parseSpec } from "../../../domain/schedule/index.ts";
 import { messageOf } from "../../../base/text.ts";
-import { isUnderWay } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isUnderWay } from "../../../domain/takeover/move.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
 import { copyBack } from "./copy-back.ts";
@@ -11,7 +11,7 @@ import { copy } from "./copy.ts";
 import { isOurField, releaseFields } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { giveBack, refer, referAgain, referenceIn } from "./reference.ts";
-import { doneUntilOf, type Move, type Pair, type Step } from "./state.ts";
+import type { Move, Pair, Step } from "./state.ts";
 import { commandFor, kubectlIn } from "../../../client/reader.ts";
 
 export type Way = "reference" | "copy";

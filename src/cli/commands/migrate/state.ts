@@ -1,6 +1,5 @@
 /** What a move has to know of the cluster, and wait for. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { ConditionType } from "../../../api/reasons.ts";
 import { conditionOf } from "../../../domain/status/condition-of.ts";
 import { viewOf } from "../../../domain/job/job.ts";
@@ -146,10 +145,6 @@ export async function lastTimeOf({ client, namespace, name, io }: Move): Promise
     ...times,
   );
 }
-
-/** The last time of the CronJob that a move has handed over, ms; 0 unless a move to it has ended, and none back has begun. */
-export const doneUntilOf = ({ metadata }: LockedCronJob): number =>
-  parseTime(metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
 
 /** The last scheduled time that the operator has decided, ms; or since when the schedule counts. */
 export async function decidedUntil({ client, namespace, name }: Move): Promise<number> {
