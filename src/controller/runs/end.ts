@@ -33,7 +33,7 @@ import type { Evidence, JobRef } from "../interfaces.ts";
 import { putLabel } from "./record.ts";
 
 /** Between two looks for pods that outlive their Job, ms. */
-const PODS_POLL_MS = { least: 100, most: 2_000 };
+export const PODS_POLL_MS = { least: 100, most: 2_000 };
 const POD_ENDS_POLL_MS = 500;
 
 interface Ended
@@ -96,7 +96,10 @@ export async function runEnded(
 
 /** A trigger that has finished, or may have, notes whose work that may have been. */
 function withManualWork({ owner, ledger, calendar }: StepInput, run: Run, past: PastRun): PastRun {
-  if (owner === undefined || !isOfTrigger(run.manual) || !mayHaveSucceeded(past)) return past;
+  if (owner === undefined || !isOfTrigger(run.manual)) return past;
+  // A stopped program may finish within its grace period. Only a job with open times looks at such a pod.
+  const isEndUnseen = past.outcome === "Stopped" && ledger.openTimes?.since === undefined;
+  if (!isEndUnseen && !mayHaveSucceeded(past)) return past;
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const mayHaveDone = timeOfManualWork(
     { owner, ledger, schedule },

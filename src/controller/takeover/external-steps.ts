@@ -13,7 +13,7 @@ import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { remove } from "../runs/delete.ts";
-import { failureText } from "../runs/end.ts";
+import { failureText, PODS_POLL_MS } from "../runs/end.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 
 /** @param whole the Job with its template, which no cache has; undefined if it could not be read */
@@ -68,6 +68,13 @@ export const endExternal: Step<"endExternal", Writes | "jobs"> = async (context,
   if (live !== undefined && live.outcome === undefined)
     return { next: "pause", outcome: "it is still active" };
   const seen = live ?? step.seen;
+  const { namespace } = splitKey(input.key);
+  if (seen?.outcome === undefined && (await context.jobs.hasLivePods(namespace, job.uid)))
+    return {
+      next: "pause",
+      ms: PODS_POLL_MS.most,
+      outcome: "it is deleted, but its pods are still running",
+    };
   const exit =
     seen?.outcome === "Failed" ? await context.jobs.exitOf(seen.namespace, seen.uid) : undefined;
   const { ledger, calendar, key } = input;

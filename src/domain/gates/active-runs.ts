@@ -1,6 +1,7 @@
 /** concurrencyPolicy and maxActiveRuns: what a run does about the runs of its LockedCronJob that are active. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { activeExternalJobs, type ExternalJob } from "../ledger/external-jobs.ts";
 import { activeRuns as activeIn, isUnlimited, MAX_RUNS, type Run } from "../ledger/ledger.ts";
 import { wasPassed, wentFirst } from "../ledger/request-order.ts";
 import type { JobView } from "../job/job.ts";
@@ -116,9 +117,8 @@ function beside(run: Candidate, active: readonly Run[], input: GateInput): Answe
     const state = "of an earlier run is refused by Kubernetes";
     return { is: "wait", ...onJob(refused.jobName, Reason.LaunchInProgress, state) };
   }
-  return active.length + activeJobsOfProvider(input.owner).length < run.limit
-    ? OPEN
-    : behindProvider(run, input);
+  const others = activeJobsOfProvider(input.owner).length + deletedExternalJobs(input).length;
+  return active.length + others < run.limit ? OPEN : behindProvider(run, input);
 }
 
 function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
@@ -127,10 +127,22 @@ function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
   return { is: "wait", reason: Reason.TooManyRuns, message, on, endsWhen: "JobEnds" };
 }
 
+/** `kubectl delete job` removes the Job at once, and its pod works on for the grace period. The ledger has the Job until that is over. */
+const deletedExternalJobs = ({ owner, ledger }: GateInput): ExternalJob[] =>
+  activeExternalJobs(ledger).filter(({ uid }) => providerOf(owner)?.hasExternalJob(uid) === false);
+
 /** A Job of the provider is active like a run. */
-function behindProvider({ policy }: Candidate, { owner }: GateInput): Answer {
+function behindProvider({ policy }: Candidate, input: GateInput): Answer {
+  const { owner } = input;
   const [job] = activeJobsOfProvider(owner);
-  if (job === undefined) return OPEN;
+  if (job === undefined) {
+    const [deleted] = deletedExternalJobs(input);
+    if (deleted === undefined) return OPEN;
+    return {
+      is: "wait",
+      ...onJob(deleted.name, Reason.JobAlreadyActive, "still has an active pod"),
+    };
+  }
   const state = `of the ${providerOf(owner)?.kind} is still active`;
   const wait = onJob(job.name, Reason.JobAlreadyActive, state);
   if (policy === "Skip")

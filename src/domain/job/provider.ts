@@ -14,6 +14,8 @@ export interface Provider {
   isNewerThanStatus: boolean;
   /** The object's own Jobs that have not ended. They count as active runs. */
   activeJobs: readonly JobView[];
+  /** Whether the object still has this Job, which a person or a tool has created from it. */
+  hasExternalJob(uid: string): boolean;
   /** The last moment at which a run may start, which is later if it had to wait for the provider, ms. */
   deadlineOf(tick: number, deadline: number): number;
   /**

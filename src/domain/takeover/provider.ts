@@ -17,6 +17,7 @@ export function resolved(unresolved: Provided, reference: Reference): Resolved {
     isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
     // One by hand, or the last one of the CronJob controller.
     activeJobs: [...jobs, ...uncontrolled].filter(({ outcome }) => outcome === undefined),
+    hasExternalJob: (uid) => external.some((job) => job.uid === uid),
     deadlineOf: (tick, deadline) => deadlineAfterSettling(owner, tick, deadline),
     adopt: (job, now) => asJobOfCronJob(job, owner, now),
   };
