@@ -1,10 +1,12 @@
 /** A command recommends `retry` only if the history allows it. The status alone does not show an earlier or a later success. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { refuseStuck } from "../../client/requests/manual-runs.ts";
 import { whyPartlyDone } from "../../client/view/partly-done.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import type { Named } from "../cluster/cluster.ts";
 import type { Action } from "../../client/view/actions.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { Refusal, refusalOf } from "../../domain/manual/change.ts";
 import { recordsOf } from "./history.ts";
 
 /** Why `retry` would refuse the action, or repeat work; undefined if it would not, or if the history cannot be read. */
@@ -25,3 +27,7 @@ export async function refusalOfRetry(
     (error: unknown) => (error instanceof Refusal ? error.message : undefined),
   );
 }
+
+/** Why this job can get no retry at all, as while its CronJob is deleted. That also holds for `--all`. */
+export const whyStuck = (object: LockedCronJob, { verb, name }: Action): string | undefined =>
+  verb === "retry" && name === undefined ? refusalOf(() => refuseStuck(object)) : undefined;

@@ -44,11 +44,13 @@ export function actionRows(
 ): string[][] {
   return actions.flatMap((action) => {
     const line = commandOf(object, action);
-    const refusal = refusals?.get(line)?.replaceAll("\n", " ");
+    const refusal = refusals?.get(line);
     if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
-    if (action.verb === "logs") return [["No log:", refusal]];
+    if (action.verb === "logs") return [["No log:", refusal.replaceAll("\n", " ")]];
     // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
-    return action.name === undefined ? [["No retry of it:", refusal]] : [];
+    if (action.name !== undefined) return [];
+    // Each command of the refusal keeps its own line, so that it can be pasted.
+    return refusal.split("\n").map((text, index) => [index === 0 ? "No retry of it:" : "", text]);
   });
 }
 

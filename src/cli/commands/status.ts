@@ -62,7 +62,7 @@ import { headlineOf } from "../../client/view/headline.ts";
 import { lastDueTime } from "../../client/view/moved.ts";
 import { find } from "../../client/find.ts";
 import { whyLogIsLost } from "./log-advice.ts";
-import { refusalOfRetry } from "./retry-advice.ts";
+import { refusalOfRetry, whyStuck } from "./retry-advice.ts";
 import { describeShort } from "./status-short.ts";
 import {
   actionRows,
@@ -133,7 +133,8 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
         commandOf(current, action),
         action.verb === "logs"
           ? await whyLogIsLost(cluster, current, found, action)
-          : await refusalOfRetry({ ...cluster, name }, action, io.now()),
+          : (whyStuck(current, action) ??
+              (await refusalOfRetry({ ...cluster, name }, action, io.now()))),
       );
     return refusals;
   };

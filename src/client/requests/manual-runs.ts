@@ -1,5 +1,5 @@
 /** Asks for a run now, and has the checks that backfills share with it. */
-import { shellWord } from "../../base/text.ts";
+import { parseTime, shellWord } from "../../base/text.ts";
 import {
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
@@ -19,7 +19,9 @@ import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import { shownJobTime } from "../time/local.ts";
+import { manualJobAt } from "../view/actions.ts";
 import { openText, openTimesCommand } from "../view/open-times.ts";
+import { manualWorkText } from "../view/proof.ts";
 import { parseWritten, waitingTries } from "../view/runs.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -95,6 +97,8 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
   const repair = `${openText(count)}, and a trigger closes none.`;
+  const tick = parseTime(object.status?.lastScheduleTime);
+  const doubt = manualWorkText(object, { tick, manualJob: manualJobAt(object, tick) });
   return [
     ...(isAlone ? [] : [first]),
     ...passes,
@@ -102,6 +106,7 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
       ({ tick }) =>
         `An automatic try of ${shownJobTime(object, tick)} waits, and starts even if this run succeeds.`,
     ),
+    ...(doubt === undefined ? [] : [`${doubt} This run may do it again.`]),
     ...(count > 0 ? [repair] : []),
     ...inFleet(object, wanted),
   ];

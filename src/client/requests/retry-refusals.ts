@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
+import { timeOfManualWork } from "../../domain/ledger/manual-work.ts";
 import { isExternal, jobsToStop } from "../../domain/manual/manual.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, type PastRun } from "../../domain/history/past-run.ts";
@@ -19,9 +20,10 @@ import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
-import { belongsToNextRun, toListPeriods } from "../view/periods.ts";
+import { belongsToNextRun, findPeriodRow, outcomeIn, toListPeriods } from "../view/periods.ts";
 import type { PeriodRow } from "../view/periods/row.ts";
 import { manualWorkText, missingText } from "../view/proof.ts";
+import { writtenTimes } from "../view/runs.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
@@ -40,9 +42,14 @@ export interface Run extends Omit<PastRun, "outcome" | "reason" | "replica"> {
 export const isBroken = ({ outcome }: Run): boolean =>
   ["Failed", "Stopped", "Ending"].includes(outcome);
 
-export function refuseTriggered(object: LockedCronJob, run: Run): void {
+export function refuseTriggered(records: Records, run: Run, now: number): void {
   if (!run.isTriggered) return;
+  const { object, ledger } = records;
   if (!isConfirmed(object, run)) refuseDoubt(object, [run], undefined);
+  // A repair of the night was stopped, and may have finished. One more trigger would bill that day again.
+  const time = timeOfManualWork({ owner: object, ledger, schedule: writtenTimes(object) }, run);
+  if (time !== undefined && outcomeIn(records, time)?.state === "InDoubt")
+    refuseRepaired(records, time, findPeriodRow(records, time, now));
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(

@@ -82,7 +82,7 @@ export function retryRequested(
   const run =
     wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted, hasDownstream);
   const { tick } = run;
-  refuseTriggered(object, run);
+  refuseTriggered(records, run, now);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
   const isEnding = same.some(({ outcome }) => outcome === "Ending");
   const known = outcomeIn(records, tick);

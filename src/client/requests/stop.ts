@@ -209,7 +209,13 @@ function whatStartsNext(seen: Seen, stopped: readonly string[], now: number): st
     return `Then Job ${trigger} starts at once. It was requested by trigger.`;
   const [backfill] = openBackfills(seen);
   if (backfill !== undefined) {
-    return `Then a backfill starts the run of ${shownJobTime(object, backfill.next)} at once. To cancel it: ${cancelCommand(object, backfill.id)}`;
+    const time = shownJobTime(object, backfill.next);
+    const isManual = openRuns(seen).some((run) => isExternal(run) || isTriggered(seen, run.job));
+    const then =
+      isManual && backfill.request?.kind === "Retry"
+        ? `Then the retry of ${time} starts, unless the stopped run may have done its work`
+        : `Then a backfill starts the run of ${time} at once`;
+    return `${then}. To cancel it: ${cancelCommand(object, backfill.id)}`;
   }
   const next = forecastsOf(seen, now, 1).find(({ source }) => source === "Schedule");
   const isOff = suspensionOf(object, now) !== undefined && !isPaused(object.spec, ledger);

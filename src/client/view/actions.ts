@@ -167,6 +167,13 @@ export const choicesAfterManual = (tick: number, manualJob: string): Action[] =>
   { ...RETRY_UNFINISHED, tick },
 ];
 
+/** The manual run that has put this time in doubt, by the status alone. */
+export const manualJobAt = (object: LockedCronJob, tick: number): string | undefined =>
+  (
+    openAt(listOfStatus(object.status), tick) ??
+    outcomeAt({ owner: object, past: recentRuns({ object }) }, tick)
+  )?.manualJob;
+
 /**
  * The choices for a time of an earlier job in spec.after whose work may be done. A plain retry would be refused.
  * @param wait of the follower
@@ -183,10 +190,7 @@ export function upstreamChoices(
   if (doubt?.job !== undefined)
     return there(actionsFor(upstream, { reason: doubt.reason, job: doubt.job }));
   const tick = parseTime(wait?.lacks?.time ?? wait?.scheduledTime);
-  const { manualJob } =
-    openAt(listOfStatus(upstream.status), tick) ??
-    outcomeAt({ owner: upstream, past: recentRuns({ object: upstream }) }, tick) ??
-    {};
+  const manualJob = manualJobAt(upstream, tick);
   return manualJob === undefined ? undefined : there(choicesAfterManual(tick, manualJob));
 }
 

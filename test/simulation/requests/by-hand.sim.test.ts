@@ -131,6 +131,7 @@ describe.each([
       const { spec } = w.api.get("cronjobs", w.keyOf("bill")) as CronJob;
       w.api.delete("cronjobs", w.keyOf("bill"));
       await w.wait(5);
+      expect(await w.ask("status bill -o short")).not.toContain("lockedcron retry");
       w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec } as never);
       await w.wait(40);
       await start(w);
@@ -186,6 +187,42 @@ describe.each([
       expect(await w.ask(line)).toContain(`Job ${job}, a manual run`);
     }),
   );
+
+  it("leaves a doubt if it is stopped, and no command advises a further run", () =>
+    withFailure(DEFAULTS, async (w) => {
+      w.pods("bill", { seconds: 600, stopsMs: 5_000 });
+      const job = await start(w);
+      await w.wait(10);
+      await w.ask(`retry bill --run ${NIGHT}`);
+      await w.wait(5);
+      expect(await w.ask("stop bill --wait")).toContain("unless the stopped run may have done");
+      await w.wait();
+      expect(runsOfNight(w)).toBe(1);
+      for (const line of [
+        "retry bill",
+        `retry bill --run ${job}`,
+        "status bill -o short",
+        "status bill -o wide",
+      ]) {
+        const { out, error } = await w.run(line);
+        expect(out + error).toContain(`lockedcron confirm bill -n team --run ${NIGHT}\n`);
+        expect(out + error).not.toContain("lockedcron trigger");
+      }
+      expect(await w.ask("trigger bill")).toContain(`Job ${job} was a manual run`);
+    }));
+
+  it("holds the next run back after its deletion, until its pod has ended", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { seconds: 600, stopsMs: 20_000 });
+      const job = await start(w);
+      await w.until("12:06:10");
+      w.api.delete("jobs", w.keyOf(job), { propagationPolicy: "Background" });
+      await w.wait(15);
+      expect(w.times("bill")).not.toContain("12:06");
+      expect(w.get("bill").status!.waiting![0]!.on.name).toBe(job);
+      await w.wait(15);
+      expect(w.times("bill")).toContain("12:06");
+    }));
 
   it("gets no retry beside it, although the policy allows overlap", () =>
     withFailure(DEFAULTS, async (w) => {
