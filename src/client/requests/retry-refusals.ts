@@ -20,7 +20,7 @@ import { startedSince, type Records } from "../view/may-have-run.ts";
 import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
-import { belongsToNextRun, findPeriodRow, outcomeIn, toListPeriods } from "../view/periods.ts";
+import { belongsToNextRun, findPeriodRow, toListPeriods } from "../view/periods.ts";
 import type { PeriodRow } from "../view/periods/row.ts";
 import { manualWorkText, missingText } from "../view/proof.ts";
 import { writtenTimes } from "../view/runs.ts";
@@ -48,8 +48,8 @@ export function refuseTriggered(records: Records, run: Run, now: number): void {
   if (!isConfirmed(object, run)) refuseDoubt(object, [run], undefined);
   // A repair of the night was stopped, and may have finished. One more trigger would bill that day again.
   const time = timeOfManualWork({ owner: object, ledger, schedule: writtenTimes(object) }, run);
-  if (time !== undefined && outcomeIn(records, time)?.state === "InDoubt")
-    refuseRepaired(records, time, findPeriodRow(records, time, now));
+  const row = time === undefined ? undefined : findPeriodRow(records, time, now);
+  if (row?.state === "InDoubt") refuseRepaired(records, row.tick, row);
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(
