@@ -73,9 +73,15 @@ export function recordsFrom(records: Records, oldest: number | undefined): numbe
   );
 }
 
-/** The piece has a line whose time an edit has removed, so the present schedule would invent times. */
-const isOfOldSchedule = ({ line }: Piece, schedule: Schedule): boolean =>
-  line !== undefined && !hasTime(schedule, line.tick);
+/**
+ * The piece has a line whose time an edit has removed, so the present schedule would invent times. A line of several times also shows
+ * the last but one: after an edit from `6,18` to `18`, that is a 06:00, and the other mornings would get no row.
+ */
+function isOfOldSchedule({ line }: Piece, schedule: Schedule): boolean {
+  if (line === undefined) return false;
+  const { tick, count, previous = tick } = line;
+  return !hasTime(schedule, tick) || (count !== undefined && !hasTime(schedule, previous));
+}
 
 /** The times of the present schedule in both the piece and the span. Oldest first. */
 function timesOf(piece: Piece, schedule: Schedule, span: Span): number[] {
