@@ -2,7 +2,7 @@
 import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { readCurrent } from "../../client/cluster.ts";
+import { readCurrent, readLedger } from "../../client/cluster.ts";
 import type { Seen } from "../../client/view/runs.ts";
 import { waitingTriggers } from "../../client/view/waiting.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
@@ -46,8 +46,15 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     { ...cluster, name },
     io,
     readNewest,
-    async ({ object }) =>
-      runRequested(await readCurrent(cluster.client, object, io.now()), wanted, io.now()),
+    async ({ object }) => {
+      const ledger = object.spec.retry && (await readLedger(cluster.client, object));
+      return runRequested(
+        await readCurrent(cluster.client, object, io.now()),
+        wanted,
+        io.now(),
+        ledger,
+      );
+    },
   );
   if (!(await warnIfUnheard(cluster, [before], io)))
     await tellWait(cluster, before, io, (seen) =>

@@ -17,7 +17,7 @@ import {
 } from "../../domain/manual/manual.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
+import { activeLimit, isUnlimited, type Ledger } from "../../domain/ledger/ledger.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualJobAt } from "../view/actions.ts";
 import { openText, openTimesCommand } from "../view/open-times.ts";
@@ -38,8 +38,16 @@ export interface RunNow {
   changes: Changes;
 }
 
-/** @throws Refusal when the operator would not start it */
-export function runRequested(object: LockedCronJob, wanted: RunNow, now: number): Required<Change> {
+/**
+ * @param ledger it has a waiting try some seconds before the status
+ * @throws Refusal when the operator would not start it
+ */
+export function runRequested(
+  object: LockedCronJob,
+  wanted: RunNow,
+  now: number,
+  ledger?: Ledger,
+): Required<Change> {
   const { metadata, spec } = object;
   const { id, changes } = wanted;
   refuseStuck(object);
@@ -57,7 +65,7 @@ export function runRequested(object: LockedCronJob, wanted: RunNow, now: number)
   const job = triggeredJob(metadata.name, id);
   const notes = wasTaken(object, id)
     ? [usedIdText(object)]
-    : [...triggerWarnings(object, wanted), ...otherCommands(object, wanted)];
+    : [...triggerWarnings(object, wanted, ledger), ...otherCommands(object, wanted, ledger)];
   const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
   return { text: text.join("\n"), body: { annotations } };
 }
@@ -88,7 +96,7 @@ export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
 }
 
 /** What a new run means for others. */
-export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[] {
+export function triggerWarnings(object: LockedCronJob, wanted: RunNow, ledger?: Ledger): string[] {
   const { concurrencyPolicy: policy, after } = object.spec;
   const { active: all = [] } = object.status ?? {};
   const [active] = all;
@@ -102,7 +110,7 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
   return [
     ...(isAlone ? [] : [first]),
     ...passes,
-    ...waitingTries({ object }).map(
+    ...waitingTries({ object, ledger }).map(
       ({ tick }) =>
         `An automatic try of ${shownJobTime(object, tick)} waits, and starts even if this run succeeds.`,
     ),
@@ -113,11 +121,15 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow): string[]
 }
 
 /** What to type instead. The page shows only the warnings. */
-function otherCommands(object: LockedCronJob, { id, override, changes }: RunNow): string[] {
+function otherCommands(
+  object: LockedCronJob,
+  { id, override, changes }: RunNow,
+  ledger?: Ledger,
+): string[] {
   const other = override && Object.keys(changes).length > 0 ? inTheWay(object) : undefined;
   return [
     other !== undefined && askThere(other),
-    ...waitingTries({ object }).map(
+    ...waitingTries({ object, ledger }).map(
       ({ job }) => `To cancel that try: ${commandFor(object.metadata, "stop", "--run", job)}`,
     ),
     isDrained(object) &&
