@@ -1,4 +1,5 @@
 /** What a backfill would do twice, in its own job and in those after it. */
+import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import type { Results } from "../../domain/after/results.ts";
 import { passesPeriodOn } from "../../domain/history/past-run.ts";
@@ -11,9 +12,11 @@ import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { endOfLastPeriod } from "../../domain/open-times/missed.ts";
 import { linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { skipAt } from "../../domain/open-times/skips.ts";
+import { firstOwnPeriod, withFirstPeriodPassedOn } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/periods/lines.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
+import type { Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { hasCalendar, timesBeforeEdit } from "../view/runs.ts";
 import { MANY_TIMES, scheduleOf } from "./manual-runs.ts";
@@ -51,7 +54,7 @@ export function repeatsOf(
   const times = listTimes(schedule, first, { to: asked.to });
   const old = timesBeforeEdit({ object, ledger: stored });
   const ledger = old
-    ? carryOver(stored, old, written, asked.to).ledger
+    ? afterEdit(object, stored, { old, written }, asked.to)
     : withDroppedTime(
         stored,
         times.map((tick) => ({ tick })),
@@ -77,6 +80,17 @@ export function repeatsOf(
     periods: periods.length,
     ofNextRun: countOfNextRun(comingRuns(facts), times),
   };
+}
+
+/** The ledger as the operator will have it once it has seen the edit. */
+function afterEdit(
+  object: LockedCronJob,
+  stored: Ledger,
+  { old, written }: { old: Schedule; written: Schedule },
+  now: number,
+): Ledger {
+  const { ledger, dropped } = carryOver(stored, old, written, now);
+  return withFirstPeriodPassedOn(ledger, dropped && firstOwnPeriod(object, stored, old)?.previous);
 }
 
 /** A follower also repeats the times that it has had under an older schedule of its origin. Oldest first. */

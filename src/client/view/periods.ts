@@ -49,11 +49,14 @@ export function periodRows(records: Records, span: Span, now: number): PeriodRow
   const pieces = coverageOf(records);
   const all = withGaps(records, knownRows(records, span, now), pieces, span);
   const end = bisect(all, ({ tick }) => tick > span.to);
-  const extra = all.findIndex(
-    (row, index) => index >= end && answersForSpan(records, row, all, end, span),
+  const rows = withCoverage(records, all, pieces);
+  const answering = all.flatMap((row, index) =>
+    index >= end && answersForSpan(records, row, all, end, span) ? (rows[index] ?? []) : [],
   );
-  const chosen = withCoverage(records, all, pieces).filter(
-    ({ tick }, index) => (index < end || index === extra) && span.from <= tick,
+  // A backfill that has done the last hours of the span must not hide the dropped times before them.
+  const extra = answering.find((row) => !isAccountedFor(row)) ?? answering[0];
+  const chosen = rows.filter(
+    (row, index) => (index < end || row === extra) && span.from <= row.tick,
   );
   if (chosen.length < MOST_ROWS) return chosen;
   throw new Refusal(

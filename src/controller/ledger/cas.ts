@@ -41,7 +41,7 @@ export async function writeLedger<S extends StepInput>(
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
   const recorded = withMissedInterval(
-    withFirstTimeApart(named, before, schedule),
+    withFirstTimeApart(owner, named, before, schedule),
     before,
     schedule,
   );

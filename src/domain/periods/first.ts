@@ -13,17 +13,25 @@ export function firstPeriod(ledger: Ledger, own: Schedule | undefined): RunPerio
   return ledger.lastTick > 0 ? undefined : nextPeriod(ledger, own);
 }
 
-/** The first period that is this job's to do, until it has had a run. A reference continues after the last time of its CronJob. */
+/** The first period that is this job's to do, until it has decided a time. */
 export function firstOwnPeriod(
-  { spec }: LockedCronJob,
+  owner: LockedCronJob,
   ledger: Ledger,
   own: Schedule | undefined,
 ): RunPeriod | undefined {
   // Another cluster may have run the first times.
-  if (spec.fleet !== undefined) return undefined;
-  if (spec.cronJobRef === undefined) return firstPeriod(ledger, own);
-  const hasRun = ledger.lastLaunched !== undefined || ledger.runs.some(({ manual }) => !manual);
-  return hasRun ? undefined : nextPeriod(ledger, own);
+  return owner.spec.fleet === undefined && isBeforeFirstTime(owner, ledger)
+    ? nextPeriod(ledger, own)
+    : undefined;
+}
+
+/** The `lastTick` of a new reference is the last time of its CronJob, or the creation of that. */
+function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): boolean {
+  const { lastTick, lastLaunched, lastMissed, runs } = ledger;
+  if (lastTick === 0 || owner?.spec.cronJobRef === undefined) return lastTick === 0;
+  return (
+    (lastLaunched ?? lastMissed) === undefined && runs.every(({ manual }) => manual !== undefined)
+  );
 }
 
 function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
@@ -38,18 +46,23 @@ function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | unde
  * first times, 1 February and 1 March, that would lose three days of January. So then the first time gets its own line.
  */
 export function withFirstTimeApart(
+  owner: LockedCronJob | undefined,
   ledger: Ledger,
   before: Ledger,
   schedule: Schedule | undefined,
 ): Ledger {
   const { past } = ledger;
-  if (before.lastTick > 0 || past === undefined || ledger.schedule !== before.schedule)
+  if (
+    !isBeforeFirstTime(owner, before) ||
+    past === undefined ||
+    ledger.schedule !== before.schedule
+  )
     return ledger;
   const [line, ...others] = runsOfLines(newIn(before.past, past));
   if (line?.count === undefined || line.previous === undefined) return ledger;
   if (line.tick > ledger.lastTick || line.job !== undefined || others.length > 0) return ledger;
   const { count, ...single } = line;
-  const { tick, previous } = firstPeriod(before, schedule) ?? {};
+  const { tick, previous } = nextPeriod(before, schedule) ?? {};
   const estimate = line.tick - count * (line.tick - line.previous);
   if (tick === undefined || previous === undefined || previous === estimate) return ledger;
   const first = addPast(before.past, { ...single, tick, previous });
