@@ -2,7 +2,7 @@
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { triggeredJob } from "../../domain/manual/manual.ts";
@@ -53,6 +53,13 @@ function confirmation(records: Records, word: Word, now: number): WordChange {
   if (isConfirmed(object, run) || newest?.reason === Reason.Confirmed)
     return { text: `Job ${job} is confirmed already` };
   const repeat = repeatOf(records, run, now);
+  // After an edit from monthly to weekly, the repetition has done only the last week. The time is still in doubt because of this run.
+  const isPartlyRepeated =
+    repeat !== undefined &&
+    !isTriggered &&
+    newest?.job === job &&
+    past.some((one) => one.job === repeat && hasStarted(one));
+  if (isPartlyRepeated) return closeRequested(records, "Confirm", { ...word, run: job }, now);
   if (repeat !== undefined) {
     throw new Refusal(
       `Job ${repeat} repeats Job ${job}, and only the newer result counts. See ${commandFor(object.metadata, "status")}`,
