@@ -2,14 +2,21 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
 import { jobTime, shownJobTime } from "../../client/time/local.ts";
-import { commandOf, type Action } from "../../client/view/actions.ts";
+import {
+  choicesAfterManual,
+  commandOf,
+  manualJobAt,
+  type Action,
+} from "../../client/view/actions.ts";
 import { forecastOf, forecastText } from "../../client/view/forecast.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
+import { recentRuns } from "../../client/view/recent.ts";
 import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
 import { isOpenRequest } from "../../domain/requests/request.ts";
 import { parseTime } from "../../base/text.ts";
 import { table } from "../cluster/cluster.ts";
+import { whyStuck } from "./retry-advice.ts";
 
 export function section(
   title: string,
@@ -44,14 +51,24 @@ export function actionRows(
 ): string[][] {
   return actions.flatMap((action) => {
     const line = commandOf(object, action);
-    const refusal = refusals?.get(line);
+    const refusal = refusals?.get(line)?.replaceAll("\n", " ");
     if (refusal === undefined) return [[`To ${action.purpose}:`, line]];
-    if (action.verb === "logs") return [["No log:", refusal.replaceAll("\n", " ")]];
+    if (action.verb === "logs") return [["No log:", refusal]];
     // Most often the other job is repaired, and its refusal would offer to repeat a success. Its own status has the rest.
     if (action.name !== undefined) return [];
-    // Each command of the refusal keeps its own line, so that it can be pasted.
-    return refusal.split("\n").map((text, index) => [index === 0 ? "No retry of it:" : "", text]);
+    const choices = manualChoicesFor(object, action);
+    return choices ? actionRows(object, choices) : [["No retry of it:", refusal]];
   });
+}
+
+/** The two ways on, if a manual run is why this plain retry would be refused. */
+function manualChoicesFor(object: LockedCronJob, action: Action): Action[] | undefined {
+  if (action.words?.includes("--unfinished") || whyStuck(object, action) !== undefined)
+    return undefined;
+  const { tick = NaN } =
+    recentRuns({ object }).findLast(({ job }) => job && job === action.job) ?? action;
+  const manualJob = manualJobAt(object, tick);
+  return manualJob === undefined ? undefined : choicesAfterManual(tick, manualJob);
 }
 
 export function openTimesSection(object: LockedCronJob): string {
