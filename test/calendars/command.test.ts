@@ -190,12 +190,9 @@ it("blank lines count in the number of a line", async () => {
   expect(await daysIn(`${A},Spring\n\n,\n \nTBD,Fair\n${B},Winter`)).toContain("--skip 5");
 });
 
-itInAll(
-  "a million blank lines and 20,000 different keys are read, and too many rows are refused",
-  async () => {
-    for (const end of "\n\r") expect(await daysIn(`${A},Spring${end.repeat(1e6)}`)).toBe(A);
-    const rows = Array.from({ length: 20_000 }, (_, i) => ({ date: A, [`note${i}`]: "-" }));
-    expect(await daysIn(json(rows))).toBe(A);
-    expect(await daysIn(`${A}\n`.repeat(100_001))).toContain("the limit is 100000");
-  },
-);
+itInAll("a million blank lines, 20,000 different keys and 100,001 rows are read", async () => {
+  for (const end of "\n\r") expect(await daysIn(`${A},Spring${end.repeat(1e6)}`)).toBe(A);
+  const rows = Array.from({ length: 20_000 }, (_, i) => ({ date: A, [`note${i}`]: "-" }));
+  expect(await daysIn(json(rows))).toBe(A);
+  expect(await daysIn(`${A}\n`.repeat(100_001))).toBe(A);
+});

@@ -388,7 +388,10 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
         const first = await startOld("first");
         await create({ hours: { ...PAST, ...LASTING, schedule: "@hourly" } }, own);
         expect((await backfill(1, 3, "--downstream")).error).toContain("cannot take --downstream");
-        expect(await backfill(1, 3)).toMatchObject({ code: 0, error: "" });
+        expect(await backfill(1, 3)).toMatchObject({
+          code: 0,
+          error: expect.stringMatching(/^Warning: The next scheduled time has come.*\n$/),
+        });
         expect((await backfill(5, 6)).error).toContain("takes one at a time");
         await until("a run is active", () => hours().length);
         await first.stop();

@@ -103,8 +103,13 @@ describe.concurrent("migrate", () => {
 
     expect(await migrate("-l", "team=all", "--back")).toMatchObject({ code: 0, error: "" });
     expect(await locked("all-of-helm")).toBeUndefined();
-    const { metadata } = await site.admin.get(cronJobs, keyOf("all-of-helm"));
-    expect([metadata.generation, metadata.annotations?.[HOLD_ANNOTATION]]).toEqual([1, undefined]);
+    // The ended hold stays until the operator has deleted the Takeover, which the command does not wait for.
+    const { metadata } = await until(
+      "the hold is removed",
+      () => site.admin.get(cronJobs, keyOf("all-of-helm")),
+      (one) => one.metadata.annotations?.[HOLD_ANNOTATION] === undefined,
+    );
+    expect(metadata.generation).toBe(1);
     expect((await site.admin.get(cronJobs, keyOf("all-by-hand"))).spec.suspend).toBe(false);
     expect(await migrate("-l", "team=all", "--back")).toMatchObject({
       code: 0,

@@ -69,6 +69,7 @@ function answerToJob({ kubectl }: Pick<Site, "kubectl">, name: string, annotatio
 export const OWNERSHIP: Record<string, (site: Site) => Promise<void>> = {
   async "a run belongs to the CronJob, and ends with it"(site) {
     const job = await withRun(site, "owned");
+    await until("the watch of the test has the Job", () => site.jobsOf("owned").length > 0);
     expect(site.jobsOf("owned")).toMatchObject([{ by: "LockedCronJob", ownedBy: ["CronJob"] }]);
     expect(await site.kubectl("get lcj owned")).toContain(NEVER);
     await site.kubectl("delete cronjob owned");
