@@ -22,12 +22,12 @@ import { Refusal } from "../../domain/manual/change.ts";
 import { choicesAt } from "../view/open-times.ts";
 import { belongsToNextRun, findPeriodRow, toListPeriods } from "../view/periods.ts";
 import type { PeriodRow } from "../view/periods/row.ts";
-import { manualWorkText, missingText } from "../view/proof.ts";
+import { missingText } from "../view/proof.ts";
 import { writtenTimes } from "../view/runs.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../view/fleet.ts";
 import { commandFor } from "../reader.ts";
-import { actionsText, choicesFor } from "../view/actions.ts";
+import { actionsText, choicesFor, manualWorkText } from "../view/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 
 /** A run that is over, or active. */

@@ -15,7 +15,7 @@ import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts"
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { command, commandFor, fleetCommand } from "../reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
-import { jobTime } from "../time/local.ts";
+import { jobTime, shownJobTime } from "../time/local.ts";
 import { recentRuns } from "./recent.ts";
 
 /** A reason, and the run that it concerns. */
@@ -166,6 +166,14 @@ export const choicesAfterManual = (tick: number, manualJob: string): Action[] =>
   { purpose: `confirm it, if Job ${manualJob} has done its work`, verb: "confirm", tick },
   { ...RETRY_UNFINISHED, tick },
 ];
+
+/** undefined unless a manual run may have done the work of the row. */
+export const manualWorkText = (
+  object: LockedCronJob,
+  { tick, manualJob }: { tick: number; manualJob?: string | undefined },
+): string | undefined =>
+  manualJob &&
+  `Job ${manualJob} was a manual run, and may have done the work of ${shownJobTime(object, tick)}.`;
 
 /** The manual run that has put this time in doubt, by the status alone. */
 export const manualJobAt = (object: LockedCronJob, tick: number): string | undefined =>

@@ -8,6 +8,7 @@ import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { merged, overlaps, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { shownJobTime } from "../time/local.ts";
+import { manualWorkText } from "./actions.ts";
 import { csvText } from "./csv.ts";
 import type { Records, Span } from "./may-have-run.ts";
 import { dueUpTo, nextScheduledTime } from "./moved.ts";
@@ -103,14 +104,6 @@ export const missingText = (
 ): string | undefined =>
   missing &&
   `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
-
-/** undefined unless a manual run may have done the work of the row. */
-export const manualWorkText = (
-  object: LockedCronJob,
-  { tick, manualJob }: Pick<PeriodRow, "tick" | "manualJob">,
-): string | undefined =>
-  manualJob &&
-  `Job ${manualJob} was a manual run, and may have done the work of ${shownJobTime(object, tick)}.`;
 
 /** Those that started in the span, or may have done the work of one of its rows. Successes first, because they may have doubled work. */
 function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], span: Span): string[] {

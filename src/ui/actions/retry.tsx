@@ -1,7 +1,7 @@
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { manualWorkText } from "../../client/view/actions.ts";
 import { findPeriodRow } from "../../client/view/periods.ts";
-import { manualWorkText } from "../../client/view/proof.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
