@@ -154,9 +154,10 @@ function startOf(
   tick: number,
   isEnding: boolean,
 ): { policy: "Allow" | "Forbid"; waits: string[] } {
-  if (runs.some((one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick))
-    return { policy: "Forbid", waits: [AFTER_OTHERS] };
-  if (records.object.spec.concurrencyPolicy === "Allow" && !isEnding)
+  const hasManualRun = runs.some(
+    (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,
+  );
+  if (records.object.spec.concurrencyPolicy === "Allow" && !isEnding && !hasManualRun)
     return { policy: "Allow", waits: [] };
   return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };
 }

@@ -11,7 +11,7 @@ import { workUnderWay } from "../ledger/retries.ts";
 import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { firstPeriod } from "./first.ts";
+import { nextPeriod } from "./first.ts";
 import { spannedLines, type PeriodRecords } from "./lines.ts";
 import { overlaps, spanOf, type TimeSpan } from "./span.ts";
 
@@ -157,5 +157,5 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
 /** The schedule has decided no later instant. The period of a first run begins before its job was created. */
 function undecidedFrom(ledger: Ledger, schedule: Schedule | undefined): number {
   if (ledger.lastTick > 0) return ledger.lastTick;
-  return firstPeriod(ledger, schedule)?.previous ?? ledger.anchor;
+  return nextPeriod(ledger, schedule)?.previous ?? ledger.anchor;
 }

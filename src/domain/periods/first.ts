@@ -8,11 +8,6 @@ import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { withLastLine } from "../ledger/period.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 
-/** undefined once the schedule has decided a time. */
-export function firstPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
-  return ledger.lastTick > 0 ? undefined : nextPeriod(ledger, own);
-}
-
 /** The first period that is this job's to do, until it has decided a time. */
 export function firstOwnPeriod(
   owner: LockedCronJob,
@@ -34,7 +29,8 @@ function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): bo
   );
 }
 
-function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
+/** Of the oldest time that the schedule has still to decide. */
+export function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
   if (own === undefined) return undefined;
   const { from, schedule } = backlogOf(ledger, own);
   const tick = schedule.next(from);
