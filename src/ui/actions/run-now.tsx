@@ -6,6 +6,7 @@ import { present } from "../../base/present.ts";
 import { triggerWarnings, runRequested } from "../../client/requests/manual-runs.ts";
 import { activeIn } from "../../client/view/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { useRecords } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
@@ -13,6 +14,7 @@ import { objectKey } from "../../kube/resources.ts";
 
 export function RunNow({ object }: { object: LockedCronJob }) {
   const { client } = useCluster();
+  const { ledger } = useRecords(object);
   const [id] = useState(newId);
   const [override, setOverride] = useState(false);
   const [env, setEnv] = useState<Record<string, string>>({});
@@ -26,7 +28,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   });
   const changeOf = (newest: LockedCronJob) => {
     const { body } = runRequested(newest, { id, override, changes }, Date.now());
-    const others = triggerWarnings(newest, { id, override, changes });
+    const others = triggerWarnings(newest, { id, override, changes }, ledger);
     const text = `run requested: Job ${triggeredJob(metadata.name, id)}.`;
     return { body, text: [text, ...others].join(" ") };
   };
@@ -42,7 +44,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       refusal={tryOut(() => changeOf(object)).refusal}
     >
       <p>One run starts now. The scheduled times do not change.</p>
-      {triggerWarnings(object, { id, override, changes }).map((text) => (
+      {triggerWarnings(object, { id, override, changes }, ledger).map((text) => (
         <p key={text}>{text}</p>
       ))}
       {hasActive && !isUnlimited(spec) && (
