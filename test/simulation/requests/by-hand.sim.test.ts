@@ -1,5 +1,6 @@
 /** What a manual run means for the failed time whose work it may have done. */
 import { describe, expect, it } from "vitest";
+import type { CronJob } from "../../../src/api/cron-job.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { blockWith } from "../../../tools/docs/blocks.ts";
 import { NIGHT, DEFAULTS, withFailure, create, trigger, runsOfNight } from "./by-hand.ts";
