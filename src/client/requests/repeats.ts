@@ -13,7 +13,7 @@ import { endOfLastPeriod } from "../../domain/open-times/missed.ts";
 import { linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { skipAt } from "../../domain/open-times/skips.ts";
 import { firstOwnPeriod, withFirstPeriodPassedOn } from "../../domain/periods/first.ts";
-import type { PeriodRecords } from "../../domain/periods/lines.ts";
+import type { PeriodRecords } from "../../domain/periods/records.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";

@@ -36,8 +36,8 @@ export async function writeLedger<S extends StepInput>(
   const stop = stopIn(before, wanted);
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
-  // A run has to end also if the History cannot be read. A time then stays open or in doubt.
-  const past = needsOlderLines(before, named)
+  // A run has to end also if the History cannot be read. A time then stays in doubt, and the next write tries again for the done spans.
+  const past = needsOlderLines(named, { owner, before, schedule })
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
   const recorded = withMissedInterval(

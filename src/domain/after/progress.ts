@@ -8,8 +8,16 @@ import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import type { Rerun } from "../manual/manual.ts";
-import { currentList, isCompleteAt, needsEachTime, openAt } from "../open-times/list.ts";
+import {
+  currentList,
+  isCompleteAt,
+  needsEachTime,
+  openAt,
+  overlapping,
+} from "../open-times/list.ts";
 import { isLeftOut, isOpenState } from "../open-times/outcome.ts";
+import { coverage, isClosed } from "../periods/coverage.ts";
+import { spanOf } from "../periods/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
@@ -133,9 +141,15 @@ export function resultAt(
   if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
   const run = `run ${rfc3339(time)}`;
   const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
+  const lacksResult = !upstream.lines.has(time) || upstream.outcomes.get(time)?.state === "Unknown";
+  // Only its line would show that the result is a new one.
+  const isRepeated = reruns.some(({ from, to }) => from <= time && time <= to);
+  if (
+    (lacksResult && !isRepeated && isClosedAt(upstream, time)) ||
+    (!line && isClosedLongAgo(upstream, time))
+  )
+    return progressAt(upstream, time, "succeeded", `has closed ${run}`);
   if (line === undefined) {
-    if (isClosedLongAgo(upstream, time))
-      return progressAt(upstream, time, "succeeded", `has closed ${run}`);
     return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
       ? progressAt(upstream, time, "absent", `did not exist at the time of ${run}`)
       : progressAt(upstream, time, "failed", `has no result of ${run}`);
@@ -156,7 +170,15 @@ export function resultAt(
   return { ...progressAt(upstream, time, is, text), endedAt };
 }
 
-/** The history has forgotten the time, and the list of open times shows that it needs no repair. */
+/** By the done spans, for a time whose line is lost or in another cluster. */
+function isClosedAt({ owner, ledger }: Upstream, time: number): boolean {
+  const { done, ranges } = ledger?.openTimes ?? {};
+  const span = spanOf({ tick: time });
+  if (done === undefined || overlapping(ranges, span).length > 0) return false;
+  return coverage({ owner, done, past: [] }, span).every(isClosed);
+}
+
+/** The time is older than the history and the done spans, and the list of open times shows that it needs no repair. */
 function isClosedLongAgo(
   { ledger, scheduled, hasSameTimes, follower }: Upstream,
   time: number,

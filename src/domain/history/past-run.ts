@@ -28,7 +28,7 @@ export interface PastRun {
   count?: number;
   /** The interval of `@every` when they were missed. */
   intervalSeconds?: number;
-  /** Where its period began, ms. Releases up to 0.3.0 left it out for most scheduled successes: see periods/lines.ts. */
+  /** Where its period began, ms. Releases up to 0.3.0 left it out for most scheduled successes: see legacy/lines.ts. */
   previous?: number;
   /** Of a manual run, a confirmation or a skip. */
   requested?: Requested;

@@ -2,6 +2,14 @@
 import * as v from "valibot";
 import type { OpenState } from "../../api/status.ts";
 import type { Requested, TimeRange } from "../history/past-run.ts";
+import type {
+  Counted,
+  DoneSpans,
+  DoubtfulSpan,
+  RepeatedSpan,
+  SucceededSpan,
+} from "../periods/done.ts";
+import type { TimeSpan } from "../periods/span.ts";
 import { anyName, flag, integer, number, openObject, text, texts } from "../stored.ts";
 import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./list.ts";
 
@@ -27,6 +35,25 @@ const RANGE = openObject<OpenRange>()({
   isClaimed: v.optional(flag),
 });
 
+const ENDS = { from: number, to: number };
+const SPANS = v.optional(v.array(openObject<TimeSpan>()(ENDS)));
+
+const DONE_SPANS = openObject<DoneSpans>()({
+  succeeded: v.optional(v.array(openObject<SucceededSpan>()({ ...ENDS, runs: number }))),
+  again: v.optional(v.array(openObject<RepeatedSpan>()({ ...ENDS, isUnasked: v.optional(flag) }))),
+  confirmed: SPANS,
+  givenUp: SPANS,
+  inDoubt: v.optional(v.array(openObject<DoubtfulSpan>()({ ...ENDS, tick: number, job: text }))),
+  unknown: SPANS,
+  counted: v.optional(
+    openObject<Counted>()({
+      line: v.optional(number),
+      token: number,
+      active: v.optional(v.array(number)),
+    }),
+  ),
+});
+
 const SHARED = {
   ranges: v.optional(v.array(RANGE)),
   unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
@@ -40,4 +67,5 @@ export const OPEN_TIMES = openObject<OpenTimes>()({
   ...SHARED,
   since: v.optional(instant),
   lines: number,
+  done: v.optional(DONE_SPANS),
 });

@@ -5,6 +5,7 @@ import { bisect } from "../../base/bisect.ts";
 import { orNone, present } from "../../base/present.ts";
 import type { Past, Requested, TimeRange } from "../history/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
+import type { DoneSpans } from "../periods/done.ts";
 import type { TimeSpan } from "../periods/span.ts";
 import { isManual } from "../schedule/spec.ts";
 
@@ -47,6 +48,8 @@ export interface OpenTimes extends SharedTimes {
   since?: number;
   /** `past.count` of the ledger when the list was last brought up to date. An older release adds lines, and leaves the list alone. */
   lines: number;
+  /** Absent until the first line that this release writes. */
+  done?: DoneSpans;
 }
 
 interface WithList {

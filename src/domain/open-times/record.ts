@@ -14,10 +14,16 @@ import {
 } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { kindOfRun, manualKindOf } from "../manual/manual.ts";
-import { coverage, isClosed } from "../periods/coverage.ts";
-import type { PeriodRecords } from "../periods/lines.ts";
+import { coverage, doneOf, isClosed } from "../periods/coverage.ts";
+import { kindOfLine } from "../periods/done-lines.ts";
+import {
+  spansAfter,
+  spansBefore,
+  spansNeedHistory,
+  type DoneFacts,
+} from "../periods/done-record.ts";
 import { withDoubts, withManualRepairs, withoutCovered } from "../periods/open-times.ts";
+import type { PeriodRecords } from "../periods/records.ts";
 import { contains, spanOf, without } from "../periods/span.ts";
 import { findRequest } from "../requests/request.ts";
 import {
@@ -38,26 +44,21 @@ import { isOpenState, stateOfLine } from "./outcome.ts";
 import { withoutPastSkips, withRestOfSkipped } from "./passed-on.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
 
-export interface WriteFacts extends TimesFacts {
+export interface WriteFacts extends DoneFacts {
   now: number;
-  /** The lines of `before` with those of the History, if `needsOlderLines`. */
-  past?: readonly PastRun[] | undefined;
 }
 
-/**
- * A new line may overlap runs that the ledger has forgotten: 24 hourly backfills close one failed day, and a failed backfill may
- * repeat a success of last month. A scheduled run, and a retry of exactly one open period, need no History.
- */
-export function needsOlderLines(before: Ledger, { past, openTimes }: Ledger): boolean {
+/** Only the History tells whether the period of a failed backfill was left out by a policy, or may have been done by a manual run. */
+export function needsOlderLines(ledger: Ledger, facts: TimesFacts): boolean {
+  if (spansNeedHistory(ledger, facts)) return true;
+  const { past, openTimes } = ledger;
   if (openTimes === undefined) return false;
-  return runsOfLines(newIn(before.past, past)).some((line) => {
-    const { tick, job = "", previous } = line;
-    if (previous === undefined || !(hasStarted(line) || isResolution(line))) return false;
-    const open = overlapping(openTimes.ranges, spanOf(line));
-    if (open.some(({ first, ms }) => first !== tick || ms !== tick - previous)) return true;
-    const isRequested = manualKindOf(ownerNameOf(job), job) !== undefined;
-    const isPlainRetry = open.some(({ state }) => state === "Failed" || state === "Missed");
-    return isRequested && !isPlainRetry && line.outcome !== "Succeeded";
+  return runsOfLines(newIn(facts.before?.past, past)).some((line) => {
+    const { tick, previous, outcome } = line;
+    if (previous === undefined || outcome === "Succeeded" || !hasStarted(line)) return false;
+    const { state, ms } = openAt(openTimes, tick) ?? {};
+    const isPlainRetry = (state === "Failed" || state === "Missed") && ms === tick - previous;
+    return kindOfLine(line) !== undefined && !isPlainRetry;
   });
 }
 
@@ -72,8 +73,11 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   };
   const added = count - stored.lines;
   const hasGap = added < 0 || added > lines.length;
+  const doneBefore = spansBefore(ledger, facts);
+  const done = doneBefore && spansAfter(doneBefore, ledger, facts);
   let list: OpenTimes = {
     ...stored,
+    ...present({ done }),
     lines: count,
     ...(isNeeded && { since: hasGap ? now : since }),
   };
@@ -83,7 +87,9 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   list = withTimesNotInherited(list, fresh, ledger, facts);
   if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
     const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
-    list = fresh.reduce((next, line) => withOverlapJudged(next, line, { owner, past }), list);
+    const records = { owner, past, done: done ?? doneOf({ owner, past, ledger }) };
+    const earlier = { owner, past: past.slice(0, -fresh.length), done: doneBefore };
+    list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);
     list = withManualRepairs(list, past);
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, owner) });
@@ -96,23 +102,25 @@ const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>
   past ?? runsOfLines(before?.past?.lines);
 
 /** What the line means for each open time that shares an instant with it. */
-function withOverlapJudged(list: OpenTimes, line: PastRun, records: PeriodRecords): OpenTimes {
+function withOverlapJudged(
+  list: OpenTimes,
+  line: PastRun,
+  records: PeriodRecords,
+  earlier: PeriodRecords,
+): OpenTimes {
   const { tick, previous, count = 1 } = line;
   if (previous === undefined) return list;
   const span = { from: tick - count * (tick - previous), to: tick };
   const closes = line.outcome === "Succeeded" || isResolution(line);
-  return withDoubts(closes ? withoutCovered(list, records, line, span) : list, records, span);
+  return withDoubts(closes ? withoutCovered(list, records, earlier, span) : list, records, span);
 }
-
-/** The name of a Job ends with its kind, so this works without the LockedCronJob. */
-const ownerNameOf = (job: string): string => job.slice(0, job.lastIndexOf("-"));
 
 function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
   const { tick, job = "", previous } = line;
   if (passesPeriodOn(line) && previous !== undefined)
     return { ...list, passedOn: { tick, previous } };
   const run = facts.before?.runs.find(({ jobName }) => jobName === job);
-  const kind = kindOfRun(ownerNameOf(job), line);
+  const kind = kindOfLine(line);
   const listed = openAt(list, tick);
   const isTriggered = run
     ? isOfTrigger(run.manual)
@@ -177,7 +185,7 @@ function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number 
   if (previous <= begin) return previous;
   const rest = { from: begin, to: previous };
   const elsewhere = [
-    ...coverage({ owner, past: olderLines(facts) }, rest).filter(isClosed),
+    ...coverage({ owner, ledger: facts.before, past: olderLines(facts) }, rest).filter(isClosed),
     ...withoutSpan(list.ranges, tick).map(spanOfRange),
   ];
   return without(rest, elsewhere).length === 0 ? previous : begin;

@@ -1,18 +1,23 @@
 /**
- * What has become of each instant of a span (docs/design/scheduling.md#coverage). It adds up the periods that runs have had, whatever
- * their scheduled times are called. Only a success or a person makes an instant done, so a forgotten case shows as a gap. Pure.
+ * What has become of each instant of a span (docs/design/scheduling.md#coverage). The done spans and the open times tell. The lines
+ * add which run it was, and why an instant is not done. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
+import { confirmedJobs } from "../history/doubt.ts";
 import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
-import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
+import { hasStarted, type PastRun } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
+import { hasAllLines, withUncountedLines } from "../legacy/done.ts";
+import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
 import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { isDoubtful } from "./done-lines.ts";
+import type { DoneSpans } from "./done.ts";
 import { nextPeriod } from "./first.ts";
-import { spannedLines, type PeriodRecords } from "./lines.ts";
+import type { PeriodRecords } from "./records.ts";
 import { overlaps, spanOf, type TimeSpan } from "./span.ts";
 
 export type Coverage =
@@ -26,9 +31,9 @@ export type Coverage =
 
 export interface Piece extends TimeSpan {
   is: Coverage;
-  /** How often it was surely done. A confirmation sets this to 1. */
+  /** How often it was surely done, counted up to 2. A confirmation sets this to 1. */
   timesDone: number;
-  /** The line that gives it this state. */
+  /** The line that gives it this state, while the History has it. */
   line?: PastRun | undefined;
   /** An active run or a waiting try has it. */
   isAtWork: boolean;
@@ -44,42 +49,80 @@ export const isClosed = ({ is }: Piece): boolean =>
 export const mayBeDone = ({ is, timesDone, mayBeRepaired }: Piece): boolean =>
   timesDone > 0 || is === "inDoubt" || mayBeRepaired === true;
 
-/** A piece while the records are being added up. */
+/** A piece while the records are being read. */
 interface Tally extends Piece {
-  /** The runs that may have done it. */
-  doubts: PastRun[];
+  /** The done spans have given it its state. */
+  isFinal: boolean;
 }
 
 interface Evidence extends TimeSpan {
   apply(tally: Tally): void;
 }
 
+/** The stored spans, with the lines that they lack. A job that stores none has only its lines. */
+export function doneOf(records: PeriodRecords, lines?: readonly SpannedLine[]): DoneSpans {
+  const { ledger, done } = records;
+  const stored = ledger?.openTimes?.done;
+  if (done !== undefined) return done;
+  if (stored !== undefined && hasAllLines(stored, ledger?.past)) return stored;
+  return withUncountedLines(stored, lines ?? spannedLines(records));
+}
+
 /** Oldest first. The pieces join, and have the whole span. */
 export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
-  const { ledger, schedule } = records;
-  const evidence = [...ofLines(records), ...(ledger ? ofLedger(ledger, schedule) : [])].filter(
-    (one) => overlaps(one, span),
-  );
+  const { owner, ledger, schedule } = records;
+  const lines = spannedLines(records);
+  const evidence = [
+    ...ofSpans(doneOf(records, lines), confirmedJobs(owner)),
+    ...ofLines(records, lines),
+    ...(ledger ? ofLedger(ledger, schedule) : []),
+  ].filter((one) => overlaps(one, span));
   const ends = [...new Set([span.to, ...evidence.flatMap(({ from, to }) => [from, to])])]
     .filter((time) => span.from < time && time <= span.to)
     .toSorted((a, b) => a - b);
   const tallies = ends.map((to, index): Tally => {
     const from = ends[index - 1] ?? span.from;
-    return { from, to, is: "unknown", timesDone: 0, isAtWork: false, doubts: [] };
+    return { from, to, is: "unknown", timesDone: 0, isAtWork: false, isFinal: false };
   });
   for (const one of evidence) {
     const first = bisect(tallies, ({ to }) => to > one.from);
     const end = bisect(tallies, ({ from }) => from >= one.to);
     for (const tally of tallies.slice(first, end)) one.apply(tally);
   }
-  return tallies.map(({ doubts, ...piece }) =>
-    doubts.length === 0 ? piece : { ...piece, is: "inDoubt", line: doubts.at(-1) },
-  );
+  return tallies;
 }
 
-function ofLines(records: PeriodRecords): Evidence[] {
+/**
+ * ORDER: each list overrides those before it.
+ * @param jobs those that an annotation confirms. It counts before the operator has recorded it
+ */
+function ofSpans(done: DoneSpans, jobs: readonly string[]): Evidence[] {
+  const { succeeded, confirmed = [], givenUp, again, unknown, inDoubt = [] } = done;
+  const as = (is: Coverage, spans: readonly TimeSpan[] = [], timesDone = 0): Evidence[] =>
+    spans.map(({ from, to }) => ({
+      from,
+      to,
+      apply(tally) {
+        tally.is = is;
+        tally.timesDone = Math.max(timesDone, tally.timesDone);
+        tally.isFinal = true;
+      },
+    }));
+  return [
+    ...as("givenUp", givenUp),
+    ...as("doneOnce", succeeded, 1),
+    ...as("confirmed", [...confirmed, ...inDoubt.filter(({ job }) => jobs.includes(job))], 1),
+    ...as("unknown", unknown),
+    ...as("doneAgain", again, 2),
+    ...as(
+      "inDoubt",
+      inDoubt.filter(({ job }) => !jobs.includes(job)),
+    ),
+  ];
+}
+
+function ofLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidence[] {
   const list = currentList(records.ledger);
-  const lines = spannedLines(records);
   const results = lines.map(({ line, begin }): Evidence => ({
     ...spanOf({ tick: line.tick, previous: begin }),
     apply: (tally) => addLine(tally, line, isCompleteAt(list, line.tick)),
@@ -97,36 +140,28 @@ function ofLines(records: PeriodRecords): Evidence[] {
   return [...results, ...doubts];
 }
 
+/** The line could have given an instant this state. */
+function explains(line: PastRun, is: Coverage): boolean {
+  if (is === "inDoubt") return isDoubtful(line);
+  if (is === "givenUp") return line.reason === Reason.GivenUp;
+  if (is === "confirmed") return stateOfLine(line) === "Confirmed";
+  return is === "unknown" || line.outcome === "Succeeded";
+}
+
 /** @param hasList the list of open times says whether this time is still open */
 function addLine(tally: Tally, line: PastRun, hasList: boolean): void {
-  const state = stateOfLine(line);
-  const set = (is: Coverage): void => {
-    tally.is = is;
-    tally.line = line;
-  };
-  // A person who runs a time in doubt again has checked that time, but no other one that overlaps it.
-  if (isResolution(line)) tally.doubts = [];
-  else if (hasStarted(line))
-    tally.doubts = tally.doubts.filter(
-      ({ tick, count }) => tick !== line.tick && count === undefined,
-    );
-
-  if (line.reason === Reason.Confirmed) {
-    tally.timesDone = 1;
-    set("confirmed");
-  } else if (line.outcome === "Succeeded") {
-    tally.timesDone += 1;
-    if (tally.timesDone > 1) set("doneAgain");
-    else set(state === "Confirmed" ? "confirmed" : "doneOnce");
-  } else if (state === "InDoubt" || state === "MayHaveRun") {
-    tally.doubts.push(line);
-  } else if (line.reason === Reason.GivenUp) {
-    if (tally.timesDone === 0) set("givenUp");
-  } else if (!isClosed(tally)) {
-    // Saturday has failed, and is not listed as open any more. So the line of its repair is lost.
-    const mayBeRepaired = hasList && isOpenState(state);
-    set(state === "Unknown" || mayBeRepaired ? "unknown" : "notDone");
+  if (tally.isFinal) {
+    if (explains(line, tally.is)) tally.line = line;
+    return;
   }
+  if (tally.is === "inDoubt" && !hasStarted(line)) return;
+  const state = stateOfLine(line);
+  // Saturday has failed, and is not listed as open any more. So the record of its repair is lost.
+  const mayBeRepaired = hasList && isOpenState(state);
+  const isUnknown = state === "Unknown" || line.outcome === "Succeeded" || mayBeRepaired;
+  tally.line = line;
+  if (isDoubtful(line)) tally.is = "inDoubt";
+  else tally.is = isUnknown ? "unknown" : "notDone";
 }
 
 function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
@@ -140,7 +175,8 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {
-      if (!isClosed(tally)) tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
+      if (!tally.isFinal || tally.is === "unknown")
+        tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({

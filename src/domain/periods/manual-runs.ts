@@ -3,7 +3,7 @@ import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { timeOfManualWork } from "../ledger/manual-work.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
 import { manualJobName } from "../manual/manual.ts";
-import type { PeriodRecords } from "./lines.ts";
+import type { PeriodRecords } from "./records.ts";
 import { overlaps, spanOf, type TimeSpan } from "./span.ts";
 
 export interface OpenManualRun {

@@ -16,17 +16,17 @@ import {
   type SharedTimes,
 } from "../open-times/list.ts";
 import { isOpenState, stateOfLine, type TimeOutcome } from "../open-times/outcome.ts";
-import { coverage, isClosed, mayBeDone, type Piece } from "./coverage.ts";
-import type { PeriodRecords } from "./lines.ts";
+import { coverage, doneOf, isClosed, mayBeDone, type Piece } from "./coverage.ts";
+import type { PeriodRecords } from "./records.ts";
 import { ALL_TIME, merged, spanOf, within, type TimeSpan } from "./span.ts";
 
-type Lines = Pick<PeriodRecords, "owner" | "past">;
+type Lines = Pick<PeriodRecords, "owner" | "past" | "done">;
 
-/** Only by the lines, because it is the list that is being judged. */
-function piecesOf({ owner, past }: Lines, ranges: readonly OpenRange[]): Piece[] {
+/** Without the ledger, because it is its list that is being judged. */
+function piecesOf({ owner, past, done }: Lines, ranges: readonly OpenRange[]): Piece[] {
   if (ranges.length === 0) return [];
   const from = Math.min(...ranges.map((range) => spanOfRange(range).from));
-  return coverage({ owner, past }, { from, to: Math.max(...ranges.map(lastOf)) });
+  return coverage({ owner, past, done }, { from, to: Math.max(...ranges.map(lastOf)) });
 }
 
 /**
@@ -54,10 +54,12 @@ export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly
 }
 
 /** Before a retry. Release 0.3.0 has listed some such times as failed, and so does a write that cannot read the History. */
-export const withCheckedList = (ledger: Ledger, lines: Lines): Ledger =>
-  ledger.openTimes?.ranges === undefined
-    ? ledger
-    : { ...ledger, openTimes: withManualRepairs(withDoubts(ledger.openTimes, lines), lines.past) };
+export function withCheckedList(ledger: Ledger, { owner, past }: Lines): Ledger {
+  const { openTimes: list } = ledger;
+  if (list?.ranges === undefined) return ledger;
+  const done = doneOf({ owner, past, ledger });
+  return { ...ledger, openTimes: withManualRepairs(withDoubts(list, { owner, past, done }), past) };
+}
 
 /** The times whose whole periods lie in these spans. */
 const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): OpenRange[] =>
@@ -68,20 +70,19 @@ const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): Op
 /**
  * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
  * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
- * @param span of the new line, which `lines` has
+ * @param span of the new line, which `lines` has and `earlier` lacks
  */
 export function withoutCovered<T extends SharedTimes>(
   list: T,
   lines: Lines,
-  { token }: PastRun,
+  earlier: Lines,
   span: TimeSpan,
 ): T {
   // The lines do not show why these times are open, so only their own run or a person closes them.
   const ranges = overlapping(list.ranges, span).filter(
     ({ state }) => state !== "Outdated" && state !== "MayHaveRun",
   );
-  const earlier = lines.past.filter((line) => line.token !== token);
-  const gaps = piecesOf({ ...lines, past: earlier }, ranges).filter((piece) => !isClosed(piece));
+  const gaps = piecesOf(earlier, ranges).filter((piece) => !isClosed(piece));
   const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
   const done = piecesOf(lines, ranges).filter(isClosed);
   return coveredIn([...lacking, ...coveredIn(ranges, [span])], done).reduce(

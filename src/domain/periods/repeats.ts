@@ -5,8 +5,8 @@ import { isRepeatable, overlapping } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import { mayBeSkipped } from "../open-times/skips.ts";
 import { coverage, mayBeDone, type Piece } from "./coverage.ts";
-import type { PeriodRecords } from "./lines.ts";
 import { openManualRuns } from "./manual-runs.ts";
+import type { PeriodRecords } from "./records.ts";
 import { ALL_TIME, merged, overlaps, spanOf, within } from "./span.ts";
 
 /** The pieces of each period that is asked for. The records are read once. */

@@ -11,7 +11,7 @@ import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { backfillOf, manualJobName, type Annotated } from "../manual/manual.ts";
 import { cancellationOf } from "../manual/queued-request.ts";
 import { linesOfTimes } from "../open-times/outcome.ts";
-import type { PeriodRecords } from "../periods/lines.ts";
+import type { PeriodRecords } from "../periods/records.ts";
 import { piecesByPeriod, wasDone } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { withRequestEnded } from "./end.ts";

@@ -6,7 +6,7 @@ import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
 import type { Rerun } from "../manual/manual.ts";
-import type { PeriodRecords } from "../periods/lines.ts";
+import type { PeriodRecords } from "../periods/records.ts";
 import { withOwnPeriods } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";

@@ -24,9 +24,14 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
   );
 }
 
-/** The next write notes from when the list is complete again. */
-const withLostLines = (list: OpenTimes): OpenTimes =>
-  doubted(present({ ...list, since: undefined }), "MayHaveRun");
+/** The next write notes from when the list is complete again, and looks in the History for what the done spans lack. */
+function withLostLines(list: OpenTimes): OpenTimes {
+  const { counted } = list.done ?? {};
+  const done = counted
+    ? { ...list.done, counted: present({ ...counted, line: undefined }) }
+    : list.done;
+  return doubted(present({ ...list, done, since: undefined }), "MayHaveRun");
+}
 
 /**
  * ORDER: before the restore adds its lines.
@@ -39,7 +44,9 @@ export function withListOfMark(
 ): Ledger {
   const own =
     ledger.openTimes && (mark === undefined ? ledger.openTimes : withLostLines(ledger.openTimes));
-  const list = mark?.openTimes ? { ...mark.openTimes, lines: ledger.past?.count ?? 0 } : own;
+  const list = mark?.openTimes
+    ? { ...present({ done: own?.done }), ...mark.openTimes, lines: ledger.past?.count ?? 0 }
+    : own;
   return list === undefined
     ? ledger
     : { ...ledger, openTimes: isNewest ? list : doubted(list, "MayHaveRun") };

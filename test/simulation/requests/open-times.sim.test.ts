@@ -282,8 +282,8 @@ it("history says what it has forgotten, and still has an open time of that span"
     );
     expect((await statesOf(w, "load", "--to 2027-01-15")).slice(0, 4)).toEqual([
       "Failed",
-      "Unknown",
-      "Unknown",
+      "Done",
+      "Done",
       "Done",
     ]);
     // It is the next day in Auckland.

@@ -5,7 +5,7 @@ import type { RunPeriod } from "../../../domain/ledger/period-ranges.ts";
 import { MAX_LISTED_TIMES } from "../../../domain/open-times/list.ts";
 import type { OutcomeState } from "../../../domain/open-times/outcome.ts";
 import { coverage, type Piece } from "../../../domain/periods/coverage.ts";
-import type { PeriodRecords } from "../../../domain/periods/lines.ts";
+import type { PeriodRecords } from "../../../domain/periods/records.ts";
 import { ALL_TIME, type TimeSpan } from "../../../domain/periods/span.ts";
 import type { Records } from "../may-have-run.ts";
 import { writtenTimes } from "../runs.ts";

@@ -1,27 +1,16 @@
-/** The span that each line of the history speaks of. Pure. */
+/** The span that each line of the history speaks of. Where an older release has stored none, it is inferred. Pure. */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { parseTime } from "../../base/text.ts";
 import { timesFrom } from "../after/graph.ts";
 import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import type { Ledger } from "../ledger/ledger.ts";
 import { isScheduled } from "../ledger/period.ts";
 import { kindOfRun } from "../manual/manual.ts";
 import { linesOfTimes } from "../open-times/outcome.ts";
+import type { PeriodRecords } from "../periods/records.ts";
 import { isLostInRestore } from "../restore/review.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-
-export interface PeriodRecords {
-  owner: LockedCronJob;
-  /** Without it, only the lines speak: no open time, and no active run. */
-  ledger?: Ledger | undefined;
-  /** Oldest first. */
-  past: readonly PastRun[];
-  /** The present one. It helps only where a line lacks its period. */
-  schedule?: Schedule | undefined;
-}
 
 export interface SpannedLine {
   line: PastRun;

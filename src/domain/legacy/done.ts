@@ -1,0 +1,37 @@
+/**
+ * The reader that turns lines of the history into done spans. Releases up to 0.3.0 write only lines, before an upgrade, beside this
+ * release and after a rollback. It also serves a ledger that has lost versions, and a job that stores no spans. Pure.
+ */
+import { hash32 } from "../../base/hash.ts";
+import type { Past } from "../history/past-run.ts";
+import { withResult } from "../periods/done-lines.ts";
+import { isUncounted, type DoneSpans } from "../periods/done.ts";
+import { overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
+import type { SpannedLine } from "./lines.ts";
+
+export const hashOfNewest = (past: Past | undefined): number => hash32(past?.lines.at(-1) ?? "");
+
+export const hasAllLines = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
+  done?.counted?.line === hashOfNewest(past);
+
+/** The ledger still has each line that the spans lack. */
+export const needsNoHistory = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
+  hasAllLines(done, past) ||
+  past?.lines.some((line) => hash32(line) === done?.counted?.line) === true;
+
+/** @param lines in the order of the history. Those that the spans have already change nothing */
+export function withUncountedLines(
+  stored: DoneSpans = {},
+  lines: readonly SpannedLine[],
+): DoneSpans {
+  const { succeeded = [], confirmed = [], givenUp = [], inDoubt = [], unknown = [] } = stored;
+  const recorded: TimeSpan[] = [...succeeded, ...confirmed, ...givenUp, ...inDoubt, ...unknown];
+  return lines.reduce((done, { line, begin }) => {
+    const span = spanOf({ tick: line.tick, previous: begin });
+    // A run of the CronJob controller has no token.
+    const isNew =
+      isUncounted(stored, line.token) ||
+      (line.outcome === "Succeeded" && !recorded.some((one) => overlaps(one, span)));
+    return isNew ? withResult(done, line, span) : done;
+  }, stored);
+}

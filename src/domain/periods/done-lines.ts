@@ -1,0 +1,61 @@
+/** What a line of the history adds to the done spans. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
+import { kindOfRun } from "../manual/manual.ts";
+import { stateOfLine } from "../open-times/outcome.ts";
+import {
+  doneParts,
+  isUncounted,
+  withConfirmed,
+  withDoubt,
+  withGivenUp,
+  withoutDoubtOf,
+  withoutUnknown,
+  withSucceeded,
+  type DoneSpans,
+} from "./done.ts";
+import { without, type TimeSpan } from "./span.ts";
+
+/** The name of a Job ends with its kind, so this works without the LockedCronJob. */
+export function kindOfLine(line: PastRun): ReturnType<typeof kindOfRun> {
+  const { job = "" } = line;
+  return kindOfRun(job.slice(0, job.lastIndexOf("-")), line);
+}
+
+export function isDoubtful(line: PastRun): boolean {
+  const state = stateOfLine(line);
+  return state === "InDoubt" || state === "MayHaveRun";
+}
+
+/**
+ * @param line not of a trigger
+ * @param isUnasked nobody wanted this run to repeat work. Default: it is the first Job of a scheduled time
+ */
+export function withResult(
+  before: DoneSpans,
+  line: PastRun,
+  span: TimeSpan,
+  isUnasked = kindOfLine(line) === undefined,
+): DoneSpans {
+  const { tick, job, reason, outcome } = line;
+  if (reason === Reason.Confirmed) return withConfirmed(before, span);
+  if (reason === Reason.GivenUp) return withGivenUp(before, span);
+  const done = hasStarted(line) ? withoutDoubtOf(before, span) : before;
+  if (outcome !== "Succeeded")
+    return job !== undefined && isDoubtful(line) ? withDoubt(done, { ...span, tick, job }) : done;
+  if (stateOfLine(line) === "Confirmed" && doneParts(done, span).length === 0)
+    return withConfirmed(done, span);
+  // The schedule runs a period once, so this is the record that was missing.
+  const known = kindOfLine(line) === undefined ? withoutUnknown(done, span) : done;
+  return withSucceeded(known, span, isUnasked);
+}
+
+/**
+ * The spans do not have this line yet. A ledger that has lost versions may record the end of a Job a second time, which is no double.
+ * A run of the CronJob controller has no token, and an inherited one has an old token: those count unless their period is done.
+ */
+export const isNewResult = (done: DoneSpans, line: PastRun, span: TimeSpan): boolean =>
+  isUncounted(done, line.token) ||
+  isResolution(line) ||
+  !hasStarted(line) ||
+  without(span, doneParts(done, span)).length > 0;

@@ -1,0 +1,114 @@
+/** The done spans follow the lines that a write adds to the ledger, in that same write. Pure. */
+import { parseTime } from "../../base/text.ts";
+import { hasStarted, isResolution, newIn, runsOfLines, type PastRun } from "../history/past-run.ts";
+import type { Ledger, Run } from "../ledger/ledger.ts";
+import { isScheduled } from "../ledger/period.ts";
+import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
+import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
+import { spannedLines } from "../legacy/lines.ts";
+import { needsEachTime, openAt, spanOfRange } from "../open-times/list.ts";
+import type { TimesFacts } from "../open-times/missed.ts";
+import { findRequest } from "../requests/request.ts";
+import { coverage } from "./coverage.ts";
+import { isDoubtful, isNewResult, kindOfLine, withResult } from "./done-lines.ts";
+import { withCounted, withinBound, withUnknownSpans, type DoneSpans } from "./done.ts";
+import type { PeriodRecords } from "./records.ts";
+import { spanOf, type TimeSpan } from "./span.ts";
+
+export interface DoneFacts extends TimesFacts {
+  /** The lines of `before` with those of the History, if that was read. */
+  past?: readonly PastRun[] | undefined;
+}
+
+/** A job that has needed each time goes on with its spans, so that no edit loses them. */
+const keepsSpans = ({ openTimes }: Ledger, { owner }: TimesFacts): boolean =>
+  (openTimes?.done ?? openTimes?.ranges) !== undefined ||
+  (owner !== undefined && needsEachTime(owner.spec));
+
+/** The spans may lack lines that only the History has. The start of a run does not wait for them. */
+export const spansNeedHistory = (ledger: Ledger, facts: TimesFacts): boolean =>
+  keepsSpans(ledger, facts) &&
+  ledger.past !== undefined &&
+  (ledger.past !== facts.before?.past || ledger.runs.length === 0) &&
+  !needsNoHistory(ledger.openTimes?.done, facts.before?.past);
+
+/** The spans with each line before this write; undefined if the job keeps none, or the History is needed and was not read. */
+export function spansBefore(ledger: Ledger, facts: DoneFacts): DoneSpans | undefined {
+  const { owner, before, schedule } = facts;
+  const stored = ledger.openTimes?.done;
+  if (hasAllLines(stored, before?.past)) return stored;
+  if (owner === undefined || before === undefined || !keepsSpans(ledger, facts)) return undefined;
+  const isWhole = needsNoHistory(stored, before.past);
+  const past = facts.past ?? (isWhole ? runsOfLines(before.past?.lines) : undefined);
+  if (past === undefined) return undefined;
+  const records = { owner, ledger: before, past, schedule };
+  const added = withUncountedLines(stored, spannedLines(records));
+  // A rebuilt ledger may have a run whose line is in the History.
+  const done = counted(added, {
+    ...before,
+    runs: before.runs.filter((run) => past.every(({ token }) => token !== run.token)),
+  });
+  // In a fleet, the other clusters have still to tell of their runs.
+  if (isWhole || owner.spec.fleet !== undefined) return done;
+  return withUnknownSpans(done, lostSpans({ ...records, done }, before));
+}
+
+/** The job may have had runs in these spans, and no record tells. */
+function lostSpans(
+  records: PeriodRecords,
+  { openTimes, lastLaunched: to = 0 }: Ledger,
+): TimeSpan[] {
+  const { owner, past } = records;
+  const from = Math.min(
+    parseTime(owner.metadata.creationTimestamp),
+    openTimes?.since ?? Infinity,
+    past.find((line) => isScheduled(owner, line))?.tick ?? Infinity,
+  );
+  return coverage(records, { from, to }).filter(({ is }) => is === "unknown");
+}
+
+const counted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>
+  withCounted(done, {
+    line: hashOfNewest(past),
+    token,
+    active: runs.filter(({ ended }) => ended !== true).map((run) => run.token),
+  });
+
+/** @param earlier see `spansBefore` */
+export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts): DoneSpans {
+  const { before } = facts;
+  const fresh = runsOfLines(newIn(before?.past, ledger.past));
+  if (fresh.length === 0) return withinBound(earlier);
+  let done = earlier;
+  for (const line of fresh) {
+    const run = before?.runs.find(({ jobName }) => jobName === line.job);
+    const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
+    const span = isResult && !isOfTrigger(run?.manual) && spanOfResult(line, ledger, facts);
+    if (span && isNewResult(done, line, span))
+      done = withResult(done, line, span, run && before && !mayRepeat(run, before));
+  }
+  return withinBound(counted(done, ledger));
+}
+
+/** undefined for a manual run, which has no period. */
+function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
+  const { tick, previous, count = 1 } = line;
+  if (previous !== undefined) return { from: tick - count * (tick - previous), to: tick };
+  if (kindOfLine(line) === "trigger") return undefined;
+  // A checkpoint lists the period of each active run.
+  const listed = openAt(ledger.openTimes, tick);
+  if (listed !== undefined) return spanOfRange(listed);
+  const { owner, schedule } = facts;
+  const lines =
+    owner && spannedLines({ owner, ledger, schedule, past: runsOfLines(ledger.past?.lines) });
+  const found = lines?.findLast((one) => one.line.tick === tick);
+  return found && spanOf({ tick, previous: found.begin });
+}
+
+/** A person has asked for this run whether or not its period is done. A plain retry is meant only for what is not. */
+function mayRepeat({ manual, tick }: Run, ledger: Ledger): boolean {
+  if (manual === undefined) return false;
+  if (manual.kind === "retry") return !isOfSchedule(manual);
+  const { onlyOpen, unfinished } = findRequest(ledger, manual.id) ?? {};
+  return !onlyOpen || unfinished === true || openAt(ledger.openTimes, tick)?.state === "Outdated";
+}
