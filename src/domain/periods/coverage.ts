@@ -14,6 +14,7 @@ import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
 import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { isManual } from "../schedule/spec.ts";
 import { isDoubtful } from "./done-lines.ts";
 import type { DoneSpans } from "./done.ts";
 import { nextPeriod } from "./first.ts";
@@ -61,10 +62,11 @@ interface Evidence extends TimeSpan {
 
 /** The stored spans, with the lines that they lack. A job that stores none has only its lines. */
 export function doneOf(records: PeriodRecords, lines?: readonly SpannedLine[]): DoneSpans {
-  const { ledger, done } = records;
+  const { owner, ledger, done } = records;
   const stored = ledger?.openTimes?.done;
   if (done !== undefined) return done;
-  if (stored !== undefined && hasAllLines(stored, ledger?.past)) return stored;
+  // After an edit to `@manual`, triggers are the times of the job. No write adds those.
+  if (stored && hasAllLines(stored, ledger?.past) && !isManual(owner.spec)) return stored;
   return withUncountedLines(stored, lines ?? spannedLines(records));
 }
 

@@ -54,17 +54,21 @@ export function spansBefore(ledger: Ledger, facts: DoneFacts): DoneSpans | undef
 }
 
 /** The job may have had runs in these spans, and no record tells. */
-function lostSpans(
-  records: PeriodRecords,
-  { openTimes, lastLaunched: to = 0 }: Ledger,
-): TimeSpan[] {
+function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
   const { owner, past } = records;
+  const created = parseTime(owner.metadata.creationTimestamp);
   const from = Math.min(
-    parseTime(owner.metadata.creationTimestamp),
-    openTimes?.since ?? Infinity,
+    created,
+    ledger.openTimes?.since ?? Infinity,
     past.find((line) => isScheduled(owner, line))?.tick ?? Infinity,
   );
-  return coverage(records, { from, to }).filter(({ is }) => is === "unknown");
+  // Only its History may be left of a predecessor.
+  const to = ledger.lastLaunched ?? created;
+  // An active backfill says nothing of what was done before it.
+  const runs = ledger.runs.filter(({ manual }) => manual?.kind !== "backfill");
+  return coverage({ ...records, ledger: { ...ledger, runs } }, { from, to }).filter(
+    ({ is }) => is === "unknown",
+  );
 }
 
 const counted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>

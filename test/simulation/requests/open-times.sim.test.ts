@@ -289,8 +289,5 @@ it("history says what it has forgotten, and still has an open time of that span"
     // It is the next day in Auckland.
     expect(await w.ask("retry load --all --to 2027-01-14")).toContain("nothing to retry");
     await w.ask("retry load --all --from 2027-01-15 --wait");
-    expect(await w.run("history load --periods --check")).toMatchObject({
-      code: 1,
-      out: expect.stringContaining("Unknown"),
-    });
+    expect(await w.ask("history load --periods")).not.toMatch(/Unknown|Failed/);
   }));
