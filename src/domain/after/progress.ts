@@ -17,7 +17,7 @@ import {
 } from "../open-times/list.ts";
 import { isLeftOut, isOpenState } from "../open-times/outcome.ts";
 import { coverage, isClosed } from "../periods/coverage.ts";
-import { spanOf } from "../periods/span.ts";
+import { spanOf, within } from "../periods/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
@@ -171,11 +171,14 @@ export function resultAt(
 }
 
 /** By the done spans, for a time whose line is lost or in another cluster. */
-function isClosedAt({ owner, ledger }: Upstream, time: number): boolean {
+function isClosedAt({ owner, ledger, hasSameTimes }: Upstream, time: number): boolean {
   const { done, ranges } = ledger?.openTimes ?? {};
   const span = spanOf({ tick: time });
   if (done === undefined || overlapping(ranges, span).length > 0) return false;
-  return coverage({ owner, done, past: [] }, span).every(isClosed);
+  // A job with the same times must not start for one that was given up.
+  return coverage({ owner, done, past: [] }, span).every(
+    (piece) => isClosed(piece) && !(hasSameTimes && piece.is === "givenUp"),
+  );
 }
 
 /** The time is older than the history and the done spans, and the list of open times shows that it needs no repair. */
@@ -185,6 +188,8 @@ function isClosedLongAgo(
 ): boolean {
   const list = currentList(ledger);
   if (ledger === undefined || !isCompleteAt(list, time) || openAt(list, time)) return false;
+  if (list?.done && within(list.done.unknown ?? [], spanOf({ tick: time })).length === 0)
+    return false;
   const [oldest = Infinity] = scheduled.keys();
   const wasItsTime =
     time > ledger.anchor ||
