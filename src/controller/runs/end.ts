@@ -305,7 +305,7 @@ function evictionIn(jobs: Needs<"jobs">["jobs"], job: JobRef): Evidence | undefi
   return found && (found.exit?.exitReason === API_EVICTION ? found : {});
 }
 
-/** A deleted pod may finish its work within its grace period, and `retry --all` must not repeat that. */
+/** A deleted pod may finish its work within its grace period, and a retry must not repeat that. */
 function withRemovedPods(
   { jobs }: Needs<"jobs">,
   input: StepInput,
@@ -315,6 +315,11 @@ function withRemovedPods(
 ): Evidence | undefined {
   if ((evidence.exit ?? evidence.work) !== undefined) return evidence;
   if (!opensTime(input, how)) {
+    // `stop` recommends a retry, also for a job without a list of open times.
+    if (how.why === Reason.StopRequested && !isOfTrigger(run.manual)) {
+      const stopped = jobs.podEnds.removedExitOf(job);
+      return stopped && { exit: stopped.exit };
+    }
     const mayBeEvicted = how.outcome === "Failed" && POD_FAILURES.includes(how.why);
     return mayBeEvicted ? evictionIn(jobs, job) : evidence;
   }
