@@ -130,8 +130,9 @@ function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
     const hasInterval = tick > ledger.anchor || later.previous === later.tick - stepMs;
     const rhythmMs = 1000 * (later.intervalSeconds ?? 0) || (hasInterval ? stepMs : 0);
     const isInRhythm = rhythmMs === 0 || (later.tick - tick) % rhythmMs === 0;
+    // A line from after an edit does not stand for the times that the new schedule would have had before it.
     const isOfSchedule =
-      (isInLine || tick > ledger.anchor) &&
+      ((isInLine && later.tick <= ledger.anchor) || tick > ledger.anchor) &&
       isInRhythm &&
       (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
     if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);
