@@ -4,13 +4,13 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isDroppedButNeeded } from "../after/left-out.ts";
-import { earlierJobs, obstaclesOf } from "../after/upstream.ts";
+import { earlierJobs, obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
 import { hasStarted } from "../history/past-run.ts";
 import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { isRepeatable, openAt, type OpenRange } from "../open-times/list.ts";
-import { offeredRequest } from "../requests/adopt.ts";
+import { jobWithComingRequest, offeredRequest } from "../requests/adopt.ts";
 import { repeatOf } from "../requests/open.ts";
 import { requestName } from "../requests/request.ts";
 import { isManual } from "../schedule/index.ts";
@@ -31,7 +31,7 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
   const repeat =
     offeredRequest(input, upstream) ??
     (source === "Retry" ? repeatOf(owner, ledger, tick) : undefined);
-  if (repeat === undefined) return OPEN;
+  if (repeat === undefined) return source === "Retry" ? comingRequest(upstream, input.now) : OPEN;
   const name = repeat.downstream?.origin ?? repeat.upstream?.[0]?.name ?? "";
   const message = `${requestName(repeat)} repeats times of LockedCronJob ${name}, and goes first`;
   return {
@@ -41,6 +41,15 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
     on: { kind: "LockedCronJob", name },
     endsWhen: "UpstreamSucceeds",
   };
+}
+
+/** After an outage, a try is due before the jobs in spec.after have passed a request on. It would run on results that are being replaced. */
+function comingRequest(upstream: Upstreams, now: number): Answer {
+  const name = jobWithComingRequest(upstream);
+  if (name === undefined) return OPEN;
+  const message = `LockedCronJob ${name} has a new request with --downstream, which goes first`;
+  // A refusal two jobs earlier does not wake this one.
+  return waitOn({ kind: "LockedCronJob", name }, Reason.UpstreamPending, message, now + 1_000);
 }
 
 export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {

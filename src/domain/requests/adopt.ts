@@ -13,6 +13,7 @@ import { isUndecided } from "../open-times/resolve.ts";
 import { decidedFor, TOO_MANY_TIMES, whyFull, withRefused } from "./accept.ts";
 import { partOfFollower } from "./downstream.ts";
 import { withEndIfDone } from "./end.ts";
+import { askedBackfills, unacceptedBackfills } from "./open.ts";
 import { withOutdated } from "./outdated.ts";
 import {
   asManual,
@@ -48,6 +49,19 @@ export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRe
   return upstream.jobs
     .flatMap(({ ledger }) => ledger?.requests?.filter((request) => isOffered(job, request)) ?? [])
     .toSorted((a, b) => a.at - b.at)[0];
+}
+
+/** The name of an earlier job that has still to accept or to adopt a request with `--downstream`, which then comes to this job. */
+export function jobWithComingRequest(upstream: Upstreams): string | undefined {
+  const earlier = earlierJobs(upstream.ok ? upstream.jobs : []);
+  return [...earlier.values()].find((job) => {
+    const { owner, ledger } = job;
+    const asked = ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner);
+    const before = namesAfter(owner.spec).flatMap(
+      (name) => earlier.get(name)?.ledger?.requests ?? [],
+    );
+    return asked.some(({ downstream }) => downstream) || before.some((one) => isOffered(job, one));
+  })?.owner.metadata.name;
 }
 
 /** Each job before it has its part, if it gets one. */
