@@ -6,6 +6,7 @@ import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { OPEN_TIMES, REQUESTED } from "../open-times/json.ts";
 import { MAX_LISTED_TIMES } from "../open-times/list.ts";
+import { CURSOR } from "../periods/cursor.ts";
 import type { Downstream, RunRequest } from "../requests/request.ts";
 import type { ExternalJob } from "./external-jobs.ts";
 import type { Turn } from "./turn.ts";
@@ -296,6 +297,7 @@ const LEDGER = openObject<Ledger>()({
   decisions: v.array(ENTRY),
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),
+  cursor: v.optional(CURSOR),
   lastMissed: v.optional(number),
   lastSuccess: v.optional(number),
   succeeded: v.optional(openObject<Ledger["succeeded"]>()({ tick: number, at: number })),

@@ -11,6 +11,7 @@ import type { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import type { OpenTimes } from "../open-times/list.ts";
+import type { PeriodCursor } from "../periods/cursor.ts";
 import type { Queue } from "../requests/request.ts";
 import { activeExternalJobs, type ExternalJob } from "./external-jobs.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
@@ -183,6 +184,7 @@ export interface Ledger extends FleetPart, Queue {
   past?: Past;
   /** Scheduled time of the newest run that started, ms. */
   lastLaunched?: number;
+  cursor?: PeriodCursor;
   /** The newest missed time that has kept its period, ms. Its line may leave `past` before the next claim. See also periods/first.ts. */
   lastMissed?: number;
   lastSuccess?: number;

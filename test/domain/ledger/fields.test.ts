@@ -25,6 +25,7 @@ const full = aLedger({
   mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
   lastLaunched: 1,
   lastMissed: 1,
+  cursor: { at: 1, lastTick: 1 },
   lastSuccess: 2,
   lastFailure: 3,
   consecutiveFailures: 4,
@@ -94,7 +95,7 @@ const REQUIRED = [
 const OPTIONAL = [
   ...fields(
     "",
-    "lastLaunched lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
+    "lastLaunched cursor lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
   ),
   ...fields(
     "",
