@@ -14,7 +14,7 @@ import {
   periodEntry,
   periodsCsv,
   periodsSummary,
-  type PeriodEntry,
+  spanRunsText,
 } from "../../client/view/proof.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
@@ -23,10 +23,12 @@ import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
 /** Its times are in the job's zone, as the days of `--from` and `--to` are. */
-function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): string {
+function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string {
   const schedule = writtenTimes(object);
   const local = (time: string | undefined): string =>
     time === undefined ? "-" : (schedule?.timestamp(Date.parse(time)) ?? time);
+  const spans = rows.map(spanRunsText);
+  const hasSpans = spans.some(Boolean);
   return table([
     [
       "SCHEDULED",
@@ -38,8 +40,9 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
       "NOTE",
       "STARTED",
       "POD FAILURES",
+...(hasSpans ? ["STANDS FOR"] : []),
     ],
-    ...entries.map(
+    ...rows.map(periodEntry).map(
       ({
         scheduled,
         periodStart,
@@ -51,7 +54,7 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
         note = "-",
         started,
         podFailures = "-",
-      }) => [
+      }, index) => [
         local(scheduled),
         local(periodStart),
         state,
@@ -61,6 +64,7 @@ function periodsTable(object: LockedCronJob, entries: readonly PeriodEntry[]): s
         note,
         local(started),
         String(podFailures),
+...(hasSpans ? [spans[index] ?? "-"] : []),
       ],
     ),
   ]);
@@ -78,7 +82,7 @@ export async function showPeriods(
   const summary = periodsSummary(records, rows, span, io.now());
   if (values.output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
   else if (values.output === "csv") await io.out(periodsCsv(entries));
-  else await io.out((entries.length > 0 ? periodsTable(object, entries) : "") + summary);
+  else await io.out((entries.length > 0 ? periodsTable(object, rows) : "") + summary);
   if (values.output !== undefined) io.error(summary);
   const unknown = unknownIn(ledger, span);
   if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);

@@ -99,7 +99,7 @@ export function closeRequested(
     );
   if (state === "Done" || (state === "Repeated" && action === "GiveUp"))
     throw new Refusal(
-      `the run of ${time} has succeeded${line?.job ? `, as Job ${line.job}` : " under another time"}, so it is not open. ${toListPeriods(object)}`,
+      `${line?.job ? `the run of ${time} has succeeded, as Job ${line.job}` : `the whole period of ${time} is done`}, so it is not open. ${toListPeriods(object)}`,
     );
   if (belongsToNextRun(row))
     throw new Refusal(

@@ -80,7 +80,7 @@ export function retryRequested(
   const runs = runsIn(records, parseInstant(wanted ?? ""), now);
   if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
   const run =
-    wanted === undefined ? newest(records, runs, now) : named(object, runs, wanted, hasDownstream);
+    wanted === undefined ? newest(records, runs, now) : named(records, runs, wanted, now, hasDownstream);
   const { tick } = run;
   refuseTriggered(records, run, now);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
@@ -298,11 +298,13 @@ function hasBlocked({ tick, startedAt = tick, seconds = 0 }: Run, missed: Run): 
 }
 
 function named(
-  object: LockedCronJob,
+  records: Records,
   runs: readonly Run[],
   wanted: string,
+  now: number,
   hasDownstream = false,
 ): Run {
+  const { object } = records;
   const { name } = object.metadata;
   const tick = parseInstant(wanted);
   // A run that was stopped before it had its Job is recorded without the name.
@@ -313,6 +315,8 @@ function named(
   const found = runs.filter((run) => run.tick === tick || isNamed(run));
   const run = found.findLast((one) => !one.isTriggered) ?? found.at(-1);
   if (run !== undefined) return run;
+  const row = tick === null ? undefined : findPeriodRow(records, tick, now);
+  if (row?.span) refuseCovered(records, row, false);
   const other =
     tick === null
       ? "Write the name of a Job, or a day or a scheduled time such as 2026-01-31T06:00"
@@ -331,6 +335,6 @@ function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),
-    isInFleet(object) && "Only the runs of this cluster were checked.",
+    isInFleet(object) && !needsEachTime(object.spec) && "Only the runs of this cluster were checked.",
   ].filter((text) => typeof text === "string");
 }

@@ -99,7 +99,7 @@ export function stopRequested(
     const run = seen.ledger?.runs.find(({ jobName }) => jobName === first);
     const hasSucceeded =
       tick !== undefined &&
-      coverage({ owner: seen.object, past: seen.past ?? [] }, spanOf(run ?? { tick })).some(
+      coverage({ owner: seen.object, ledger: seen.ledger, past: seen.past ?? [] }, spanOf(run ?? { tick })).some(
         wasDone,
       );
     const repair = manualRepairs(seen.past ?? []).get(tick ?? NaN);

@@ -2,10 +2,12 @@
 import { backlogOf, listTimes } from "../../domain/ledger/backlog.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { parseTime, quote } from "../../base/text.ts";
+import { spanOf } from "../../domain/periods/span.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { periodRows, toListPeriods } from "../view/periods.ts";
+import { timesWithin } from "../view/periods/spans.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { clockOf, jobTime, timeZoneOf } from "./local.ts";
 import { looksLikeTime, readTypedTime, type TypedSpan } from "./read.ts";
@@ -94,11 +96,16 @@ const knownMoves = ({ object, ledger }: Seen): Map<number, number> =>
     ...(ledger?.movedTimes ?? []),
   ]);
 
-/** The scheduled times that have come. */
+/** The scheduled times that have come. In a stored span, the present schedule names them. */
 export const pastTimes =
   (records: Records, now: number): RunsIn =>
   (span) =>
-    periodRows(records, span, now);
+    periodRows(records, span, now).flatMap((row): NamedRun[] => {
+      if (row.span === undefined) return [row];
+      const schedule = writtenTimes(records.object) ?? NO_TIMES;
+      const times = timesWithin(spanOf(row), schedule, span, MOST_CHOICES + 1);
+      return [...times.map((tick) => ({ tick, state: row.state })), row];
+    });
 
 /** Also the first ones that the schedule has still to start. */
 export const pastAndComingTimes =
@@ -107,5 +114,5 @@ export const pastAndComingTimes =
     const { from, schedule } = backlogOf(records.ledger, writtenTimes(records.object) ?? NO_TIMES);
     const first = schedule.next(schedule.lastFire(from, span.from - 1) ?? from);
     const coming = listTimes(schedule, first, { to: span.to, most: MOST_CHOICES + 1 });
-    return [...coming.map((tick) => ({ tick })), ...periodRows(records, span, now)];
+    return [...coming.map((tick) => ({ tick })), ...pastTimes(records, now)(span)];
   };

@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/history/past-run.ts";
+import { hasAllLines } from "../../domain/legacy/done.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { isDone, isOpenState, outcomesOf } from "../../domain/open-times/outcome.ts";
 import { openCount } from "../../domain/open-times/status.ts";
@@ -19,6 +20,7 @@ import type { SeenNamed } from "./forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "./periods.ts";
 import { isLeftToLaterRun } from "./periods/row.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
+import { rowsText } from "./proof.ts";
 import { recentRuns, startedRuns } from "./recent.ts";
 import { runName } from "./run-text.ts";
 import { offered, otherClusters, type State } from "./state.ts";
@@ -281,14 +283,15 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
 
 /**
  * The rows that fail `history --periods --check`, without the work that is under way. undefined if the records at hand cannot tell.
- * @param seen needs no `past` while the ledger still has each of its lines
+ * @param seen needs no `past` while the ledger has each of its lines, or their done spans
  */
 export function unprovenRows(seen: Readable, now: number): PeriodRow[] | undefined {
   const { object, ledger, past = recentRuns(seen) } = seen;
-  if (ledger?.past === undefined || isInFleet(object)) return undefined;
-  const { count, lines } = ledger.past;
+  if (ledger === undefined) return undefined;
+  const { count = Infinity, lines = [] } = ledger.past ?? {};
   // A History that is deleted or forbidden reads as an empty one.
-  if (count > lines.length && past.length <= lines.length) return undefined;
+  const lacksLines = isInFleet(object) || (count > lines.length && past.length <= lines.length);
+  if (lacksLines && !hasAllLines(ledger.openTimes?.done, ledger.past)) return undefined;
   const isUnderWay = (row: PeriodRow): boolean =>
     row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
   try {
@@ -319,12 +322,12 @@ function withProof(
   const [count, time] = [rows.length, shownJobTime(object, newest.tick)];
   const sentence =
     count === 1
-      ? `The period that ends on ${time} is ${verdict}.`
-      : `${count} periods are ${verdict}. The last of them ends on ${time}.`;
+      ? `The ${newest.span ? "span" : "period"} that ends on ${time} is ${verdict}.`
+      : `${rowsText(rows)} are ${verdict}. The last of them ends on ${time}.`;
   const check = { purpose: "check each period", verb: "history", words: ["--periods", "--check"] };
   return {
     tone: "Waiting",
-    title: `${count} ${count === 1 ? "period" : "periods"} ${word}`,
+    title: `${rowsText(rows)} ${word}`,
     statements: [
       plain(UNPROVEN, `${sentence} Confirm a time when your data has its period once.`, [check]),
       ...statements,

@@ -1,4 +1,4 @@
-/** One row for each scheduled time of a job: what `history --periods` proves. */
+/** One row for each scheduled time of a job, or for each span whose lines are gone: what `history --periods` proves. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
@@ -22,6 +22,7 @@ import {
   type PeriodRow,
   type PeriodState,
 } from "./periods/row.ts";
+import { partIn, rowOfTime } from "./periods/spans.ts";
 import { withCoverage } from "./periods/states.ts";
 import { writtenTimes } from "./runs.ts";
 
@@ -46,22 +47,25 @@ export const outcomeIn = (
  * @throws Refusal if it has too many times
  */
 export function periodRows(records: Records, span: Span, now: number): PeriodRow[] {
+  const rows = allRows(records, span, now);
+  if (rows.length < MOST_ROWS) return rows;
+  throw new Refusal(
+    `the span has more than ${MAX_LISTED_TIMES} scheduled times. Choose a shorter one with --from and --to`,
+  );
+}
+
+/** The same without the refusal. With `MOST_ROWS` or more, some are left out. */
+export function allRows(records: Records, span: Span, now: number): PeriodRow[] {
   const pieces = coverageOf(records);
   const all = withGaps(records, knownRows(records, span, now), pieces, span);
   const end = bisect(all, ({ tick }) => tick > span.to);
   const rows = withCoverage(records, all, pieces);
   const answering = all.flatMap((row, index) =>
-    index >= end && answersForSpan(records, row, all, end, span) ? (rows[index] ?? []) : [],
+    index >= end && !row.span && answersForSpan(records, row, all, end, span) ? (rows[index] ?? []) : [],
   );
   // A backfill that has done the last hours of the span must not hide the dropped times before them.
   const extra = answering.find((row) => !isAccountedFor(row)) ?? answering[0];
-  const chosen = rows.filter(
-    (row, index) => (index < end || row === extra) && span.from <= row.tick,
-  );
-  if (chosen.length < MOST_ROWS) return chosen;
-  throw new Refusal(
-    `the span has more than ${MAX_LISTED_TIMES} scheduled times. Choose a shorter one with --from and --to`,
-  );
+  return rows.filter((row, index) => (index < end || row === extra || row.span) && span.from <= row.tick);
 }
 
 /**
@@ -71,14 +75,16 @@ export function periodRows(records: Records, span: Span, now: number): PeriodRow
  * @param next the place of the first row after the span
  */
 function answersForSpan(
-  { object, ledger }: Records,
+  records: Records,
   row: PeriodRow,
   rows: readonly PeriodRow[],
   next: number,
   span: Span,
 ): boolean {
   if (row.previous === undefined || row.previous >= span.to) return false;
-  const { previous } = row;
+  const [{ object, ledger }, { previous }] = [records, row];
+  // The line of a skipped or dropped time may be gone with those before it.
+  if (rows[next - 1]?.span) return partIn(records, row, span) !== undefined;
   const hasRoomForTime =
     next === 0 ||
     row.line?.count !== undefined ||
@@ -121,8 +127,15 @@ export function timeNamed(records: Records, wanted: string): number {
 export const toListPeriods = ({ metadata }: LockedCronJob): string =>
   `To list its times: ${commandFor(metadata, "history", "--periods")}`;
 
-export const findPeriodRow = (records: Records, tick: number, now: number): PeriodRow | undefined =>
-  periodRows(records, { from: tick, to: tick }, now).find((row) => row.tick === tick);
+export function findPeriodRow(records: Records, tick: number, now: number): PeriodRow | undefined {
+  const row = periodRows(records, { from: tick, to: tick }, now).find(
+    (one) => one.tick === tick || one.span,
+  );
+  if (row?.span === undefined) return row;
+  // A mistyped time must not close a part of the span.
+  const isTime = row.tick === tick || hasTime(writtenTimes(records.object) ?? NO_TIMES, tick);
+  return isTime || row.state === "Done" ? rowOfTime(records, row, tick) : undefined;
+}
 
 /** @throws Refusal if the job has not had this time */
 export function periodRowAt(records: Records, tick: number, now: number): PeriodRow {

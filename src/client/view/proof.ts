@@ -5,7 +5,7 @@ import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { merged, overlaps, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
+import { contains, merged, overlaps, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualWorkText } from "./actions.ts";
@@ -34,6 +34,10 @@ export interface PeriodEntry {
   podFailures?: number;
   /** What the period lacks, if other runs have done a part of it: ISO 8601 intervals, with spaces between them. */
   missing?: string;
+  /** The row stands for all the times of its period. It is this stored span, or a part of it: an ISO 8601 interval. */
+  span?: string;
+  /** The successes in that whole span. */
+  spanRuns?: number;
 }
 
 export const PERIOD_COLUMNS = [
@@ -49,7 +53,11 @@ export const PERIOD_COLUMNS = [
   "started",
   "podFailures",
   "missing",
+  "span",
+  "spanRuns",
 ] as const;
+
+const intervalOf = ({ from, to }: TimeSpan): string => `${rfc3339(from)}/${rfc3339(to)}`;
 
 export function periodEntry({
   tick,
@@ -58,6 +66,7 @@ export function periodEntry({
   successes,
   line,
   missing,
+  span,
 }: PeriodRow): PeriodEntry {
   const {
     unverifiedUser: person,
@@ -77,7 +86,9 @@ export function periodEntry({
     started:
       line?.job === undefined || line.startedAt === undefined ? undefined : rfc3339(line.startedAt),
     podFailures: line?.podFailures,
-    missing: missing?.map(({ from, to }) => `${rfc3339(from)}/${rfc3339(to)}`).join(" "),
+    missing: missing?.map(intervalOf).join(" "),
+    span: span && intervalOf(span),
+    spanRuns: span?.runs,
   });
 }
 
@@ -104,6 +115,32 @@ export const missingText = (
 ): string | undefined =>
   missing &&
   `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
+
+const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** Such as `12 periods and 1 span`. */
+export function rowsText(rows: readonly (PeriodRow | undefined)[]): string {
+  const spans = rows.filter((row) => row?.span).length;
+  return [rows.length > spans && counted(rows.length - spans, "period"), spans > 0 && counted(spans, "span")]
+    .filter(Boolean)
+    .join(" and ");
+}
+
+/** Such as `part of a span of 8760 runs`. How many of them lie in a part is not stored. undefined for the row of one time. */
+export function spanRunsText(row: PeriodRow): string | undefined {
+  const { span } = row;
+  if (span?.runs === undefined) return span && "a span";
+  return `${contains(spanOf(row), span) ? "" : "part of "}a span of ${counted(span.runs, "run")}`;
+}
+
+function storedText(object: LockedCronJob, rows: readonly PeriodRow[]): string | undefined {
+  const spans = [...new Set(rows.map(({ span }) => span))].flatMap((span) =>
+    span?.runs === undefined ? [] : `${spansText(object, [span])} (${counted(span.runs, "run")})`,
+  );
+  return spans.length === 0
+    ? undefined
+    : `The history lacks the single runs of a span. Stored as succeeded: ${someOf(spans)}.`;
+}
 
 /** Those that started in the span, or may have done the work of one of its rows. Successes first, because they may have doubled work. */
 function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], span: Span): string[] {
@@ -155,8 +192,9 @@ export function periodsSummary(
     .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
     .map(({ line }) => `${line?.job} (${line?.podFailures})`);
   const lines = [
-    `${rows.length} ${rows.length === 1 ? "period" : "periods"}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
+    `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
+    storedText(object, rows),
     repeated.length > 0 && `Done more than once: ${spansText(object, repeated)}.`,
     ...rows
       .flatMap((row) => missingText(object, row) ?? manualWorkText(object, row) ?? [])

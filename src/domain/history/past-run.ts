@@ -45,6 +45,11 @@ export interface PastRun {
    * `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
    */
   alias?: string;
+  /**
+   * A person has confirmed all from here to `tick`, ms, whatever times that has. The line has no `previous`, because a backfill of
+   * `tick` would get that whole span as its period.
+   */
+  spanFrom?: number;
 }
 
 /** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
@@ -149,6 +154,7 @@ export function lineOf(run: PastRun): string {
     run.podFailures ?? "",
     run.mayHaveDone === undefined ? "" : rfc3339(run.mayHaveDone),
     run.alias === undefined ? "" : job,
+    run.spanFrom ?? "",
   ];
   return [
     rfc3339(tick),
@@ -167,7 +173,7 @@ export function lineOf(run: PastRun): string {
   ].join(",");
 }
 
-/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, the pod failures, the time that a manual run may have done, and the name of an external Job. As the query of a URL, a person has no comma and no line break. */
+/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a confirmed span. As the query of a URL, a person has no comma and no line break. */
 function cellOf({
   unverifiedUser: user,
   verifiedUser,
@@ -214,6 +220,7 @@ export function runOfLine(line: string): PastRun | undefined {
     podFailures,
     mayHaveDone,
     externalJob,
+    spanFrom,
   ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
@@ -232,6 +239,7 @@ export function runOfLine(line: string): PastRun | undefined {
       job: externalJob || job || undefined,
       alias: externalJob ? job : undefined,
       mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
+      spanFrom: numberIn(spanFrom),
       count: numberIn(count),
       intervalSeconds: numberIn(interval),
       podFailures: numberIn(podFailures),

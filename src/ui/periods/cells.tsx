@@ -3,13 +3,15 @@ import { useState } from "preact/hooks";
 import { Mark } from "../parts/mark.tsx";
 import { dailyCounts } from "./daily-counts.ts";
 import {
-  countsOf,
+  groupsOf,
+  hasSpan,
   isComing,
+  periodsIn,
   recordsBegin,
   STANDINGS,
   standingText,
+  type Group,
   type JobPeriod,
-  type Standing,
 } from "./periods.ts";
 import { isWithin, type Sheet, type Slot, type Unit } from "./sheet.ts";
 import { periodText } from "./texts.ts";
@@ -65,12 +67,12 @@ export function SheetCells({ kept, sheet, periods, chosen, choose, now }: SheetP
           </span>
         ))}
       {slots.map((slot, i) => {
-        const own = shown.filter(({ tick }) => isWithin(slot, tick));
-        const counts = countsOf(own);
-        const [standing] = counts[0] ?? [];
+        const own = periodsIn(kept, shown, slot);
+        const groups = groupsOf(own);
+        const [standing] = groups[0] ?? [];
         const older =
           standing === undefined && slot.to < begin ? dailyCounts(kept, [slot]) : undefined;
-        const results = [slot.title, older?.text, counts.map(standingText).join(", ")]
+        const results = [slot.title, older?.text, groups.map(standingText).join(", ")]
           .filter(Boolean)
           .join(": ");
         const words = own.length > 0 ? `${results}. ${periodText(kept.object, own)}` : results;
@@ -89,7 +91,7 @@ export function SheetCells({ kept, sheet, periods, chosen, choose, now }: SheetP
             onClick={(event) => toggle(slot, event)}
           >
             <b>{slot.label}</b>
-            <small data-figure={figureOf(own, counts[0]) || undefined}>
+            <small data-figure={figureOf(own, groups[0]) || undefined}>
               {standing && <Mark state={STANDINGS[standing].mark} />}
               {older && <Mark state={older.sign} />}
             </small>
@@ -103,11 +105,12 @@ export function SheetCells({ kept, sheet, periods, chosen, choose, now }: SheetP
 /** How often a single period has succeeded, or how many of several have the cell's sign. */
 function figureOf(
   [first, ...others]: readonly JobPeriod[],
-  [standing, count]: [Standing?, number?] = [],
+  [standing, group = []]: Partial<Group> = [],
 ): string {
+  if (hasSpan(group)) return "";
   const successes = first?.row?.successes ?? 0;
   if (others.length === 0) return successes > 1 ? `${successes}×` : "";
-  return isComing(standing) ? "" : String(count);
+  return isComing(standing) ? "" : String(group.length);
 }
 
 const stepOf = (key: string, columns: number): number | undefined =>

@@ -23,10 +23,11 @@ import type { SheetProps } from "./cells.tsx";
 import { voidSkipTimes } from "./coming.ts";
 import { dailyCounts } from "./daily-counts.ts";
 import { PeriodList } from "./list.tsx";
-import { offersBackfill, offersRetry } from "./offered.ts";
+import { offersBackfill, offersRetry, rangeOf } from "./offered.ts";
 import {
-  countsOf,
+  groupsOf,
   notablePeriods,
+  periodsIn,
   periodsOfSheet,
   recordsBegin,
   STANDINGS,
@@ -35,7 +36,7 @@ import {
   type JobPeriod,
 } from "./periods.ts";
 import { ProofButton } from "./proof.tsx";
-import { isWithin, type Slot } from "./sheet.ts";
+import { isWithin, joinedSlots, type Slot } from "./sheet.ts";
 import { periodText, verdictText } from "./texts.ts";
 import type { KeptRecords } from "./use-kept.ts";
 
@@ -54,7 +55,10 @@ function usePeriodsOf({ kept, periods: all, chosen, now }: SheetProps): readonly
         namedIn(cluster, kept.object),
       ),
     }));
-    return periods.filter(({ tick }) => tick > to || chosen.some((slot) => isWithin(slot, tick)));
+    const parts = joinedSlots(chosen).flatMap((span) => periodsIn(kept, periods, span));
+    const later = periods.filter(({ tick, row }) => tick > to && !row?.span);
+    // A span that cannot be cut is the same in each cell.
+    return [...new Map([...parts, ...later].map((one) => [one.tick, one])).values()];
   }, [all, chosen]);
 }
 
@@ -89,9 +93,9 @@ export function Choice(props: SheetProps) {
         )}
       </div>
       <p class="legend" role="status">
-        {countsOf(periods).map((count) => (
-          <span key={count[0]}>
-            <Mark state={STANDINGS[count[0]].mark} /> {standingText(count)}
+        {groupsOf(periods).map((group) => (
+          <span key={group[0]}>
+            <Mark state={STANDINGS[group[0]].mark} /> {standingText(group)}
           </span>
         ))}
         {hasChoice && periods.length === 0 && "No period is recorded or planned."}
@@ -107,8 +111,8 @@ export function Choice(props: SheetProps) {
       <div class={hasChoice ? "actions of-choice" : "actions"}>
         {hasTimes && mayChange(client, object.metadata.namespace) && (
           <Buttons
-            {...{ kept, hasChoice, now }}
-            periods={hasChoice ? periods.filter(isChosen) : periods}
+            {...{ kept, chosen, now }}
+            periods={hasChoice ? periods.filter((one) => one.row?.span ?? isChosen(one)) : periods}
           />
         )}
         {periods.some(({ row }) => row) && (
@@ -143,7 +147,7 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
     <>
       {older.length > 0 && (
         <p class="hint">
-          The records of single periods begin on {shownJobTime(object, begin)}. The proof has
+          The records of its periods begin on {shownJobTime(object, begin)}. The proof has
           earlier times as Unknown.
           {counts && ` Runs by the UTC day of their start: ${counts.text}.`}
         </p>
@@ -158,7 +162,7 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
         </p>
       ))}
       {unknown && <p class="broken">{unknownTimesText(object, unknown)}</p>}
-      {isInFleet(object) && (
+      {isInFleet(object) && !ledger.openTimes?.done && (
         <p class="hint">This cluster has no record of the other clusters' runs.</p>
       )}
     </>
@@ -168,15 +172,16 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
 function Buttons({
   kept,
   periods,
-  hasChoice,
+  chosen,
   now,
 }: {
   kept: KeptRecords;
   periods: readonly JobPeriod[];
-  hasChoice: boolean;
+  chosen: readonly Slot[];
   now: number;
 }) {
   const { object, ledger } = kept;
+  const hasChoice = chosen.length > 0;
   // A time in doubt needs its own check.
   const isAlone = hasChoice && periods.length === 1;
   const open = periods
@@ -202,8 +207,7 @@ function Buttons({
   if (!hasChoice) return retry;
   const undone = ticksWith(periods, "open", "doubt", "failed");
   const coming = periods.filter(({ tick }) => isUndecided(ledger, tick));
-  const past = periods.filter(({ row }) => row);
-  const [from, to] = [past[0]?.tick, past.at(-1)?.tick];
+  const { from, to } = rangeOf(kept, periods, chosen);
   return (
     <>
       {retry}

@@ -35,7 +35,7 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
   const [all, now] = [useRuns(object), useSlowNow()];
   const item = (period: JobPeriod) => {
     const { tick, standing, row } = period;
-    const title = timeText(tick, knownZone(object));
+    const title = `${row?.span ? "Up to " : ""}${timeText(tick, knownZone(object))}`;
     const runs = all.filter(
       (run) => run.tick === tick && run.state !== "Planned" && !isResolution(run),
     );
@@ -54,7 +54,7 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
       <li key={tick}>
         <Mark state={STANDINGS[standing].mark} />
         <div>
-          {choose ? (
+          {choose && !row?.span ? (
             <button
               type="button"
               class="plain"
@@ -78,7 +78,7 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
           {standing === "passed" && (
             <div>It waits until the run that gets its period has succeeded.</div>
           )}
-          {tick > end && (
+          {tick > end && !row?.span && (
             <div>
               This later time counts here, because its period may have times that an edit has
               removed.

@@ -8,6 +8,8 @@ import {
 import type { Records, Span } from "../../client/view/may-have-run.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
 import { isLeftToLaterRun } from "../../client/view/periods/row.ts";
+import { partIn } from "../../client/view/periods/spans.ts";
+import { rowsText } from "../../client/view/proof.ts";
 import { openBackfills } from "../../client/view/requests.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -15,9 +17,11 @@ import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { needsEachTime, openAt } from "../../domain/open-times/list.ts";
 import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
+import { SPAN_LISTS } from "../../domain/periods/done.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import { comingBegin, voidSkipTimes } from "./coming.ts";
+import { isWithin } from "./sheet.ts";
 
 /** A cell shows the first of these that one of its periods has. */
 export const STANDINGS = {
@@ -77,6 +81,7 @@ export const recordsBegin = ({ past, ledger }: Records): number =>
     ...ledger.runs.map(({ tick }) => tick),
     ledger.openTimes?.ranges?.[0]?.first ?? Infinity,
     ledger.openTimes?.unknown?.first ?? Infinity,
+    ...SPAN_LISTS.map((name) => (ledger.openTimes?.done?.[name]?.[0]?.from ?? Infinity) + 1),
     ticksFrom(ledger) + 1,
   );
 
@@ -132,7 +137,7 @@ export function periodsOfSheet(
   const [begin, voided] = [recordsBegin(records), voidSkipTimes(records)];
   for (const row of periodRows(records, { from: rowsBegin(records, { from, to }), to }, now)) {
     const { tick, previous, state } = row;
-    const isRequested = state !== "Active" && requests.some(({ has }) => has(tick));
+    const isRequested = state !== "Active" && !row.span && requests.some(({ has }) => has(tick));
     const held =
       state === "Waiting" && isUndecided(records.ledger, tick)
         ? heldAs(tick, skipsOf(records).includes(tick) && !voided.includes(tick))
@@ -148,6 +153,14 @@ export function periodsOfSheet(
   }
   return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
 }
+
+/** Those of one cell. It has its part of each span. */
+export const periodsIn = (records: Records, periods: readonly JobPeriod[], slot: Span): JobPeriod[] =>
+  periods.flatMap((period) => {
+    if (!period.row?.span) return isWithin(slot, period.tick) ? period : [];
+    const row = partIn(records, period.row, slot);
+    return row ? { ...period, tick: row.tick, previous: row.previous, row } : [];
+  });
 
 /** Of past or coming times. @param ticks oldest first @throws Refusal if too many times lie between them */
 export function periodsAt(
@@ -178,27 +191,35 @@ const NOTABLE: readonly (readonly Standing[])[] = [
 /** Those that are listed without a choice. What needs a person comes first, after a row that has no cell. */
 export const notablePeriods = (periods: readonly JobPeriod[], { to }: Span): JobPeriod[] => [
   ...new Set([
-    ...periods.filter(({ tick }) => tick > to),
+    ...periods.filter(({ tick, row }) => tick > to && !row?.span),
     ...NOTABLE.flatMap((some) => periods.filter(({ standing }) => some.includes(standing))),
     ...periods.filter(hasRestarted),
   ]),
 ];
 
+export type Group = [Standing, JobPeriod[]];
+
 /** In the order of STANDINGS. */
-export function countsOf(periods: readonly JobPeriod[]): [Standing, number][] {
+export function groupsOf(periods: readonly JobPeriod[]): Group[] {
   const groups = Map.groupBy(periods, ({ standing }) => standing);
   return (Object.keys(STANDINGS) as Standing[]).flatMap((standing) => {
-    const count = groups.get(standing)?.length;
-    return count === undefined ? [] : [[standing, count]];
+    const group = groups.get(standing);
+    return group === undefined ? [] : [[standing, group]];
   });
 }
+
+export const hasSpan = (periods: readonly JobPeriod[]): boolean => periods.some(({ row }) => row?.span);
+
+/** A span has any number of periods, so it is counted apart. */
+export const countText = (periods: readonly JobPeriod[]): string =>
+  hasSpan(periods) ? rowsText(periods.map(({ row }) => row)) : String(periods.length);
 
 export const isComing = (standing: Standing | undefined): boolean =>
   standing === "planned" || standing === "suspended";
 
 /** Such as `3 open`. */
-export const standingText = ([standing, count]: [Standing, number]): string =>
-  `${isComing(standing) && count >= MOST_COMING ? `${MOST_COMING}+` : count} ${STANDINGS[standing].word}`;
+export const standingText = ([standing, periods]: Group): string =>
+  `${isComing(standing) && periods.length >= MOST_COMING ? `${MOST_COMING}+` : countText(periods)} ${STANDINGS[standing].word}`;
 
 export const ticksWith = (periods: readonly JobPeriod[], ...standings: Standing[]): number[] =>
   periods.filter(({ standing }) => standings.includes(standing)).map(({ tick }) => tick);

@@ -1,5 +1,6 @@
 /** One sheet of the calendar: the months of a year, the days of a month, or the hours of a day. Pure. */
 import { readTypedTime, timeProblem, type TypedSpan } from "../../client/time/read.ts";
+import { merged } from "../../domain/periods/span.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
 import { dateText } from "../parts/clock.ts";
@@ -93,3 +94,7 @@ export function unitFor(schedule: Schedule | undefined, now: number): Unit {
 }
 
 export const isWithin = ({ from, to }: TypedSpan, at: number): boolean => from <= at && at <= to;
+
+/** Oldest first. Those that follow each other become one. */
+export const joinedSlots = (slots: readonly TypedSpan[]): TypedSpan[] =>
+  merged(slots.map(({ from, to }) => ({ from, to: to + 1 }))).map(({ from, to }) => ({ from, to: to - 1 }));

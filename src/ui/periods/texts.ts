@@ -5,13 +5,12 @@ import { byText } from "../../client/requests/close.ts";
 import { offsetsOf, readableTime } from "../../client/time/readable.ts";
 import type { Records, Span } from "../../client/view/may-have-run.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
-import { isSpanOpen } from "../../client/view/proof.ts";
+import { isSpanOpen, rowsText, spanRunsText } from "../../client/view/proof.ts";
 import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
-import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isOpenState } from "../../domain/open-times/outcome.ts";
 import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
 import { knownZone, timeText } from "../parts/time.tsx";
-import { rowsBegin, type JobPeriod } from "./periods.ts";
+import { countText, hasSpan, rowsBegin, type JobPeriod } from "./periods.ts";
 
 const MOST_SPANS = 3;
 
@@ -26,7 +25,7 @@ function spanTexts(object: LockedCronJob, spans: readonly TimeSpan[]): string[] 
 }
 
 /** Such as `Period: Sun 1 Nov, 02:00 to Tue 1 Dec, 02:00.` Periods that join become one span. Empty if there is none. */
-export function periodText(object: LockedCronJob, periods: readonly RunPeriod[]): string {
+export function periodText(object: LockedCronJob, periods: readonly Pick<JobPeriod, "tick" | "previous" | "row">[]): string {
   if (periods.length === 0) return "";
   const known = periods.filter(({ previous }) => previous !== undefined);
   const spans = merged(known.map(spanOf));
@@ -34,7 +33,7 @@ export function periodText(object: LockedCronJob, periods: readonly RunPeriod[])
   if (spans.length > MOST_SPANS) parts.push(`and ${spans.length - MOST_SPANS} more`);
   if (known.length < periods.length)
     parts.push(known.length === 0 ? "unknown" : `${periods.length - known.length} unknown`);
-  return `${periods.length === 1 ? "Period" : "Periods"}: ${parts.join("; ")}.`;
+  return `${periods.length === 1 && !periods[0]?.row?.span ? "Period" : "Periods"}: ${parts.join("; ")}.`;
 }
 
 /** undefined unless other runs have done a part of these periods. */
@@ -48,7 +47,9 @@ export function missingPartText(
 }
 
 /** The start and the pods of the Job that counts for the row. undefined if it has none. */
-export function jobText(object: LockedCronJob, { line }: PeriodRow): string | undefined {
+export function jobText(object: LockedCronJob, row: PeriodRow): string | undefined {
+  const { line, span } = row;
+  if (span) return `This is ${spanRunsText(row)}. The history lacks its single times.`;
   if (line?.job === undefined || !hasStarted(line) || isResolution(line)) return undefined;
   const { startedAt, podFailures = "unknown" } = line;
   return `${startText(object, startedAt)} Failed pods or restarts: ${podFailures}.`;
@@ -66,11 +67,14 @@ export function verdictText(
 ): string {
   const rows = periods.flatMap(({ row }) => row ?? []);
   if (rows.length === 0) return "No period is recorded";
-  const closed = rows.filter(isAccountedFor).length;
+  const closed = periods.filter(({ row }) => row && isAccountedFor(row));
   const soFar = isSpanOpen(records.object, span, now) ? " so far" : "";
-  return rowsBegin(records, span) > span.from
-    ? `${closed} done once or closed${soFar}, and earlier times are unknown`
-    : `${closed} of ${rows.length} done once or closed${soFar}`;
+  const verdict = `done once or closed${soFar}`;
+  if (rowsBegin(records, span) > span.from)
+    return `${countText(closed)} ${verdict}, and earlier times are unknown`;
+  if (!hasSpan(periods)) return `${closed.length} of ${rows.length} ${verdict}`;
+  const left = rows.filter((row) => !isAccountedFor(row));
+  return left.length === 0 ? `All ${verdict}` : `${rowsText(left)} neither done once nor closed${soFar}`;
 }
 
 const STATE_TEXTS: Readonly<Partial<Record<PeriodState, string>>> = {
@@ -102,7 +106,7 @@ export function stateText(
   if (missing !== undefined) return "Partly done by other runs";
   if (state === "InDoubt" && row.manualJob)
     return `May be done by the manual Job ${row.manualJob}. Its scheduled run did not succeed`;
-  if (state === "Repeated" && successes > 1) return `Succeeded ${successes} times`;
+  if (state === "Repeated" && successes > 1 && !row.span) return `Succeeded ${successes} times`;
   if (state === "InDoubt" && successes > 0) return "In doubt, after an earlier success";
   if (state === "Unknown" && successes > 0)
     return "Succeeded, but whether that run had this whole period is unknown";

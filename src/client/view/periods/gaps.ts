@@ -5,13 +5,14 @@ import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
 import { spannedLines } from "../../../domain/legacy/lines.ts";
 import { stateOfLine } from "../../../domain/open-times/outcome.ts";
-import type { Piece } from "../../../domain/periods/coverage.ts";
+import { doneOf, isClosed, type Piece } from "../../../domain/periods/coverage.ts";
 import { spanOf, within, without } from "../../../domain/periods/span.ts";
 import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
 import { isManual } from "../../../domain/schedule/spec.ts";
 import type { Records, Span } from "../may-have-run.ts";
 import { scheduleSpecOf, writtenTimes } from "../runs.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
+import { partIn, rowOfSpan, timesWithin } from "./spans.ts";
 
 /**
  * @param known oldest first
@@ -27,6 +28,7 @@ export function withGaps(
   if (isManual(scheduleSpecOf(object))) return [...known];
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const first = span.from > -Infinity ? span.from : recordsFrom(records, known[0]?.tick);
+  const done = doneOf(periodRecordsOf(records));
   const { lastTick, lastLaunched = 0, lastMissed = 0 } = ledger;
   // Each of these was a scheduled time, also if the present schedule lacks it.
   const ends = new Set([lastLaunched, lastMissed, ...known.map(({ previous }) => previous)]);
@@ -36,6 +38,7 @@ export function withGaps(
     to: Math.max(
       lastTick,
       lastLaunched,
+      pieces.findLast(isClosed)?.to ?? 0,
       ...known
         .filter(({ line }) => line)
         .slice(-1)
@@ -44,8 +47,14 @@ export function withGaps(
   };
   for (const gap of without(decided, known.map(spanOf))) {
     for (const piece of within(pieces, gap)) {
+      const stored = rowOfSpan(piece, done);
+      if (stored !== undefined) {
+        const part = partIn(records, stored, span);
+        if (part && (isClosed(piece) || piece.to >= first)) rows.set(part.tick, part);
+        continue;
+      }
       if (piece.to < first || piece.from >= span.to) continue;
-      const named = timesOf(piece, schedule, { from: first, to: span.to });
+      const named = isOfOldSchedule(piece, schedule) ? [] : timesWithin(piece, schedule, { from: first, to: span.to }, MOST_ROWS);
       const isCutOff = piece.to < gap.to || ends.has(piece.to);
       const ticks = isCutOff && named.at(-1) !== piece.to ? [...named, piece.to] : named;
       for (const tick of ticks) rows.set(tick, rowOfGap(piece, schedule, tick));
@@ -66,8 +75,10 @@ export function recordsFrom(records: Records, oldest: number | undefined): numbe
   const { line, begin } =
     spannedLines(periodRecordsOf(records)).find((one) => isScheduled(object, one.line)) ?? {};
   const together = line?.count === undefined ? undefined : begin;
+  const { since = created, done } = ledger.openTimes ?? {};
   return Math.min(
     Math.max(created, oldest ?? created),
+    Math.max(Math.min(created, since), done?.succeeded?.[0]?.to ?? Infinity),
     together === undefined ? (line?.tick ?? Infinity) : together + 1,
     ledger.openTimes?.unknown?.first ?? Infinity,
   );
@@ -81,26 +92,6 @@ function isOfOldSchedule({ line }: Piece, schedule: Schedule): boolean {
   if (line === undefined) return false;
   const { tick, count, previous = tick } = line;
   return !hasTime(schedule, tick) || (count !== undefined && !hasTime(schedule, previous));
-}
-
-/** The times of the present schedule in both the piece and the span. Oldest first. */
-function timesOf(piece: Piece, schedule: Schedule, span: Span): number[] {
-  if (isOfOldSchedule(piece, schedule)) return [];
-  const floor = Math.max(0, piece.from, span.from - 1);
-  const limit = Math.min(piece.to, span.to);
-  // `@every` counts back from the time that ends the piece. A time without a period begins 1 ms before itself.
-  const stepMs = 1000 * (schedule.intervalSeconds ?? 0);
-  const beat = 1000 * Math.ceil(piece.to / 1000);
-  let tick =
-    stepMs > 0
-      ? beat - stepMs * Math.ceil((beat - limit) / stepMs)
-      : schedule.lastFire(floor, limit);
-  const times: number[] = [];
-  while (tick !== null && tick > floor && times.length < MOST_ROWS) {
-    if (hasTime(schedule, tick)) times.push(tick);
-    tick = schedule.previous(tick);
-  }
-  return times.toReversed();
 }
 
 function rowOfGap(piece: Piece, schedule: Schedule, tick: number): PeriodRow {

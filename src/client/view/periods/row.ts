@@ -24,6 +24,8 @@ export interface PeriodRow extends RunPeriod {
   missing?: TimeSpan[] | undefined;
   /** The parts of its period that were done more than once. */
   repeated?: TimeSpan[] | undefined;
+  /** The row stands for all the times of its period, whose lines are gone. It is this stored span, or a part of it. */
+  span?: TimeSpan & { runs?: number };
 }
 
 /** One more than a report may have, so that a cut shows. */
