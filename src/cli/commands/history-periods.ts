@@ -5,7 +5,7 @@ import { unknownIn } from "../../client/requests/retry-all.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import { jobTime } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
-import { actionsText, choicesAfterManual, type Action } from "../../client/view/actions.ts";
+import { actionsText, choicesAfterManual, toConfirmSpan, type Action } from "../../client/view/actions.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
@@ -18,7 +18,8 @@ import {
 } from "../../client/view/proof.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { isRepeatable, openAt } from "../../domain/open-times/list.ts";
+import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
+import { spanOf } from "../../domain/periods/span.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
@@ -115,6 +116,8 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
+  const span = spanAction(records, rows.filter((row) => row.tick >= tick));
+  if (span !== undefined) return [...all, span];
   const giveUp = { purpose: "give it up", verb: "skip", tick };
   if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), giveUp, ...all];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
@@ -124,4 +127,14 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
     ...(state === "Repeated" ? [] : [giveUp]),
   ];
+}
+
+/** For the unknown and repeated rows at the start, unless that is one time. It ends before the next open time, which needs its own check. */
+function spanAction({ object, ledger }: Records, rows: readonly PeriodRow[]): Action | undefined {
+  const end = rows.findIndex(({ state }) => state !== "Unknown" && state !== "Repeated");
+  const [first, ...others] = end < 0 ? rows : rows.slice(0, end);
+  if (first === undefined || currentList(ledger)?.since === undefined) return undefined;
+  if (others.length === 0 && !first.span) return undefined;
+  const from = first.span ? spanOf(first).from + 1000 : first.tick;
+  return toConfirmSpan(object, from, (others.at(-1) ?? first).tick);
 }

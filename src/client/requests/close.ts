@@ -8,6 +8,7 @@ import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isResolved } from "../../domain/ledger/requests-done.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
+  MAX_CONFIRMED_SPANS,
   MAX_QUEUED_REQUESTS,
   queuedRequests,
   queuedResolutions,
@@ -15,10 +16,12 @@ import {
 } from "../../domain/manual/queued-request.ts";
 import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/open-times/list.ts";
 import { closableIn, closableUnknown, isUndecided } from "../../domain/open-times/resolve.ts";
+import { spanOf, within, type TimeSpan } from "../../domain/periods/span.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import { movedInNote } from "../time/run.ts";
+import { activeIn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
 import {
@@ -28,6 +31,9 @@ import {
   timeNamed,
   toListPeriods,
 } from "../view/periods.ts";
+import { coverageOf } from "../view/periods/row.ts";
+import { unprovenSpans } from "../view/periods/unproven.ts";
+import { spansText } from "../view/proof.ts";
 import { knownLedger, lacksQueue } from "../view/requests.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
@@ -40,8 +46,8 @@ export interface Word extends SpanTexts {
 }
 
 export interface WordChange extends Change {
-  /** It has all the times that the word closes. */
-  closed?: RunPeriod;
+  /** They have all the times that the word closes. */
+  closed?: RunPeriod[];
   /** Whether the records after the operator's answer have the word. Absent if the write alone settles it. */
   isRecorded?: (after: Records) => boolean;
 }
@@ -50,7 +56,7 @@ export interface WordChange extends Change {
 export function resolutionBody(
   { object, ledger }: Records,
   { id, note }: Word,
-  what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted" | "previous">,
+  what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted" | "previous" | "spans">,
   now: number,
 ): NonNullable<Change["body"]> {
   if (lacksQueue(object)) throw new Refusal(`${OLDER}, and cannot record this. Upgrade it`);
@@ -105,16 +111,12 @@ export function closeRequested(
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
-  const created = parseTime(object.metadata.creationTimestamp);
-  const early =
-    line === undefined && tick < created
-      ? `\nCheck the date: that time was not open, because the job exists only since ${jobTime(object, created)}.`
-      : "";
+  const early = line === undefined ? earlyNote(object, tick) : "";
   const period =
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
     text: TEXTS[action](`the time ${time}`) + period + early,
-    closed: row,
+    closed: [row],
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
     isRecorded(after) {
       const outcome = outcomeIn(after, tick);
@@ -158,7 +160,10 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
   const unknown = closableUnknown(records.ledger, from, to);
   if (unknown) spans.push(unknown);
-  if (spans.length === 0) return { text: `this span has no open time to close${rest}` };
+  const unproven = action === "Confirm" ? unprovenSpans(records, { from, to }, now) : [];
+  const beside = unproven.length > 0 ? spansConfirmed(records, unproven, word, now) : undefined;
+  if (spans.length === 0)
+    return { ...beside, text: (beside?.text ?? "this span has no open time to close") + rest };
   // The request must not close a later time, which fails while it waits.
   const seen = {
     from: Math.min(...spans.map(({ first }) => first)),
@@ -175,13 +180,45 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       ? `\nA run may have done the work of ${rangesText(object, doubts)}. If so, confirm each with --run.`
       : "";
   return {
-    text: TEXTS[action](times) + doubt + rest,
-    closed: { tick: seen.to, previous: seen.from - 1 },
-    body: resolutionBody(records, word, { action, ...seen }, now),
-    isRecorded: ({ ledger }) =>
-      closableIn(ledger, seen.from, seen.to).length === 0 &&
-      !closableUnknown(ledger, seen.from, seen.to),
+    text: TEXTS[action](times) + doubt + (beside ? `\nAlso ${beside.text}` : "") + rest,
+    closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
+    body: resolutionBody(records, word, { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf) }) }, now),
+    isRecorded: (after) =>
+      closableIn(after.ledger, seen.from, seen.to).length === 0 &&
+      !closableUnknown(after.ledger, seen.from, seen.to) &&
+      beside?.isRecorded?.(after) !== false,
   };
+}
+
+/** Closes no open time. @param all see `unprovenSpans` @throws Refusal */
+export function spansConfirmed(records: Records, all: readonly TimeSpan[], word: Word, now: number): WordChange {
+  const { object } = records;
+  const other = activeIn(object);
+  if (other !== undefined)
+    throw new Refusal(`cluster ${other} has an active run, whose period may be in this span. Wait for its result`);
+  const spans = all.slice(0, MAX_CONFIRMED_SPANS);
+  const begin = spans[0]?.from ?? 0;
+  const text = [
+    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${earlyNote(object, writtenTimes(object)?.next(begin) ?? begin)}`,
+    all.length > spans.length &&
+      `One request has room for ${spans.length} spans. Confirm again for the other ${all.length - spans.length}.`,
+  ];
+  const noTimes = { from: begin + 1, to: begin };
+  return {
+    text: text.filter(Boolean).join("\n"),
+    closed: spans.map(({ from, to }) => ({ tick: to, previous: from })),
+    body: resolutionBody(records, word, { action: "Confirm", ...noTimes, spans }, now),
+    isRecorded: (after) =>
+      spans.every((span) => within(coverageOf(after), span).every(({ is }) => is === "confirmed")),
+  };
+}
+
+/** Empty unless the time is older than the job. */
+function earlyNote(object: LockedCronJob, tick: number): string {
+  const created = parseTime(object.metadata.creationTimestamp);
+  return tick < created
+    ? `\nCheck the date: ${jobTime(object, tick)} was not open, because the job exists only since ${jobTime(object, created)}.`
+    : "";
 }
 
 /** The operator has still to record a confirmation or a skip. */

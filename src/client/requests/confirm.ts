@@ -26,7 +26,7 @@ const MOST_CONFIRMED = 250;
  */
 export function confirmRequested(records: Records, word: Word, now: number): WordChange {
   const change = confirmation(records, word, now);
-  const notes = change.closed ? notesOnConfirm(records, [change.closed]) : [];
+  const notes = change.closed ? notesOnConfirm(records, change.closed) : [];
   return { ...change, text: [change.text, ...notes].join("\n") };
 }
 
@@ -83,7 +83,7 @@ function confirmation(records: Records, word: Word, now: number): WordChange {
   const signed = resolutionBody(records, word, { action: "Confirm", ...oneTime(ledger, run) }, now);
   return {
     text,
-    closed: run,
+    closed: [run],
     body: { annotations: { ...annotations, ...signed.annotations }, isExact: true },
   };
 }

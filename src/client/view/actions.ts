@@ -161,6 +161,13 @@ export function choicesFor(job: string, isTriggered: boolean): Action[] {
   ];
 }
 
+/** For times that are unknown or repeated. Both ends are included. */
+export const toConfirmSpan = (object: LockedCronJob, first: number, last: number): Action => ({
+  purpose: "confirm the span, if your data has its work once",
+  verb: "confirm",
+  words: ["--from", jobTime(object, first), "--to", jobTime(object, last)],
+});
+
 /** For a time whose work a manual run may have done. */
 export const choicesAfterManual = (tick: number, manualJob: string): Action[] => [
   { purpose: `confirm it, if Job ${manualJob} has done its work`, verb: "confirm", tick },

@@ -18,7 +18,7 @@ import { actionsFor, TRIGGER, whileActive, type Action } from "./actions.ts";
 import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "./fleet.ts";
 import type { SeenNamed } from "./forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "./periods.ts";
-import { isLeftToLaterRun } from "./periods/row.ts";
+import { isUnderWay } from "./periods/row.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
 import { rowsText } from "./proof.ts";
 import { recentRuns, startedRuns } from "./recent.ts";
@@ -93,6 +93,7 @@ const TITLES: Readonly<Record<string, string>> = {
   [Reason.UpstreamFailed]: "Blocked",
   [Reason.PodsPending]: "Pod cannot start",
   [Reason.CreateRefused]: "Job refused",
+  Repeated: "Done twice",
   [Reason.NeverFires]: "No further runs",
 };
 
@@ -292,8 +293,6 @@ export function unprovenRows(seen: Readable, now: number): PeriodRow[] | undefin
   // A History that is deleted or forbidden reads as an empty one.
   const lacksLines = isInFleet(object) || (count > lines.length && past.length <= lines.length);
   if (lacksLines && !hasAllLines(ledger.openTimes?.done, ledger.past)) return undefined;
-  const isUnderWay = (row: PeriodRow): boolean =>
-    row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
   try {
     return periodRows({ object, ledger, past }, ALL_TIME, now).filter(
       (row) => !isAccountedFor(row) && !isUnderWay(row),

@@ -2,6 +2,7 @@
 import * as v from "valibot";
 import { fits, flag, integer, number, openObject, text as anyText, texts } from "../stored.ts";
 import { BACKFILL_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
+import type { TimeSpan } from "../periods/span.ts";
 import {
   backfillOfFields,
   fieldsOf,
@@ -27,6 +28,8 @@ export interface QueuedBackfill extends Backfill {
 
 const ACTIONS = ["Confirm", "GiveUp", "Skip", "Unskip"] as const;
 export const MAX_NOTE = 200;
+/** They have to fit into one annotation. */
+export const MAX_CONFIRMED_SPANS = 20;
 
 /** A person's word on the open times of a span, or on one time that the schedule has still to start. */
 export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" | "to"> {
@@ -38,6 +41,8 @@ export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" |
   isUnlisted?: true;
   /** Where the period of that time begins, as the person saw it, ms. */
   previous?: number;
+  /** With `Confirm`: what the person saw as unknown or repeated. Release 0.3.0 passes over them, and closes only the open times. */
+  spans?: TimeSpan[];
 }
 
 /** Names the person who has put these Jobs into the annotation `stop`. */
@@ -48,6 +53,8 @@ export interface Stopper extends Pick<Resolution, "uid" | "id" | "token"> {
 export type AnyQueued = QueuedBackfill | Cancellation | Resolution | Stopper;
 
 const time = integer(0, 8.64e15);
+/** A line of the history has no finer time. */
+const wholeSecond = v.pipe(time, v.multipleOf(1000));
 const RESOLUTION = openObject<Resolution>()({
   uid: anyText,
   id: anyText,
@@ -58,6 +65,7 @@ const RESOLUTION = openObject<Resolution>()({
   note: v.optional(v.pipe(anyText, v.maxLength(MAX_NOTE))),
   isUnlisted: v.optional(flag),
   previous: v.optional(time),
+  spans: v.optional(v.array(openObject<TimeSpan>()({ from: time, to: wholeSecond }))),
 });
 const STOPPER = openObject<Stopper>()({ uid: anyText, id: anyText, token: number, stop: texts });
 const TIMES = v.optional(v.array(time));

@@ -18,6 +18,7 @@ import { isOfTrigger, requestOf, runsAtWork, withoutRetries } from "../ledger/re
 import { queuedResolutions, type Resolution } from "../manual/queued-request.ts";
 import { asManual } from "../requests/request.ts";
 import { timesText } from "../restore/review.ts";
+import { spansLeft } from "./confirmed-spans.ts";
 import { between, closed, lastOf, openAt, withList, withoutSpan, type OpenRange } from "./list.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
@@ -78,8 +79,11 @@ interface Signature {
   replica: string;
 }
 
-/** One write closes one range, because each range needs its line. The write that has the last one ends the request. */
-export function withResolution(before: Ledger, asked: Resolution, signature: Signature): Resolved {
+/**
+ * One write closes one range or span, because each needs its line. The write that has the last one ends the request.
+ * @param past the lines of the ledger, and for a request with spans those of the History
+ */
+export function withResolution(before: Ledger, asked: Resolution, signature: Signature, past = runsOfLines(before.past?.lines)): Resolved {
   const { action, from, to } = asked;
   const ledger = withDone(before, [digestOf(asManual(asked))]);
   const person = signature.by.unverifiedUser ?? "a person";
@@ -90,6 +94,14 @@ export function withResolution(before: Ledger, asked: Resolution, signature: Sig
   const [range = unlistedTime(before, asked), ...rest] = closableIn(before, from, to);
   const said = (count: number, first: number, last: number): string =>
     `${person} has ${verb} ${timesText(count, rfc3339(first), rfc3339(last))}`;
+  const [span, ...further] = spansLeft(before, asked, past);
+  if (span !== undefined) {
+    const line = { tick: span.to, reason: Reason.Confirmed, spanFrom: span.from };
+    return {
+      ledger: withWord(further.length > 0 || range || unknown ? before : ledger, line, signature),
+      message: `${person} has confirmed the work from ${rfc3339(span.from)} to ${rfc3339(span.to)}`,
+    };
+  }
   if (range !== undefined) {
     const message = said(range.count, range.first, lastOf(range));
     const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
@@ -130,23 +142,29 @@ function unlistedTime(
     : { first: tick, ms: Math.max(0, tick - previous), count: 1, state: "Missed" };
 }
 
+function withWord(
+  ledger: Ledger,
+  word: Omit<PastRun, "outcome" | "replica">,
+  { by, now, replica }: Signature,
+): Ledger {
+  // A request and its followers tell a new result from an old one by its token.
+  const token = ledger.token + 1;
+  const outcome = word.reason === Reason.Confirmed ? "Succeeded" : "Skipped";
+  const line: PastRun = { ...word, outcome, startedAt: now, token, replica };
+  return { ...ledger, token, past: addPast(ledger.past, line, by) };
+}
+
 function withClosed(
   before: Ledger,
   range: OpenRange,
-  { by, now, replica, reason, message }: Signature & Pick<Entry, "reason" | "message">,
+  { reason, message, ...signature }: Signature & Pick<Entry, "reason" | "message">,
 ): Ledger {
   const [{ first, ms, count }, last] = [range, lastOf(range)];
   const isMeant = ({ tick }: { tick: number }): boolean =>
     openAt({ ranges: [range] }, tick) !== undefined;
-  // A request and its followers tell a new result from an old one by its token.
-  const token = before.token + 1;
-  const line: PastRun = {
+  const line = {
     tick: last,
-    outcome: reason === Reason.Confirmed ? "Succeeded" : "Skipped",
     reason,
-    startedAt: now,
-    token,
-    replica,
     ...(count > 1 && { count }),
     ...(ms > 0 && { previous: last - ms }),
   };
@@ -163,11 +181,9 @@ function withClosed(
       entry.outcome === "Failed" ||
       entry.reason === Reason.MayHaveFinished);
   return {
-    ...withoutRetries(before, (retry) => isMeant(retry) && !isOfTrigger(requestOf(retry))),
+    ...withoutRetries(withWord(before, line, signature), (retry) => isMeant(retry) && !isOfTrigger(requestOf(retry))),
     ...present({ openTimes }),
     ...(endsFailures && { consecutiveFailures: 0 }),
-    token,
-    past: addPast(before.past, line, by),
     decisions: before.decisions.map((entry) =>
       isAlarm(entry) ? { ...entry, reason, message: `${entry.reason}, and ${message}` } : entry,
     ),

@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { timeZoneOf } from "../../client/time/local.ts";
 import type { Change } from "../../domain/manual/change.ts";
 import { tryOut } from "./steps.ts";
+import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 
 interface TimeFieldProps {
@@ -91,3 +92,16 @@ export function Preview({ objects, changeOf }: PreviewProps) {
     </>
   );
 }
+
+export const NoteField = ({ note, setNote }: { note: string; setNote: (note: string) => void }) => (
+        <label>
+          Note, which the history keeps with your name
+          <input
+            maxLength={MAX_NOTE}
+            value={note}
+            onInput={({ currentTarget }) =>
+              setNote(currentTarget.value.replaceAll(/\p{Cc}/gu, " "))
+            }
+          />
+        </label>
+);

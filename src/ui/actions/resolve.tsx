@@ -6,7 +6,6 @@ import { skipRequested, unskipRequested } from "../../client/requests/skip.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/view/manual-runs.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
-import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
 import { linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -15,6 +14,7 @@ import { useNote } from "../login/note.ts";
 import { useKept } from "../periods/use-kept.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./batches.ts";
+import { NoteField } from "./fields.tsx";
 import { askButton, Question } from "./question.tsx";
 import { recording } from "./recording.ts";
 import { newId, type Step } from "./steps.ts";
@@ -119,16 +119,7 @@ export function Resolve({ object, kind, ticks, job }: Props) {
         <p>If the operator is down then, cronJobRef.fallback starts the run anyway.</p>
       )}
       {kind !== "Unskip" && (
-        <label>
-          Note, which the history keeps with your name
-          <input
-            maxLength={MAX_NOTE}
-            value={note}
-            onInput={({ currentTarget }) =>
-              setNote(currentTarget.value.replaceAll(/\p{Cc}/gu, " "))
-            }
-          />
-        </label>
+<NoteField {...{ note, setNote }} />
       )}
     </Question>
   );

@@ -9,6 +9,7 @@ import { unknownTimesText } from "../../client/view/open-times.ts";
 import { isUndecided } from "../../domain/open-times/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
+import { ConfirmSpans } from "../actions/confirm-spans.tsx";
 import { askButton } from "../actions/question.tsx";
 import { resolveButton } from "../actions/resolve.tsx";
 import { RetryButton } from "../actions/retry-open.tsx";
@@ -206,12 +207,16 @@ function Buttons({
   );
   if (!hasChoice) return retry;
   const undone = ticksWith(periods, "open", "doubt", "failed");
+  const confirmsSpans =
+    undone.length === 0 &&
+    ledger.openTimes?.done !== undefined &&
+    ticksWith(periods, "repeated", "unknown").length > 0;
   const coming = periods.filter(({ tick }) => isUndecided(ledger, tick));
   const { from, to } = rangeOf(kept, periods, chosen);
   return (
     <>
       {retry}
-      {resolveButton(
+      {confirmsSpans ? askButton("Confirm as done", <ConfirmSpans seen={kept} chosen={joinedSlots(chosen)} />) : resolveButton(
         object,
         "Confirm",
         undone.length > 0 ? undone : ticksWith(periods, "repeated", "dropped", "unknown"),

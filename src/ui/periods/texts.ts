@@ -14,7 +14,7 @@ import { countText, hasSpan, rowsBegin, type JobPeriod } from "./periods.ts";
 
 const MOST_SPANS = 3;
 
-function spanTexts(object: LockedCronJob, spans: readonly TimeSpan[]): string[] {
+export function spanTexts(object: LockedCronJob, spans: readonly TimeSpan[]): string[] {
   const zone = knownZone(object);
   return spans.map(({ from, to }) => {
     const hasYear = [from, to].some((end) => /\d{4},/.test(timeText(end, zone)));

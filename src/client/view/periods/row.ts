@@ -37,6 +37,10 @@ export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean =>
   line?.reason === Reason.ScheduleChanged ||
   line?.reason === Reason.UpstreamSkipped;
 
+/** Its own run is active, or has still to start. */
+export const isUnderWay = (row: PeriodRow): boolean =>
+  row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
+
 export const periodRecordsOf = ({ object, ledger, past }: Records): PeriodRecords => ({
   owner: object,
   ledger,
