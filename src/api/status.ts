@@ -175,6 +175,8 @@ export interface OpenTimesStatus {
   }[];
   /** Up to so many times of this span are open, and it is not known which. */
   unknown?: { first: string; last: string; count: number };
+  /** The oldest span that was done twice although nobody had asked for that, until a person confirms it. */
+  repeated?: { from: string; to: string };
 }
 
 /** A scheduled time that a person has asked to leave out. */

@@ -17,12 +17,14 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { shownTime } from "../reader.ts";
+import { shownJobTime } from "../time/local.ts";
 import {
   actionsFor,
   beforeRepeat,
   choicesFor,
   type Action,
   type Cause,
+  toConfirmSpan,
   TRIGGER,
   whileActive,
 } from "./actions.ts";
@@ -90,6 +92,7 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   ];
   const all = [
     ...(ofRuns.length > 0 ? ofRuns : [...lastTimeNotDone(object), ...stopped(object, now)]),
+    ...repeated(object),
     ...reminders(object, now),
   ];
   // Ready repeats the reason of another condition.
@@ -213,6 +216,14 @@ function stopped(object: LockedCronJob, now: number): Problem[] {
   const problem = ofRun(object, "Stopped", "the last run was stopped", run);
   // The next run may be doing its work.
   return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
+}
+
+function repeated(object: LockedCronJob): Problem[] {
+  const span = object.status?.openTimes?.repeated;
+  if (span === undefined) return [];
+  const [from, to] = [parseTime(span.from), parseTime(span.to)];
+  const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} was done twice, and nobody had asked for that`;
+  return [{ reason: "Repeated", text, actions: [toConfirmSpan(object, from + 1000, to)] }];
 }
 
 /** No run has gone wrong, but the chart alerts. */

@@ -40,10 +40,11 @@ export const openCount = (ledger: Ledger, ranges = shownRanges(ledger)): number 
   countOf(ranges) + (ledger.openTimes?.unknown?.count ?? 0);
 
 export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
-  const { since, unknown } = ledger.openTimes ?? {};
+  const { since, unknown, done } = ledger.openTimes ?? {};
   const ranges = shownRanges(ledger);
   const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
+  const repeated = done?.again?.find(({ isUnasked }) => isUnasked);
   return present({
     since: since === undefined ? undefined : rfc3339(since),
     count,
@@ -68,6 +69,7 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
       last: rfc3339(unknown.last),
       count: unknown.count,
     },
+    repeated: repeated && { from: rfc3339(repeated.from), to: rfc3339(repeated.to) },
   });
 }
 

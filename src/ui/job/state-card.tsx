@@ -94,6 +94,9 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
                   !isElsewhere(one) && !(kept && whyPartlyDone(kept, one, cluster.now.peek())),
               )}
             >
+              {reason === "Repeated" && (
+                <CalendarLink object={object} tick={parseTime(openTimes?.repeated?.to)} />
+              )}
               {reason === UNPROVEN && (
                 <CalendarLink object={object} tick={unproven.value?.at(-1)?.tick ?? 0} />
               )}
