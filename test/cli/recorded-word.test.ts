@@ -33,7 +33,12 @@ const BEFORE = recordsOf(
 
 it.each([
   ["a confirmation", confirmRequested, { run: at(NOON) }],
-  ["the confirmation of a span", confirmRequested, { from: at(NOON - HOUR), to: at(NOON) }],
+  ["the confirmation of a span", confirmRequested, { from: at(NOON - 1_000), to: at(NOON) }],
+  [
+    "the confirmation of an unknown span",
+    confirmRequested,
+    { from: at(NOON - 3 * HOUR), to: at(NOON - 2 * HOUR) },
+  ],
   ["giving a time up", skipRequested, { run: at(NOON) }],
   ["a skip", skipRequested, { run: at(NOON + HOUR) }],
   ["the undo of a skip", unskipRequested, { run: at(NOON + 2 * HOUR) }],

@@ -200,10 +200,13 @@ function openTimesField(): Field {
       "x-kubernetes-list-type": "atomic",
     },
     unknown: object("Up to so many times of this span are open, and it is not known which.", span),
-    repeated: object("The oldest span that was done twice although nobody had asked for that, until it is confirmed.", {
-      from: { ...time("Where it begins."), mandatory: true },
-      to: { ...time("Where it ends."), mandatory: true },
-    }),
+    repeated: object(
+      "The oldest span that was done twice although nobody had asked for that, until it is confirmed.",
+      {
+        from: { ...time("Where it begins."), mandatory: true },
+        to: { ...time("Where it ends."), mandatory: true },
+      },
+    ),
   });
 }
 

@@ -5,17 +5,18 @@ import { unknownIn } from "../../client/requests/retry-all.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import { jobTime } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
-import { actionsText, choicesAfterManual, toConfirmSpan, type Action } from "../../client/view/actions.ts";
+import {
+  actionsText,
+  choicesAfterManual,
+  toConfirmSpan,
+  type Action,
+} from "../../client/view/actions.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { nextScheduledTime } from "../../client/view/moved.ts";
 import { unknownTimesText } from "../../client/view/open-times.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../../client/view/periods.ts";
-import {
-  periodEntry,
-  periodsCsv,
-  periodsSummary,
-  spanRunsText,
-} from "../../client/view/proof.ts";
+import { recordsFrom } from "../../client/view/periods/gaps.ts";
+import { periodEntry, periodsCsv, periodsSummary, spanRunsText } from "../../client/view/proof.ts";
 import { writtenTimes } from "../../client/view/runs.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
@@ -41,33 +42,38 @@ function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string
       "NOTE",
       "STARTED",
       "POD FAILURES",
-...(hasSpans ? ["STANDS FOR"] : []),
+      ...(hasSpans ? ["STANDS FOR"] : []),
     ],
-    ...rows.map(periodEntry).map(
-      ({
-        scheduled,
-        periodStart,
-        state,
-        successes,
-        reason = "-",
-        person = "-",
-        verified,
-        note = "-",
-        started,
-        podFailures = "-",
-      }, index) => [
-        local(scheduled),
-        local(periodStart),
-        state,
-        String(successes),
-        reason,
-        verified === false ? `${person} (unverified)` : person,
-        note,
-        local(started),
-        String(podFailures),
-...(hasSpans ? [spans[index] ?? "-"] : []),
-      ],
-    ),
+    ...rows
+      .map(periodEntry)
+      .map(
+        (
+          {
+            scheduled,
+            periodStart,
+            state,
+            successes,
+            reason = "-",
+            person = "-",
+            verified,
+            note = "-",
+            started,
+            podFailures = "-",
+          },
+          index,
+        ) => [
+          local(scheduled),
+          local(periodStart),
+          state,
+          String(successes),
+          reason,
+          verified === false ? `${person} (unverified)` : person,
+          note,
+          local(started),
+          String(podFailures),
+          ...(hasSpans ? [spans[index] ?? "-"] : []),
+        ],
+      ),
   ]);
 }
 
@@ -87,6 +93,9 @@ export async function showPeriods(
   if (values.output !== undefined) io.error(summary);
   const unknown = unknownIn(ledger, span);
   if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);
+  const begin = recordsFrom(records, undefined);
+  if (ledger.openTimes?.done && rows[0]?.state === "Unknown" && rows[0].tick < begin)
+    io.error(`The records begin at ${jobTime(object, begin)}. Nothing is known of earlier runs.\n`);
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
@@ -116,7 +125,10 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
-  const span = spanAction(records, rows.filter((row) => row.tick >= tick));
+  const span = spanAction(
+    records,
+    rows.filter((row) => row.tick >= tick),
+  );
   if (span !== undefined) return [...all, span];
   const giveUp = { purpose: "give it up", verb: "skip", tick };
   if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), giveUp, ...all];

@@ -46,7 +46,7 @@ For a manual run, it shows who asked for it, whether the API server has verified
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
-With --periods, it shows what has become of the period of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted.
+With --periods, it shows what has become of the period of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted. With Queue or catchUp.policy All, what is done outlasts the history, and includes the runs of the whole fleet. Such a span is one row.
 
 In a fleet, each cluster has only its own runs.
 
@@ -109,6 +109,8 @@ ${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC
       : await showRuns(kept, chosen, call, io);
     const moved = movedInNote(kept, chosen);
     if (moved !== "") io.error(`${moved}\n`);
+    // The done spans outlast the lines, and have the runs of the whole fleet.
+    if (call.switches.has("periods") && kept.ledger?.openTimes?.done) return code;
     const others = otherRuns(kept.object);
     io.error(beginningText(kept, chosen, call) + (others === undefined ? "" : `${others}.\n`));
     return code;

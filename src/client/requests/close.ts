@@ -148,7 +148,10 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const active = countOf(between(all, from, to)) - countOf(ranges);
   const coming =
     writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;
+  const unproven = action === "Confirm" ? unprovenSpans(records, { from, to }, now) : [];
+  const wait = unproven.length > 0 && whyNoSpans(object);
   const rest = [
+    wait,
     active > 0 && `Left out, because a run is active: ${active} of the open times.`,
     action === "GiveUp" &&
       coming <= to &&
@@ -160,8 +163,8 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
   const unknown = closableUnknown(records.ledger, from, to);
   if (unknown) spans.push(unknown);
-  const unproven = action === "Confirm" ? unprovenSpans(records, { from, to }, now) : [];
-  const beside = unproven.length > 0 ? spansConfirmed(records, unproven, word, now) : undefined;
+  const beside =
+    unproven.length > 0 && !wait ? spansConfirmed(records, unproven, word, now) : undefined;
   if (spans.length === 0)
     return { ...beside, text: (beside?.text ?? "this span has no open time to close") + rest };
   // The request must not close a later time, which fails while it waits.
@@ -182,7 +185,12 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   return {
     text: TEXTS[action](times) + doubt + (beside ? `\nAlso ${beside.text}` : "") + rest,
     closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
-    body: resolutionBody(records, word, { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf) }) }, now),
+    body: resolutionBody(
+      records,
+      word,
+      { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf) }) },
+      now,
+    ),
     isRecorded: (after) =>
       closableIn(after.ledger, seen.from, seen.to).length === 0 &&
       !closableUnknown(after.ledger, seen.from, seen.to) &&
@@ -190,12 +198,23 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   };
 }
 
-/** Closes no open time. @param all see `unprovenSpans` @throws Refusal */
-export function spansConfirmed(records: Records, all: readonly TimeSpan[], word: Word, now: number): WordChange {
-  const { object } = records;
+/** The period of a run that is active in another cluster is unknown here. */
+export function whyNoSpans(object: LockedCronJob): string | undefined {
   const other = activeIn(object);
-  if (other !== undefined)
-    throw new Refusal(`cluster ${other} has an active run, whose period may be in this span. Wait for its result`);
+  return (
+    other &&
+    `Unknown and repeated spans cannot be confirmed while cluster ${other} has an active run. Wait for its result.`
+  );
+}
+
+/** Closes no open time. @param all see `unprovenSpans` @throws Refusal */
+export function spansConfirmed(
+  records: Records,
+  all: readonly TimeSpan[],
+  word: Word,
+  now: number,
+): WordChange {
+  const { object } = records;
   const spans = all.slice(0, MAX_CONFIRMED_SPANS);
   const begin = spans[0]?.from ?? 0;
   const text = [

@@ -80,7 +80,9 @@ export function retryRequested(
   const runs = runsIn(records, parseInstant(wanted ?? ""), now);
   if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
   const run =
-    wanted === undefined ? newest(records, runs, now) : named(records, runs, wanted, now, hasDownstream);
+    wanted === undefined
+      ? newest(records, runs, now)
+      : named(records, runs, wanted, now, hasDownstream);
   const { tick } = run;
   refuseTriggered(records, run, now);
   const same = runs.filter((one) => one.tick === tick && !one.isTriggered);
@@ -335,6 +337,8 @@ function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),
-    isInFleet(object) && !needsEachTime(object.spec) && "Only the runs of this cluster were checked.",
+    isInFleet(object) &&
+      !needsEachTime(object.spec) &&
+      "Only the runs of this cluster were checked.",
   ].filter((text) => typeof text === "string");
 }

@@ -99,9 +99,10 @@ export function stopRequested(
     const run = seen.ledger?.runs.find(({ jobName }) => jobName === first);
     const hasSucceeded =
       tick !== undefined &&
-      coverage({ owner: seen.object, ledger: seen.ledger, past: seen.past ?? [] }, spanOf(run ?? { tick })).some(
-        wasDone,
-      );
+      coverage(
+        { owner: seen.object, ledger: seen.ledger, past: seen.past ?? [] },
+        spanOf(run ?? { tick }),
+      ).some(wasDone);
     const repair = manualRepairs(seen.past ?? []).get(tick ?? NaN);
     const then = hasSucceeded
       ? "Its time has succeeded before."

@@ -61,11 +61,15 @@ export function allRows(records: Records, span: Span, now: number): PeriodRow[] 
   const end = bisect(all, ({ tick }) => tick > span.to);
   const rows = withCoverage(records, all, pieces);
   const answering = all.flatMap((row, index) =>
-    index >= end && !row.span && answersForSpan(records, row, all, end, span) ? (rows[index] ?? []) : [],
+    index >= end && !row.span && answersForSpan(records, row, all, end, span)
+      ? (rows[index] ?? [])
+      : [],
   );
   // A backfill that has done the last hours of the span must not hide the dropped times before them.
   const extra = answering.find((row) => !isAccountedFor(row)) ?? answering[0];
-  return rows.filter((row, index) => (index < end || row === extra || row.span) && span.from <= row.tick);
+  return rows.filter(
+    (row, index) => (index < end || row === extra || row.span) && span.from <= row.tick,
+  );
 }
 
 /**
@@ -82,7 +86,8 @@ function answersForSpan(
   span: Span,
 ): boolean {
   if (row.previous === undefined || row.previous >= span.to) return false;
-  const [{ object, ledger }, { previous }] = [records, row];
+  const { object, ledger } = records;
+  const { previous } = row;
   // The line of a skipped or dropped time may be gone with those before it.
   if (rows[next - 1]?.span) return partIn(records, row, span) !== undefined;
   const hasRoomForTime =

@@ -116,12 +116,16 @@ export const missingText = (
   missing &&
   `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
 
-const counted = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? "" : "s"}`;
+const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Such as `12 periods and 1 span`. */
 export function rowsText(rows: readonly (PeriodRow | undefined)[]): string {
   const spans = rows.filter((row) => row?.span).length;
-  return [rows.length > spans && counted(rows.length - spans, "period"), spans > 0 && counted(spans, "span")]
+  return [
+    rows.length > spans && counted(rows.length - spans, "period"),
+    spans > 0 && counted(spans, "span"),
+  ]
     .filter(Boolean)
     .join(" and ");
 }

@@ -14,7 +14,9 @@ export const resolve: Step<"resolve", Writes> = async (context, input, { asked }
   const by = { ...(await personOf(context, input.owner, asked)), ...present({ note: asked.note }) };
   const signature = { by, now: context.correctedClock.now(), replica: context.replica };
   // Without the History, the spans are closed only while the ledger has each line since the person looked.
-  const past = asked.spans && (await context.relations?.readPast(input.key, input.ledger).catch(() => undefined));
+  const past =
+    asked.spans &&
+    (await context.relations?.readPast(input.key, input.ledger).catch(() => undefined));
   const { ledger, message, isRefused } = withResolution(input.ledger, asked, signature, past);
   const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;

@@ -40,6 +40,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
   }
 
   return lines.flatMap((line) => {
+    if (line.spanFrom !== undefined) return { line, begin: line.spanFrom };
     // Without the line of its first Job and without a period, a try may be that of a trigger.
     const mayBeTriggered =
       line.previous === undefined &&

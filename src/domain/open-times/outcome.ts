@@ -105,6 +105,7 @@ export function outcomesOf(
   const outcomes = new Map<number, TimeOutcome>();
   const list = currentList(ledger);
   for (const line of linesOfTimes(owner, past)) {
+    if (line.spanFrom !== undefined) continue;
     const before = outcomes.get(line.tick);
     // Without the line of its first Job and without a period, a try may be that of a trigger.
     if ((before ?? line.previous) === undefined && kindOfRun(owner.metadata.name, line) === "retry")

@@ -83,7 +83,12 @@ interface Signature {
  * One write closes one range or span, because each needs its line. The write that has the last one ends the request.
  * @param past the lines of the ledger, and for a request with spans those of the History
  */
-export function withResolution(before: Ledger, asked: Resolution, signature: Signature, past = runsOfLines(before.past?.lines)): Resolved {
+export function withResolution(
+  before: Ledger,
+  asked: Resolution,
+  signature: Signature,
+  past = runsOfLines(before.past?.lines),
+): Resolved {
   const { action, from, to } = asked;
   const ledger = withDone(before, [digestOf(asManual(asked))]);
   const person = signature.by.unverifiedUser ?? "a person";
@@ -181,7 +186,10 @@ function withClosed(
       entry.outcome === "Failed" ||
       entry.reason === Reason.MayHaveFinished);
   return {
-    ...withoutRetries(withWord(before, line, signature), (retry) => isMeant(retry) && !isOfTrigger(requestOf(retry))),
+    ...withoutRetries(
+      withWord(before, line, signature),
+      (retry) => isMeant(retry) && !isOfTrigger(requestOf(retry)),
+    ),
     ...present({ openTimes }),
     ...(endsFailures && { consecutiveFailures: 0 }),
     decisions: before.decisions.map((entry) =>

@@ -96,7 +96,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
 
 /** undefined for a manual run, which has no period. */
 function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
-  const { tick, previous, count = 1 } = line;
+  const { tick, spanFrom, previous = spanFrom, count = 1 } = line;
   if (previous !== undefined) return { from: tick - count * (tick - previous), to: tick };
   if (kindOfLine(line) === "trigger") return undefined;
   // A checkpoint lists the period of each active run.

@@ -1,6 +1,6 @@
 /** The dialog that confirms what is unknown or was done more than once. */
 import { useState } from "preact/hooks";
-import { spansConfirmed } from "../../client/requests/close.ts";
+import { spansConfirmed, whyNoSpans } from "../../client/requests/close.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/view/manual-runs.ts";
 import type { Records, Span } from "../../client/view/may-have-run.ts";
 import { unprovenSpans } from "../../client/view/periods/unproven.ts";
@@ -39,7 +39,11 @@ export function ConfirmSpans({ seen, chosen }: Props) {
       verb="Confirm as done"
       object={object}
       steps={[step]}
-      refusal={spans.length === 0 ? "These periods are part of an open time or an active run." : undefined}
+      refusal={
+        spans.length === 0
+          ? "These periods are part of an open time or an active run."
+          : whyNoSpans(object)
+      }
     >
       <ul class="chosen-times">
         {spanTexts(object, spans.slice(0, MAX_CONFIRMED_SPANS)).map((text) => (
@@ -49,7 +53,10 @@ export function ConfirmSpans({ seen, chosen }: Props) {
         ))}
       </ul>
       <p>Nothing runs. Confirm this work only if your data has all of it, and has it once.</p>
-      {manualRunsOf(seen, spans.map(({ from, to }) => ({ tick: to, previous: from }))).map((run) => (
+      {manualRunsOf(
+        seen,
+        spans.map(({ from, to }) => ({ tick: to, previous: from })),
+      ).map((run) => (
         <p key={run.job}>
           <strong>{mayRepeatText(seen, run)}</strong>
         </p>

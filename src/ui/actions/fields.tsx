@@ -94,14 +94,12 @@ export function Preview({ objects, changeOf }: PreviewProps) {
 }
 
 export const NoteField = ({ note, setNote }: { note: string; setNote: (note: string) => void }) => (
-        <label>
-          Note, which the history keeps with your name
-          <input
-            maxLength={MAX_NOTE}
-            value={note}
-            onInput={({ currentTarget }) =>
-              setNote(currentTarget.value.replaceAll(/\p{Cc}/gu, " "))
-            }
-          />
-        </label>
+  <label>
+    Note, which the history keeps with your name
+    <input
+      maxLength={MAX_NOTE}
+      value={note}
+      onInput={({ currentTarget }) => setNote(currentTarget.value.replaceAll(/\p{Cc}/gu, " "))}
+    />
+  </label>
 );

@@ -118,9 +118,7 @@ export function Resolve({ object, kind, ticks, job }: Props) {
       {kind === "Skip" && object.spec.cronJobRef?.fallback && (
         <p>If the operator is down then, cronJobRef.fallback starts the run anyway.</p>
       )}
-      {kind !== "Unskip" && (
-<NoteField {...{ note, setNote }} />
-      )}
+      {kind !== "Unskip" && <NoteField {...{ note, setNote }} />}
     </Question>
   );
 }

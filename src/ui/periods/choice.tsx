@@ -148,8 +148,8 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
     <>
       {older.length > 0 && (
         <p class="hint">
-          The records of its periods begin on {shownJobTime(object, begin)}. The proof has
-          earlier times as Unknown.
+          The records of its periods begin on {shownJobTime(object, begin)}. The proof has earlier
+          times as Unknown.
           {counts && ` Runs by the UTC day of their start: ${counts.text}.`}
         </p>
       )}
@@ -216,11 +216,13 @@ function Buttons({
   return (
     <>
       {retry}
-      {confirmsSpans ? askButton("Confirm as done", <ConfirmSpans seen={kept} chosen={joinedSlots(chosen)} />) : resolveButton(
-        object,
-        "Confirm",
-        undone.length > 0 ? undone : ticksWith(periods, "repeated", "dropped", "unknown"),
-      )}
+      {confirmsSpans
+        ? askButton("Confirm as done", <ConfirmSpans seen={kept} chosen={joinedSlots(chosen)} />)
+        : resolveButton(
+            object,
+            "Confirm",
+            undone.length > 0 ? undone : ticksWith(periods, "repeated", "dropped", "unknown"),
+          )}
       {resolveButton(object, "GiveUp", undone)}
       {resolveButton(object, "Skip", ticksWith(coming, "planned", "suspended", "waiting"))}
       {resolveButton(

@@ -19,14 +19,23 @@ export function offersRetry(records: Records, row: PeriodRow, now: number): bool
 }
 
 /** The first and the last past time of a choice. In a stored span they are those of the present schedule, which a backfill follows. */
-export function rangeOf({ object }: Records, periods: readonly JobPeriod[], chosen: readonly Span[]): Partial<Span> {
+export function rangeOf(
+  { object }: Records,
+  periods: readonly JobPeriod[],
+  chosen: readonly Span[],
+): Partial<Span> {
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const times = periods.flatMap(({ row }) => {
     if (!row?.span) return row?.tick ?? [];
     return chosen.flatMap((slot) => {
       const [last] = timesWithin(spanOf(row), schedule, slot, 1);
       if (last === undefined) return [];
-      const [before = spanOf(row).from] = timesWithin(spanOf(row), schedule, { from: 0, to: slot.from - 1 }, 1);
+      const [before = spanOf(row).from] = timesWithin(
+        spanOf(row),
+        schedule,
+        { from: 0, to: slot.from - 1 },
+        1,
+      );
       return [Math.max(slot.from, schedule.next(before) ?? last), last];
     });
   });

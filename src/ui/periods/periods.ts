@@ -155,7 +155,11 @@ export function periodsOfSheet(
 }
 
 /** Those of one cell. It has its part of each span. */
-export const periodsIn = (records: Records, periods: readonly JobPeriod[], slot: Span): JobPeriod[] =>
+export const periodsIn = (
+  records: Records,
+  periods: readonly JobPeriod[],
+  slot: Span,
+): JobPeriod[] =>
   periods.flatMap((period) => {
     if (!period.row?.span) return isWithin(slot, period.tick) ? period : [];
     const row = partIn(records, period.row, slot);
@@ -208,7 +212,8 @@ export function groupsOf(periods: readonly JobPeriod[]): Group[] {
   });
 }
 
-export const hasSpan = (periods: readonly JobPeriod[]): boolean => periods.some(({ row }) => row?.span);
+export const hasSpan = (periods: readonly JobPeriod[]): boolean =>
+  periods.some(({ row }) => row?.span);
 
 /** A span has any number of periods, so it is counted apart. */
 export const countText = (periods: readonly JobPeriod[]): string =>

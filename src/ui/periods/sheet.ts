@@ -97,4 +97,7 @@ export const isWithin = ({ from, to }: TypedSpan, at: number): boolean => from <
 
 /** Oldest first. Those that follow each other become one. */
 export const joinedSlots = (slots: readonly TypedSpan[]): TypedSpan[] =>
-  merged(slots.map(({ from, to }) => ({ from, to: to + 1 }))).map(({ from, to }) => ({ from, to: to - 1 }));
+  merged(slots.map(({ from, to }) => ({ from, to: to + 1 }))).map(({ from, to }) => ({
+    from,
+    to: to - 1,
+  }));

@@ -25,7 +25,10 @@ export function spanTexts(object: LockedCronJob, spans: readonly TimeSpan[]): st
 }
 
 /** Such as `Period: Sun 1 Nov, 02:00 to Tue 1 Dec, 02:00.` Periods that join become one span. Empty if there is none. */
-export function periodText(object: LockedCronJob, periods: readonly Pick<JobPeriod, "tick" | "previous" | "row">[]): string {
+export function periodText(
+  object: LockedCronJob,
+  periods: readonly Pick<JobPeriod, "tick" | "previous" | "row">[],
+): string {
   if (periods.length === 0) return "";
   const known = periods.filter(({ previous }) => previous !== undefined);
   const spans = merged(known.map(spanOf));
@@ -74,7 +77,9 @@ export function verdictText(
     return `${countText(closed)} ${verdict}, and earlier times are unknown`;
   if (!hasSpan(periods)) return `${closed.length} of ${rows.length} ${verdict}`;
   const left = rows.filter((row) => !isAccountedFor(row));
-  return left.length === 0 ? `All ${verdict}` : `${rowsText(left)} neither done once nor closed${soFar}`;
+  return left.length === 0
+    ? `All ${verdict}`
+    : `${rowsText(left)} neither done once nor closed${soFar}`;
 }
 
 const STATE_TEXTS: Readonly<Partial<Record<PeriodState, string>>> = {

@@ -241,7 +241,7 @@ describe("confirm", () => {
         ["12:01", "12:02"],
       ]);
       expect(await w.ask("history load --periods --check -o csv")).toContain(
-        `${at(1)},${at(0)},Confirmed,0,,,admin,false,"'=by hand, ""März""",,,\n`,
+        `${at(1)},${at(0)},Confirmed,0,,,admin,false,"'=by hand, ""März""",,,,,\n`,
       );
       expect((await w.run(`retry load --run ${at(1)}`)).error).toContain("a person has confirmed");
       expect((await w.run(`confirm load --run ${at(2)}`)).error).toContain("has succeeded");
@@ -289,5 +289,8 @@ it("history says what it has forgotten, and still has an open time of that span"
     // It is the next day in Auckland.
     expect(await w.ask("retry load --all --to 2027-01-14")).toContain("nothing to retry");
     await w.ask("retry load --all --from 2027-01-15 --wait");
-    expect(await w.ask("history load --periods")).not.toMatch(/Unknown|Failed/);
+    expect(await w.run("history load --periods --check")).toMatchObject({
+      code: 0,
+      out: expect.stringContaining("part of a span of 13 runs"),
+    });
   }));

@@ -54,7 +54,9 @@ export function withGaps(
         continue;
       }
       if (piece.to < first || piece.from >= span.to) continue;
-      const named = isOfOldSchedule(piece, schedule) ? [] : timesWithin(piece, schedule, { from: first, to: span.to }, MOST_ROWS);
+      const named = isOfOldSchedule(piece, schedule)
+        ? []
+        : timesWithin(piece, schedule, { from: first, to: span.to }, MOST_ROWS);
       const isCutOff = piece.to < gap.to || ends.has(piece.to);
       const ticks = isCutOff && named.at(-1) !== piece.to ? [...named, piece.to] : named;
       for (const tick of ticks) rows.set(tick, rowOfGap(piece, schedule, tick));

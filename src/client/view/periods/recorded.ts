@@ -4,7 +4,7 @@ import { parseTime } from "../../../base/text.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/legacy/lines.ts";
-import { openAt } from "../../../domain/open-times/list.ts";
+import { lastOf, openAt, overlapping } from "../../../domain/open-times/list.ts";
 import { endOfLastPeriod } from "../../../domain/open-times/missed.ts";
 import { outcomesOf } from "../../../domain/open-times/outcome.ts";
 import { shownRanges } from "../../../domain/open-times/status.ts";
@@ -33,8 +33,15 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
   const facts = periodRecordsOf(records);
   const rows = new Map<number, PeriodRow>();
   const shown = { ranges: shownRanges(ledger) };
-  const newest = new Map(spannedLines(facts).map((one) => [one.line.tick, one]));
-  const outcomes = withCoveredOutcomes(outcomesOf(facts, { ...span, most: MOST_ROWS }), facts);
+  const newest = new Map(
+    spannedLines(facts)
+      .filter(({ line }) => line.spanFrom === undefined)
+      .map((one) => [one.line.tick, one]),
+  );
+  // An open time after the span may have the period of a skipped time in it.
+  const later = overlapping(ledger.openTimes?.ranges, { from: span.to, to: span.to }).map(lastOf);
+  const window = { ...span, to: Math.max(span.to, ...later), most: MOST_ROWS + later.length };
+  const outcomes = withCoveredOutcomes(outcomesOf(facts, window), facts);
   for (const [tick, { state, line, successes, listed, manualJob }] of outcomes) {
     const spanned = newest.get(tick);
     // A cancelled backfill may have had a time that never was one of the job.
