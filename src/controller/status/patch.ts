@@ -4,6 +4,7 @@
  */
 import { isDeepStrictEqual } from "node:util";
 import { ConditionType } from "../../api/reasons.ts";
+import type { OpenTimesStatus } from "../../api/status.ts";
 import type { Condition, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { isRecord } from "../../base/is-record.ts";
 
@@ -52,7 +53,14 @@ const FIELDS = {
   lock: LOCK,
   lastTrigger: true,
   requests: true,
-  openTimes: { since: true, count: true, oldest: true, ranges: true, unknown: true },
+  openTimes: {
+    since: true,
+    count: true,
+    oldest: true,
+    ranges: true,
+    unknown: true,
+    repeated: true,
+  } satisfies Record<keyof OpenTimesStatus, true>,
   skips: true,
   backfill: { id: true, cursor: true },
   restore: { time: true, problem: true, mayHaveRun: true },

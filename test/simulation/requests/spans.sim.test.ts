@@ -153,10 +153,7 @@ it("a double that nobody has asked for is a problem until it is confirmed", () =
     await w.until("12:01:10");
     await store(w, { confirmed: [{ from: ms(1), to: ms(1) + 30_000 }] });
     await w.until("12:03:20");
-    expect(
-      (await w.run("list --problems")).out,
-      w.ledgerText("load").match(/"openTimes".{300}/) + "",
-    ).toContain("Repeated");
+    expect((await w.run("list --problems")).out).toContain("Repeated");
     expect(await w.ask("status load -o wide")).toContain("done twice");
     await follow(w, await w.ask("status load -o short"));
     await w.wait(15);

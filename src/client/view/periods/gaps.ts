@@ -80,7 +80,7 @@ export function recordsFrom(records: Records, oldest: number | undefined): numbe
   const { since = created, done } = ledger.openTimes ?? {};
   return Math.min(
     Math.max(created, oldest ?? created),
-    Math.max(Math.min(created, since), done?.succeeded?.[0]?.to ?? Infinity),
+    Math.max(Math.min(created, since), (done?.succeeded?.[0]?.from ?? Infinity) + 1),
     together === undefined ? (line?.tick ?? Infinity) : together + 1,
     ledger.openTimes?.unknown?.first ?? Infinity,
   );
