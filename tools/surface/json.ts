@@ -42,8 +42,8 @@ export async function jsonEntries(types: Types): Promise<string[]> {
   ];
 }
 
-/** `Required`: a new field of a run does not compile until it is here. */
-const RUN: Required<Notice["run"]> = {
+/** `Required`: a new field of a run does not compile until it is here. A confirmation sends no event. */
+const RUN: Required<Omit<Notice["run"], "spanFrom">> = {
   tick: NOON,
   reason: "BackoffLimitExceeded",
   startedAt: NOON + 1_000,

@@ -19,7 +19,7 @@ import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import { notesOnRetry } from "../view/manual-runs.ts";
 import type { Records } from "../view/may-have-run.ts";
-import { findPeriodRow, outcomeIn } from "../view/periods.ts";
+import { findPeriodRow, outcomeIn, timeOfDoubt } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
 import { Refusal, refusalOf } from "../../domain/manual/change.ts";
@@ -77,7 +77,11 @@ export function retryRequested(
   const records = withCheckedOpenTimes(stored);
   const { object } = records;
   refuseStuck(object);
-  const runs = runsIn(records, parseInstant(wanted ?? ""), now);
+  const runs = runsIn(
+    records,
+    timeOfDoubt(records.ledger, wanted ?? "") ?? parseInstant(wanted ?? ""),
+    now,
+  );
   if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
   const run =
     wanted === undefined

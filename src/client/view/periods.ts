@@ -4,6 +4,7 @@ import { bisect } from "../../base/bisect.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { endsPeriod, passesPeriodOn } from "../../domain/history/past-run.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_LISTED_TIMES } from "../../domain/open-times/list.ts";
@@ -115,6 +116,11 @@ function answersForSpan(
   return mayBeDenser || (hasRoomForTime && mayLackTimes);
 }
 
+/** The ledger names a Job that may have done a time, also after its line is gone. */
+export const timeOfDoubt = ({ openTimes }: Ledger, name: string): number | undefined =>
+  openTimes?.ranges?.find(({ job, manualJob }) => job === name || manualJob === name)?.first ??
+  openTimes?.done?.inDoubt?.find(({ job }) => job === name)?.tick;
+
 /** @param wanted the name of a Job, or a scheduled time @throws Refusal */
 export function timeNamed(records: Records, wanted: string): number {
   const { object, ledger, past } = records;
@@ -122,7 +128,8 @@ export function timeNamed(records: Records, wanted: string): number {
     parseInstant(wanted) ??
     linesOfTimes(object, past).findLast(({ job }) => job === wanted)?.tick ??
     past.findLast(({ job }) => job === wanted)?.mayHaveDone ??
-    runsAtWork(ledger).find(({ jobName }) => jobName === wanted)?.tick;
+    runsAtWork(ledger).find(({ jobName }) => jobName === wanted)?.tick ??
+    timeOfDoubt(ledger, wanted);
   if (tick !== undefined) return tick;
   throw new Refusal(
     `--run: "${wanted}" is no Job of a scheduled time of ${object.metadata.name}, and no day or time such as 2026-01-31T06:00. ${toListPeriods(object)}`,

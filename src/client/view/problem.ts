@@ -222,7 +222,7 @@ function repeated(object: LockedCronJob): Problem[] {
   const span = object.status?.openTimes?.repeated;
   if (span === undefined) return [];
   const [from, to] = [parseTime(span.from), parseTime(span.to)];
-  const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} was done twice, and nobody had asked for that`;
+  const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} was done twice`;
   return [{ reason: "Repeated", text, actions: [toConfirmSpan(object, from + 1000, to)] }];
 }
 

@@ -5,6 +5,8 @@ import { orNone, present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
+import type { RepeatedSpan } from "../periods/done.ts";
+import { contains, merged, type TimeSpan } from "../periods/span.ts";
 import { periodsLeft } from "../requests/open.ts";
 import { isOpenRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -39,12 +41,18 @@ export function shownRanges(ledger: Ledger): OpenRange[] {
 export const openCount = (ledger: Ledger, ranges = shownRanges(ledger)): number =>
   countOf(ranges) + (ledger.openTimes?.unknown?.count ?? 0);
 
+/** With the repetitions next to it, because `confirm` closes all that share a period with it. */
+function unaskedDouble(again: readonly RepeatedSpan[]): TimeSpan | undefined {
+  const oldest = again.find(({ isUnasked }) => isUnasked);
+  return oldest && merged(again).find((span) => contains(span, oldest));
+}
+
 export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   const { since, unknown, done } = ledger.openTimes ?? {};
   const ranges = shownRanges(ledger);
   const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
-  const repeated = done?.again?.find(({ isUnasked }) => isUnasked);
+  const repeated = done?.again && unaskedDouble(done.again);
   return present({
     since: since === undefined ? undefined : rfc3339(since),
     count,
