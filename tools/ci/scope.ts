@@ -106,4 +106,5 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/no-operator.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
+  "test/upgrade/proof.test.ts": "test/compat/periods.unit.test.ts",
 };
