@@ -22,7 +22,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "src/{domain,controller}/{status,conflicts,relations}/**": ["test/crd/{argocd,commands,kstatus}.*", "test/chaos/alerts.*"],
   "src/{domain/manual,domain/requests,domain/suspend,client/requests}/**": ["test/crd/{*deploys,flux,operate,requested,suspend}.*", "test/chaos/runs.*"],
   "src/{domain/takeover,controller/takeover,cli/commands/migrate}/**": ["test/{takeover,conformance}/*", "test/crd/migrate*"],
-  "src/**/fleet/**": ["test/{fleet,controller/fleet}/**", "test/chaos/fleet-metrics.*", SIMULATION, DEMO],
+  "src/**/fleet/**": ["test/{fleet,{controller,simulation}/fleet}/**", "test/chaos/fleet-metrics.*", SIMULATION, DEMO],
   "src/{calendars,domain/schedule,cli/commands/calendar}/**": ["test/{calendars,compat/calendars,conformance}/*", "test/crd/calendars.*", "test/cli/{calendars,next}*"],
   "src/{cli,client}/**": ["test/cli/*", COMMANDS, "test/crd/{commands,history,lagging-status,lint,list,manifests,restored,suspend}.*"],
   "src/cli/{framework,commands/completion}/**": ["test/release/shells.*"],

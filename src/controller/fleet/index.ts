@@ -6,6 +6,7 @@ import type { FleetStep } from "../../domain/decide/steps.ts";
 import { goneAt } from "../../domain/fleet/decide-news.ts";
 import { withoutCluster } from "../../domain/fleet/news.ts";
 import { withOpenTimesOfFleet } from "../../domain/fleet/open-times.ts";
+import { withSpansOfFleet } from "../../domain/fleet/periods.ts";
 import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
@@ -60,6 +61,9 @@ function withTurnGiven(
 ): LedgerState {
   if (stored.state !== "present" || seen?.isSure !== true) return stored;
   const { n, is } = turnOf(stored.ledger);
+  // Runs that overlap can keep a turn for ever, and the ledger would collect the changes that it has told.
+  if (is === "ours" && seen.state !== undefined && stored.ledger.openTimes?.done?.learned?.own)
+    return { ...stored, ledger: withSpansOfFleet(stored.ledger, seen.state, clusters.cluster) };
   if (is !== "asked" || seen.state?.turn !== n) return stored;
   return { ...stored, ledger: learned({ ...stored, owner }, seen.state, clusters.cluster) };
 }

@@ -4,6 +4,7 @@ import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { learn } from "../../domain/fleet/learn.ts";
 import { withNews } from "../../domain/fleet/news.ts";
 import { runsAlone } from "../../domain/fleet/own-part.ts";
+import { withLostRun, withSpansOfFleet } from "../../domain/fleet/periods.ts";
 import { withPassedElsewhere } from "../../domain/fleet/request-order.ts";
 import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
@@ -63,7 +64,12 @@ export async function takeTurn(context: FleetContext, input: FleetStepInput): Pr
     if (holder === cluster) return follow(context, input, await fleet.change(input.key, unchanged));
     // ORDER: first. It also shows that the API server works. Else this cluster would take a turn that it cannot use.
     const n = Math.max(turn, turnOf(input.ledger).n) + 1;
-    const asked = withTurn(input.ledger, { n, is: "asked" });
+    const schedule = input.calendar?.ok === true ? input.calendar.schedule : undefined;
+    const ledger =
+      holder === undefined
+        ? input.ledger
+        : withLostRun(input.ledger, schedule, context.correctedClock.now());
+    const asked = withTurn(ledger, { n, is: "asked" });
     const { written, lost } = await writeLedger(context, input, asked);
     if (written === undefined) return lost;
     stepInput = written;
@@ -209,8 +215,10 @@ export async function dropTurn(
     if (isRunning && holder !== cluster && outside !== true && live().includes(holder)) {
       return decideAgain("another cluster owns the job");
     }
+    // Only the name of the cluster shows which changes of the done spans it has told.
+    ledger = withSpansOfFleet(ledger, state ?? NEW, cluster);
     // As a cluster without the turn: its ledger has decided nothing in this one.
-    ledger = learned(input, state ?? NEW, "");
+    ledger = learned({ ...input, ledger }, state ?? NEW, "");
   }
   const { turn: _, lastCluster: __, handedOver: ___, unserved: ____, ...alone } = ledger;
   return commit(context, input, alone, "the ownership is released");

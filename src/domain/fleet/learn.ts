@@ -2,6 +2,7 @@
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
 import { withOpenTimesOfFleet } from "./open-times.ts";
+import { withSpansOfFleet } from "./periods.ts";
 import { withRequests } from "./requests.ts";
 import {
   endedTurn,
@@ -49,7 +50,7 @@ export function learn(
       : afterTurn(ledger, state);
   const { behind: _, ...rest } = turn;
   return {
-    ...withOpenTimesOfFleet(next, state),
+    ...withSpansOfFleet(withOpenTimesOfFleet(next, state), state, cluster),
     runs,
     turn: { ...rest, ...(isBehind && { behind: true }) },
   };

@@ -10,6 +10,7 @@ import { isTaken, nextTrigger } from "../ledger/requests-done.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isListEntry, listEntries } from "./open-times.ts";
+import { isPeriodsEntry } from "./periods.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { GOES_FIRST, scheduleId, type Part } from "./state.ts";
 import { partOf } from "./tell.ts";
@@ -56,7 +57,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     .flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []))
     .filter((id) => asked?.includes(id));
   const took = [...new Set([...(told?.took ?? []), ...started])]
-    .filter((id) => !isListEntry(id))
+    .filter((id) => !isListEntry(id) && !isPeriodsEntry(id))
     .slice(-MOST_TAKEN);
   const wants = scheduleId(specText(owner.spec));
   const asks = urgentTrigger(here);
@@ -70,7 +71,11 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     off: isOff(here) || ledger.suspended === true ? (true as const) : undefined,
     resumedAt: ledger.suspended === true && !isOff(here) ? ledger.suspendedUntil : undefined,
     asks: isAsking ? asks : undefined,
-    took: orNone([...took, ...listEntries(ledger, told)]),
+    took: orNone([
+      ...(told?.took ?? []).filter(isPeriodsEntry),
+      ...took,
+      ...listEntries(ledger, told),
+    ]),
   });
 }
 

@@ -2,6 +2,7 @@
 import type { Ledger } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
 import { LONGEST_GAP_MS } from "../restore/succession.ts";
+import { withPeriodsKept } from "./periods.ts";
 import { mergeRequests } from "./requests.ts";
 import {
   endedTurn,
@@ -60,7 +61,7 @@ export function withPart(
   // As in one cluster: after a long gap it is a new job, which catches nothing up.
   if (now - goneAt > LONGEST_GAP_MS) delete shared.calendar;
   if (parts.length === 0) delete shared.left;
-  return { ...state, shared };
+  return withPeriodsKept({ ...state, shared }, state);
 }
 
 /** The run that others had left has begun in the cluster that has the turn, or waits there for a mutex. */

@@ -6,7 +6,11 @@ import type {
   Counted,
   DoneSpans,
   DoubtfulSpan,
+  LearnedSpans,
+  OwnChange,
   RepeatedSpan,
+  SharedSpans,
+  SpanLists,
   SucceededSpan,
 } from "../periods/done.ts";
 import type { TimeSpan } from "../periods/span.ts";
@@ -38,13 +42,25 @@ const RANGE = openObject<OpenRange>()({
 const ENDS = { from: number, to: number };
 const SPANS = v.optional(v.array(openObject<TimeSpan>()(ENDS)));
 
-const DONE_SPANS = openObject<DoneSpans>()({
+const LISTS = {
   succeeded: v.optional(v.array(openObject<SucceededSpan>()({ ...ENDS, runs: number }))),
   again: v.optional(v.array(openObject<RepeatedSpan>()({ ...ENDS, isUnasked: v.optional(flag) }))),
   confirmed: SPANS,
   givenUp: SPANS,
   inDoubt: v.optional(v.array(openObject<DoubtfulSpan>()({ ...ENDS, tick: number, job: text }))),
   unknown: SPANS,
+};
+const SPAN_LISTS = openObject<SpanLists>()(LISTS);
+const VERSIONED = { spans: SPAN_LISTS, changes: v.record(text, number) };
+const OWN_CHANGE = openObject<OwnChange>()({ before: SPAN_LISTS, after: SPAN_LISTS, at: number });
+
+export const SHARED_SPANS = openObject<SharedSpans>()(VERSIONED);
+
+const DONE_SPANS = openObject<DoneSpans>()({
+  ...LISTS,
+  learned: v.optional(
+    openObject<LearnedSpans>()({ ...VERSIONED, own: v.optional(v.array(OWN_CHANGE)) }),
+  ),
   counted: v.optional(
     openObject<Counted>()({
       line: v.optional(number),

@@ -22,6 +22,7 @@ import {
   spansNeedHistory,
   type DoneFacts,
 } from "../periods/done-record.ts";
+import { withSpansNoted } from "../periods/done-shared.ts";
 import { withDoubts, withManualRepairs, withoutCovered } from "../periods/open-times.ts";
 import type { PeriodRecords } from "../periods/records.ts";
 import { contains, spanOf, without } from "../periods/span.ts";
@@ -95,7 +96,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, owner) });
   return ledger.turn === undefined
     ? next
-    : withChangeNoted(withClaimsNoted(next, before), before, now);
+    : withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
 }
 
 const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>

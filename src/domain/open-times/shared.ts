@@ -30,6 +30,14 @@ export const hasChangesOf = (
   { changes = {} }: SharedTimes = {},
 ): boolean => Object.entries(changes).every(([writer, at]) => at <= (own[writer] ?? 0));
 
+export const changesOfBoth = (
+  { changes: a = {} }: SharedTimes,
+  { changes: b = {} }: SharedTimes,
+): Record<string, number> =>
+  Object.fromEntries(
+    Object.keys({ ...a, ...b }).map((writer) => [writer, Math.max(a[writer] ?? 0, b[writer] ?? 0)]),
+  );
+
 const timesAtWork = (ledger: Ledger | undefined): number[] =>
   ledger === undefined ? [] : runsAtWork(ledger).map(({ tick }) => tick);
 
@@ -77,7 +85,6 @@ export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
     ),
   );
   const skips = new Map([...(a.skips ?? []), ...(b.skips ?? [])].map((skip) => [skip.tick, skip]));
-  const writers = Object.keys({ ...a.changes, ...b.changes });
   const all =
     b.unknown && JSON.stringify(a.unknown) !== JSON.stringify(b.unknown)
       ? withUnknown(a, b.unknown)
@@ -86,8 +93,6 @@ export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
     ...opened(doubted(opened(all, b.ranges ?? []), "InDoubt"), common),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
     passedOn: ((a.passedOn?.tick ?? 0) > (b.passedOn?.tick ?? 0) ? a : b).passedOn,
-    changes: Object.fromEntries(
-      writers.map((one) => [one, Math.max(a.changes?.[one] ?? 0, b.changes?.[one] ?? 0)]),
-    ),
+    changes: changesOfBoth(a, b),
   });
 }

@@ -13,7 +13,7 @@ import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, kindOfLine, withResult } from "./done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans, type DoneSpans } from "./done.ts";
 import type { PeriodRecords } from "./records.ts";
-import { spanOf, type TimeSpan } from "./span.ts";
+import { spanOf, within, type TimeSpan } from "./span.ts";
 
 export interface DoneFacts extends TimesFacts {
   /** The lines of `before` with those of the History, if that was read. */
@@ -88,10 +88,22 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
     const run = before?.runs.find(({ jobName }) => jobName === line.job);
     const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
     const span = isResult && !isOfTrigger(run?.manual) && spanOfResult(line, ledger, facts);
-    if (span && isNewResult(done, line, span))
-      done = withResult(done, line, span, run && before && !mayRepeat(run, before));
+    if (!span || !isNewResult(done, line, span)) continue;
+    const untold = untoldSpans(done, line, span, facts);
+    done = withResult(done, line, span, run && before && !mayRepeat(run, before));
+    if (untold.length > 0) done = withUnknownSpans(done, untold);
   }
   return withinBound(counted(done, ledger));
+}
+
+/** Another cluster may have done these parts of a success too, and has not told: it is lost, or its release keeps no spans. */
+function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
+  const { owner, before, schedule } = facts;
+  if (owner === undefined || before?.turn === undefined || line.outcome !== "Succeeded") return [];
+  if (kindOfLine(line) !== "backfill") return within(done.unknown ?? [], span);
+  const past = facts.past ?? runsOfLines(before.past?.lines);
+  const records = { owner, ledger: { ...before, runs: [] }, past, schedule, done };
+  return within(lostSpans(records, before), span);
 }
 
 /** undefined for a manual run, which has no period. */

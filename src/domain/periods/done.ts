@@ -41,6 +41,8 @@ export interface DoneSpans {
   /** Its records are lost or beyond the bound. A backfill of it may be the second run, so only a person closes it. */
   unknown?: TimeSpan[];
   counted?: Counted;
+  /** Only in a fleet. */
+  learned?: LearnedSpans;
 }
 
 export const SPAN_LISTS = [
@@ -55,10 +57,33 @@ export const SPAN_LISTS = [
 /** Of all lists together. Each run writes the ledger, so it has to stay small. Each open range may lie between two spans. */
 export const MAX_DONE_SPANS = 400;
 
-type Lists = Omit<DoneSpans, "counted">;
+export type SpanLists = Pick<DoneSpans, (typeof SPAN_LISTS)[number]>;
+
+/** Only the spans that differ, and what their writer knew: the successes under a new confirmation, and the confirmations under a new result. */
+export interface SpansChange {
+  before: SpanLists;
+  after: SpanLists;
+}
+
+/** As the register of a fleet has them: see done-shared.ts. */
+export interface SharedSpans {
+  spans: SpanLists;
+  /** A version vector: `at` of the newest change of each cluster, by its name. */
+  changes: Record<string, number>;
+}
+
+export interface OwnChange extends SpansChange {
+  /** ms. It grows with each change. */
+  at: number;
+}
+
+export interface LearnedSpans extends SharedSpans {
+  /** The changes of this ledger that `spans` lacks, oldest first. */
+  own?: OwnChange[];
+}
 
 /** An empty list is removed. */
-function withLists(done: DoneSpans, lists: Lists): DoneSpans {
+export function withLists(done: DoneSpans, lists: SpanLists): DoneSpans {
   const next = { ...done, ...lists };
   for (const name of SPAN_LISTS) if (next[name]?.length === 0) delete next[name];
   return next;
@@ -77,7 +102,7 @@ export const doneParts = (
   span: TimeSpan,
 ): TimeSpan[] => merged([...within(succeeded, span), ...within(confirmed, span)]);
 
-function withRun(spans: readonly SucceededSpan[], span: TimeSpan): SucceededSpan[] {
+export function withRuns(spans: readonly SucceededSpan[], span: SucceededSpan): SucceededSpan[] {
   const sum = spans
     .filter(({ from, to }) => from <= span.to && span.from <= to)
     .reduce(
@@ -86,7 +111,7 @@ function withRun(spans: readonly SucceededSpan[], span: TimeSpan): SucceededSpan
         to: Math.max(a.to, b.to),
         runs: a.runs + b.runs,
       }),
-      { from: span.from, to: span.to, runs: 1 },
+      span,
     );
   return [
     ...spans.filter(({ to }) => to < span.from),
@@ -111,7 +136,7 @@ export function withSucceeded(done: DoneSpans, span: TimeSpan, isUnasked: boolea
     ...(isUnasked && { isUnasked }),
   }));
   return withLists(done, {
-    succeeded: withRun(succeeded, span),
+    succeeded: withRuns(succeeded, { from: span.from, to: span.to, runs: 1 }),
     ...(repeats.length > 0 && { again: mergedRepeats([...again, ...repeats]) }),
     ...(confirmed && { confirmed: cut(confirmed, span) }),
     ...(givenUp && { givenUp: cut(givenUp, span) }),
@@ -164,7 +189,7 @@ export function withinBound(done: DoneSpans): DoneSpans {
   ]);
   const from = Math.min(...oldest.map((span) => span.from));
   const to = Math.max(...oldest.map((span) => span.to));
-  return withUnknownSpans({ ...done, ...(Object.fromEntries(lists) as Lists) }, [{ from, to }]);
+  return withUnknownSpans({ ...done, ...(Object.fromEntries(lists) as SpanLists) }, [{ from, to }]);
 }
 
 /** The spans lack the result of the run or the word with this token. */

@@ -1,5 +1,6 @@
 /** Plays the plan of a fleet, and returns what was seen in each cluster. */
 import { lendTime } from "../world/stand-ins.ts";
+import { createController } from "../../../src/controller/controller.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";
 import type { FleetSeen, SiteSeen } from "../judge/fleet/seen.ts";
@@ -16,9 +17,13 @@ import { createVotes, type Server } from "./votes.ts";
 const AGAIN_MS = 3_000;
 const ignore = (): void => undefined;
 
+export const THIS_RELEASE = { createController, createFleet };
+
 interface Site extends Server, ReturnType<typeof createCluster> {
   orders: SiteSeen["orders"];
   builtAt: number;
+  /** Of its next process. */
+  release: typeof THIS_RELEASE;
   /** What had been seen when it was lost for good. */
   last?: SiteSeen;
   /** With the votes, now. */
@@ -79,7 +84,7 @@ export function createWorld(plan: FleetPlan, tell: Tell): World {
     const stage = createStage(plan.seed, say, time, i);
     stage.onChange(changed);
     const cluster = createCluster(stage, plan.jobs, (process) => connect(world, i, process));
-    return { ...cluster, name, orders: [], builtAt: Infinity };
+    return { ...cluster, name, orders: [], builtAt: Infinity, release: THIS_RELEASE };
   });
   const first = sites.filter((_, i) => plan.sites[i]!.isLater !== true);
   const votes = createVotes(time, first, plan.distanceMs);
@@ -103,7 +108,7 @@ function connect({ time, sites, votes: all }: World, i: number, o: Parameters<Co
   const site = sites[i]!;
   const { votes, breakWatches } = all.connect(site, o.host, () => o.reach("write register"));
   const clock = runningClock(time);
-  const fleet = createFleet({
+  const fleet = site.release.createFleet({
     cluster: clusterNamed(site.name, `id-${i}`),
     process: o.process,
     votes,
@@ -116,7 +121,7 @@ function connect({ time, sites, votes: all }: World, i: number, o: Parameters<Co
     onSilence: ignore,
     onReportFailed: ignore,
   });
-  return { fleet, clock, breakWatches };
+  return { fleet, clock, breakWatches, createController: site.release.createController };
 }
 
 export function build({ plan, time, sites }: World, i: number): void {
@@ -125,7 +130,7 @@ export function build({ plan, time, sites }: World, i: number): void {
   for (let slot = 0; slot < replicas; slot++) sites[i]!.replicas.start(slot);
 }
 
-function take(world: World, step: FleetStep): void {
+export function take(world: World, step: FleetStep): void {
   const { time, sites, votes } = world;
   const site = sites[step.site]!;
   const { say, fault } = site.stage;

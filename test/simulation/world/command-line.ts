@@ -11,8 +11,8 @@ import { createClient } from "./client.ts";
 import { createHost } from "./host.ts";
 import { startNodes } from "./nodes.ts";
 import { createReplicas } from "./replicas.ts";
-import { createStage, type Tell } from "./stage.ts";
-import { createTime } from "./time.ts";
+import { createStage, type Stage, type Tell } from "./stage.ts";
+import { createTime, type Time } from "./time.ts";
 
 export interface SimulatedOptions {
   /** That of a command without `-n`. */
@@ -41,15 +41,8 @@ for (const entry of COMMANDS) {
   Object.assign(entry, { load: async () => loaded });
 }
 
-function createSimulated({
-  namespace,
-  workOf = () => ENDLESS,
-  tell,
-  seed = 1,
-  mostTimers,
-}: SimulatedOptions) {
-  const stage = createStage(seed, tell, createTime(mostTimers));
-  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
+/** The client and the commands of a person. */
+export function personAt(stage: Stage, namespace: string) {
   const { client } = createClient(stage, createHost(stage.time, "person", PERSON_SLOT), () => {});
   // Commands ask for the name and the rights of their user.
   client.raw = async ({ path }) => {
@@ -57,7 +50,6 @@ function createSimulated({
     return { status: { allowed: true, userInfo: { username: "admin" } } };
   };
   const now = (): number => stage.time.now;
-  startNodes(stage, workOf);
 
   function commandThrough(own: KubeClient, argv: string[], ask?: Io["ask"]) {
     const connected = Promise.withResolvers<void>();
@@ -81,14 +73,36 @@ function createSimulated({
   }
 
   return {
-    stage,
-    seen,
     client,
-    replicas: createReplicas(stage, seen),
     /** Runs `lockedcron`. Commands that read kubeconfigs or settings by themselves, such as `fleet` and `locks`, need a real cluster. */
     command: (...argv: string[]) => commandThrough(client, argv),
     commandThrough,
   };
+}
+
+function createSimulated({
+  namespace,
+  workOf = () => ENDLESS,
+  tell,
+  seed = 1,
+  mostTimers,
+}: SimulatedOptions) {
+  const stage = createStage(seed, tell, createTime(mostTimers));
+  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
+  const person = personAt(stage, namespace);
+  startNodes(stage, workOf);
+  return { ...person, stage, seen, replicas: createReplicas(stage, seen) };
+}
+
+export async function runUntilSettled(
+  time: Time,
+  played: Promise<unknown>,
+  stepMs = STEP_MS,
+): Promise<void> {
+  const state = { isOver: false };
+  void Promise.allSettled([played]).then(() => (state.isOver = true));
+  while (!state.isOver) await time.runUntil(time.now + stepMs);
+  await played;
 }
 
 /**
@@ -105,11 +119,7 @@ export async function withSimulated(
   stack.defer(lendTime(time, random));
   cluster.replicas.start(0);
   await time.runUntil(time.now + 1_500);
-  const played = play(cluster);
-  const state = { isOver: false };
-  void Promise.allSettled([played]).then(() => (state.isOver = true));
-  while (!state.isOver) await time.runUntil(time.now + (options.stepMs ?? STEP_MS));
-  await played;
+  await runUntilSettled(time, play(cluster), options.stepMs);
   const { errors } = cluster.seen;
   if (errors.length > 0) throw new Error(`the controller has thrown: ${errors.join("; ")}`);
 }

@@ -55,7 +55,12 @@ export type Connect = (o: {
   specs: Controller["fleetSpecs"];
   /** It has come to this step of the protocol. */
   reach(point: string): void;
-}) => Required<Pick<ControllerOptions, "fleet">> & { clock: Clock; breakWatches(): void };
+}) => Required<Pick<ControllerOptions, "fleet">> & {
+  clock: Clock;
+  breakWatches(): void;
+  /** Of its release. */
+  createController: typeof createController;
+};
 
 export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const { time, api, say } = stage;
@@ -119,7 +124,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     const specs = () =>
       slots[slot]?.host === host ? slots[slot].controller.fleetSpecs() : undefined;
     const member = connect?.({ host, process, reach, specs });
-    const controller = createController({
+    const controller = (member?.createController ?? createController)({
       ...DEFAULTS,
       ...reportsOf(host),
       client,

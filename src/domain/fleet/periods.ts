@@ -1,0 +1,93 @@
+/**
+ * What the register has of a job's periods. Older releases refuse a register with a new field, so it is an entry of `took` in one of
+ * the parts. They keep it there like the id of a trigger. Pure.
+ */
+import * as v from "valibot";
+import { parseJson } from "../../base/json.ts";
+import { orNone, present } from "../../base/present.ts";
+import { activeRuns, type Ledger } from "../ledger/ledger.ts";
+import { SHARED_SPANS } from "../open-times/json.ts";
+import { withList } from "../open-times/list.ts";
+import {
+  hasUnnotedChange,
+  lacksSpans,
+  spansToTell,
+  withLearnedSpans,
+} from "../periods/done-shared.ts";
+import { withUnknownSpans, type DoneSpans, type SharedSpans } from "../periods/done.ts";
+import { nextPeriod } from "../periods/first.ts";
+import { spanOf } from "../periods/span.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { fits, openObject } from "../stored.ts";
+import { nameOf, type Cluster, type FleetState, type Part } from "./state.ts";
+
+interface SharedPeriods {
+  done?: SharedSpans;
+}
+
+const SHARED_PERIODS = openObject<SharedPeriods>()({ done: v.optional(SHARED_SPANS) });
+
+const PREFIX = "\0periods ";
+
+export const isPeriodsEntry = (entry: string): boolean => entry.startsWith(PREFIX);
+
+const entryIn = ({ shared }: FleetState): string | undefined =>
+  shared.parts?.flatMap(({ took = [] }) => took).find(isPeriodsEntry);
+
+const parsedEntries = new WeakMap<FleetState, SharedPeriods>();
+
+function periodsIn(state: FleetState): SharedPeriods {
+  if (!parsedEntries.has(state)) {
+    const periods = parseJson(entryIn(state)?.slice(PREFIX.length) ?? "{}");
+    parsedEntries.set(state, fits(SHARED_PERIODS, periods) ? periods : {});
+  }
+  return parsedEntries.get(state) ?? {};
+}
+
+/** A cluster without spec.fleet would drop the entry from its part. */
+function withEntry(state: FleetState, entry: string | undefined): FleetState {
+  const { parts: old = [] } = state.shared;
+  const keeper = old.find(({ outside }) => outside !== true);
+  if (keeper === undefined || entry === undefined || entry === entryIn(state)) return state;
+  const parts = old.map((part): Part => {
+    const others = (part.took ?? []).filter((one) => !isPeriodsEntry(one));
+    return present({ ...part, took: part === keeper ? [entry, ...others] : orNone(others) });
+  });
+  return { ...state, shared: { ...state.shared, parts } };
+}
+
+/** The entry outlasts the part that had it. */
+export const withPeriodsKept = (state: FleetState, before: FleetState): FleetState =>
+  withEntry(state, entryIn(before));
+
+/** @returns the state that it got when there is no news */
+export function withPeriodsTold(state: FleetState, cluster: Cluster, ledger: Ledger): FleetState {
+  // The write that ends the turn will have them.
+  if (state.holder === cluster && activeRuns(ledger).length === 0) return state;
+  const told = periodsIn(state);
+  const done = spansToTell(ledger.openTimes?.done ?? {}, told.done, nameOf(cluster));
+  return done === undefined ? state : withEntry(state, PREFIX + JSON.stringify({ ...told, done }));
+}
+
+/** undefined if the job keeps none, or has still to read its History. Its old lines must not count as newer than the fleet's spans. */
+const spansOf = ({ openTimes, past }: Ledger): DoneSpans | undefined =>
+  openTimes?.done ?? (openTimes !== undefined && past === undefined ? {} : undefined);
+
+export function lacksPeriods(ledger: Ledger, state: FleetState, cluster: Cluster): boolean {
+  const [own, { done }] = [spansOf(ledger), periodsIn(state)];
+  if (own === undefined || done === undefined) return false;
+  return lacksSpans(own, done, nameOf(cluster)) && !hasUnnotedChange(own);
+}
+
+export function withSpansOfFleet(ledger: Ledger, state: FleetState, cluster: Cluster): Ledger {
+  const [own, { done }] = [spansOf(ledger), periodsIn(state)];
+  if (own === undefined || done === undefined || hasUnnotedChange(own)) return ledger;
+  return withList(ledger, { done: withLearnedSpans(own, done, nameOf(cluster)) });
+}
+
+/** The owner is lost, and may have run the oldest time that is due. A success of it here would not show that it was done once. */
+export function withLostRun(ledger: Ledger, schedule: Schedule | undefined, now: number): Ledger {
+  const [own, period] = [spansOf(ledger), nextPeriod(ledger, schedule)];
+  if (own === undefined || period === undefined || period.tick > now) return ledger;
+  return withList(ledger, { done: withUnknownSpans(own, [spanOf(period)]) });
+}

@@ -1,0 +1,123 @@
+/** Each cluster of a fleet proves the work of all, and periods join when the job moves. */
+import { expect, it } from "vitest";
+import { IS_QUICK } from "../../../tools/ci/scope.ts";
+import { releaseOf, timeOf, untilMinute, withBilling, type Billing } from "./billing.ts";
+import { THIS_RELEASE } from "./world.ts";
+
+const ALLOW = { concurrencyPolicy: "Allow", catchUp: { policy: "All" } };
+
+async function expectFaults({ eu, us }: Billing, to: number, faults: string[]): Promise<void> {
+  expect([await eu.faults(1, to), await us.faults(1, to)]).toEqual([faults, faults]);
+}
+
+it("a failure, its retry, a double and a confirmation show in both clusters", () =>
+  withBilling({}, async (billing) => {
+    const { eu, us, work } = billing;
+    await untilMinute(1.5);
+    work.fails = true;
+    await untilMinute(2.3);
+    work.fails = false;
+    eu.order("drained");
+    await untilMinute(3.3);
+    await expectFaults(billing, 3, ["Failed 1-2"]);
+    expect(await us.command("retry", "bill", "--all", "--wait")).toMatchObject({ code: 0 });
+    await us.ask("backfill", 1, 1);
+    await untilMinute(4.3);
+    await expectFaults(billing, 4, ["Repeated 0-1"]);
+    await us.command("confirm", "bill", "--run", timeOf(1));
+    await untilMinute(4.8);
+    await expectFaults(billing, 4, []);
+  }));
+
+it("runs that end in both clusters while one is cut off become one span", () =>
+  withBilling(ALLOW, async (billing) => {
+    const { eu, us, work } = billing;
+    work.lastsMs = 100_000;
+    await untilMinute(2.2);
+    eu.lose("link", 3);
+    await untilMinute(6.5);
+    await expectFaults(billing, 4, []);
+    expect(us.ledger().openTimes?.done?.succeeded).toMatchObject([{ runs: 4 }]);
+  }));
+
+it("the run of a lost cluster is unknown, and repeated once that cluster is back", () =>
+  withBilling({}, async (billing) => {
+    const { eu, us } = billing;
+    await untilMinute(2.05);
+    eu.lose("operator", 7);
+    eu.order("lost");
+    await untilMinute(8.8);
+    expect(await us.faults(1, 8)).toEqual(["Unknown 1-2"]);
+    await untilMinute(10.5);
+    await expectFaults(billing, 10, ["Repeated 1-2"]);
+  }));
+
+it("the spans outlast the job in the cluster that has run them", () =>
+  withBilling({}, async ({ eu, us }) => {
+    await untilMinute(0.5);
+    us.lose("operator", 2.3);
+    await untilMinute(2.3);
+    eu.remove();
+    await untilMinute(3.8);
+    expect(await us.faults(1, 3)).toEqual([]);
+  }));
+
+it("a ledger that keeps the job all the time does not collect its changes", () =>
+  withBilling({ ...ALLOW, maxActiveRuns: 3 }, async (billing) => {
+    billing.work.lastsMs = 80_000;
+    await untilMinute(4.8);
+    expect(billing.eu.ledger().openTimes?.done?.learned?.own).toHaveLength(1);
+    await expectFaults(billing, 3, []);
+  }));
+
+// These load a second controller from the git history.
+if (!IS_QUICK) {
+  const released = await releaseOf("f7d0af7b");
+
+  it.each([{}, ALLOW, { concurrencyPolicy: "Forbid" }, { ...ALLOW, maxActiveRuns: 3 }])(
+    "a healthy job with %j has no more writes than in 0.3.0",
+    async (spec) => {
+      async function writesOf(release: typeof released) {
+        const writes = { ledgers: 0, configmaps: 0 };
+        const play = async ({ eu, us, work }: Billing) => {
+          if ("maxActiveRuns" in spec) work.lastsMs = 80_000;
+          await untilMinute(0.5);
+          for (const plural of ["ledgers", "configmaps"] as const)
+            for (const { api } of [eu, us]) api.on(plural, () => writes[plural]++);
+          await untilMinute(6.5);
+        };
+        await withBilling(spec, play, release);
+        return writes;
+      }
+      expect(await writesOf(THIS_RELEASE)).toEqual(await writesOf(released));
+    },
+  );
+
+  it("the runs of a cluster with 0.3.0 are unknown to the other one until it is upgraded", () =>
+    withBilling(
+      {},
+      async (billing) => {
+        const { eu, us } = billing;
+        await untilMinute(1.3);
+        eu.order("drained");
+        await untilMinute(2.3);
+        eu.install(THIS_RELEASE);
+        eu.order(null);
+        await untilMinute(3.5);
+        expect(await eu.faults(1, 3)).toEqual(["Unknown 1-2"]);
+        await eu.ask("backfill", 2, 2);
+        await untilMinute(4.3);
+        expect(await eu.faults(1, 4)).toEqual(["Unknown 1-2"]);
+        us.install(THIS_RELEASE);
+        await untilMinute(5.5);
+        await expectFaults(billing, 5, ["Repeated 1-2"]);
+        eu.install(released);
+        await untilMinute(18.3);
+        eu.install(THIS_RELEASE);
+        await untilMinute(19.5);
+        await expectFaults(billing, 19, ["Repeated 1-2"]);
+        expect(us.ledger().openTimes?.done?.succeeded).toMatchObject([{ runs: 20 }]);
+      },
+      released,
+    ));
+}
