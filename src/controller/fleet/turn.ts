@@ -4,7 +4,7 @@ import { backlogOf } from "../../domain/ledger/backlog.ts";
 import { learn } from "../../domain/fleet/learn.ts";
 import { withNews } from "../../domain/fleet/news.ts";
 import { runsAlone } from "../../domain/fleet/own-part.ts";
-import { withLostRun, withSpansOfFleet } from "../../domain/fleet/periods.ts";
+import { withCursorTold, withLostRun, withSpansOfFleet } from "../../domain/fleet/periods.ts";
 import { withPassedElsewhere } from "../../domain/fleet/request-order.ts";
 import { isLostFor, type Sight } from "../../domain/fleet/sight.ts";
 import { nameOf, NEW, type FleetState } from "../../domain/fleet/state.ts";
@@ -122,8 +122,9 @@ async function joinFleet(context: FleetContext, input: FleetStepInput): Promise<
   const first = { ...NEW, shared: present({ ...NEW.shared, since: now, calendar }) };
   const member = { ...input, ledger: withTurn(input.ledger, { n: 0, is: "over" }) };
   const state =
-    (await input.fleet.change(input.key, (old = first) => told(join(old, input.ledger), member))) ??
-    NEW;
+    (await input.fleet.change(input.key, (old = first) =>
+      withCursorTold(told(join(old, input.ledger), member) ?? old, input.ledger),
+    )) ?? NEW;
   const wasPassive = input.ledger.suspended === true || input.ledger.lastLaunched === undefined;
   const isNews = state.turn === 0 && wasPassive && now - created > NEW_MS;
   const hasLostTurn = state.holder === cluster && state.outside !== true;

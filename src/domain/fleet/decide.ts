@@ -6,7 +6,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import { hasToLearn } from "./learn.ts";
 import { lacksOpenTimes } from "./open-times.ts";
 import { keepersOf, passedTrigger, runsAlone, type Here } from "./own-part.ts";
-import { lacksPeriods } from "./periods.ts";
+import { lacksSpansOfFleet } from "./periods.ts";
 import { ableIn, askingIn, HEAD_START_MS, placeOf, resumedIn } from "./place.ts";
 import { isLostFor, otherHolder, type Sight } from "./sight.ts";
 import { HAS_TWIN, standingBehind, TELL_AFTER_MS, VOTES_LOST } from "./standing.ts";
@@ -150,7 +150,7 @@ function decideFollow(
     return takeHeldTurn(input, state.turn);
   }
   return hasToLearn(ledger, state, specText(owner.spec)) ||
-    lacksPeriods(ledger, state, clusters.cluster)
+    lacksSpansOfFleet(ledger, state, clusters.cluster)
     ? byRank(input, "learn", "the fleet has gone on")
     : undefined;
 }

@@ -1,8 +1,9 @@
 /** The ledger of a cluster follows the register. Pure. */
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
+import { laterCursor } from "../periods/cursor.ts";
 import { withOpenTimesOfFleet } from "./open-times.ts";
-import { withSpansOfFleet } from "./periods.ts";
+import { cursorIn, withSpansOfFleet } from "./periods.ts";
 import { withRequests } from "./requests.ts";
 import {
   endedTurn,
@@ -35,10 +36,12 @@ export function learn(
     ? !hasLaterResult(shared, ledger, false)
     : hasLaterResult(ledger, shared, isSameTurn && known.is === "over");
   const { consecutiveFailures } = keepsCount ? ledger : shared;
+  const told = cursorIn(state);
+  const cursor = leads ? laterCursor(told, ledger.cursor) : laterCursor(ledger.cursor, told);
   const next = {
     ...withRequests(leads ? ledger : withCalendar(ledger, shared.calendar, wanted), shared),
     ...latestOf(ledger, shared),
-    ...present({ lastCluster: shared.lastCluster, consecutiveFailures }),
+    ...present({ lastCluster: shared.lastCluster, consecutiveFailures, cursor }),
   };
   const isBehind =
     leads && known.n === n

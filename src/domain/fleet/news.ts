@@ -2,7 +2,7 @@
 import type { JobView } from "../job/job.ts";
 import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
-import { withPeriodsTold } from "./periods.ts";
+import { withSpansTold } from "./periods.ts";
 import { mergeRequests } from "./requests.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
@@ -30,7 +30,7 @@ export function withNews(
     : withOutsiderNews(old ?? NEW, cluster, here);
   const current = { ...sight, seen: { state, version: 0, isSure: false } };
   const next = withPart(state, cluster, ownPart(current, here), now);
-  return isMember ? withPeriodsTold(next, cluster, ledger) : next;
+  return isMember ? withSpansTold(next, cluster, ledger) : next;
 }
 
 /** The votes have lost the register. The others wait a moment for a new one, so that each ledger can say how far the fleet was. */

@@ -8,6 +8,7 @@ import { orNone, present } from "../../base/present.ts";
 import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { SHARED_SPANS } from "../open-times/json.ts";
 import { withList } from "../open-times/list.ts";
+import { CURSOR, laterCursor, type PeriodCursor } from "../periods/cursor.ts";
 import {
   hasUnnotedChange,
   lacksSpans,
@@ -22,10 +23,14 @@ import { fits, openObject } from "../stored.ts";
 import { nameOf, type Cluster, type FleetState, type Part } from "./state.ts";
 
 interface SharedPeriods {
+  cursor?: PeriodCursor;
   done?: SharedSpans;
 }
 
-const SHARED_PERIODS = openObject<SharedPeriods>()({ done: v.optional(SHARED_SPANS) });
+const SHARED_PERIODS = openObject<SharedPeriods>()({
+  cursor: v.optional(CURSOR),
+  done: v.optional(SHARED_SPANS),
+});
 
 const PREFIX = "\0periods ";
 
@@ -60,20 +65,32 @@ function withEntry(state: FleetState, entry: string | undefined): FleetState {
 export const withPeriodsKept = (state: FleetState, before: FleetState): FleetState =>
   withEntry(state, entryIn(before));
 
+const withPeriods = (state: FleetState, periods: SharedPeriods): FleetState =>
+  withEntry(state, PREFIX + JSON.stringify({ ...periodsIn(state), ...periods }));
+
+export const cursorIn = (state: FleetState): PeriodCursor | undefined => periodsIn(state).cursor;
+
+/** ORDER: with the `lastTick` of the ledger. During a turn, the cursor may be past a run that a failover starts again. */
+export function withCursorTold(state: FleetState, { cursor }: Ledger): FleetState {
+  if (cursor?.at === undefined) return state;
+  // Only the cluster that has decided last knows which times still wait.
+  const { waiting: _, ...told } = cursorIn(state) ?? cursor;
+  return withPeriods(state, present({ cursor: laterCursor(told, cursor) }));
+}
+
 /** @returns the state that it got when there is no news */
-export function withPeriodsTold(state: FleetState, cluster: Cluster, ledger: Ledger): FleetState {
+export function withSpansTold(state: FleetState, cluster: Cluster, ledger: Ledger): FleetState {
   // The write that ends the turn will have them.
   if (state.holder === cluster && activeRuns(ledger).length === 0) return state;
-  const told = periodsIn(state);
-  const done = spansToTell(ledger.openTimes?.done ?? {}, told.done, nameOf(cluster));
-  return done === undefined ? state : withEntry(state, PREFIX + JSON.stringify({ ...told, done }));
+  const done = spansToTell(ledger.openTimes?.done ?? {}, periodsIn(state).done, nameOf(cluster));
+  return done === undefined ? state : withPeriods(state, { done });
 }
 
 /** undefined if the job keeps none, or has still to read its History. Its old lines must not count as newer than the fleet's spans. */
 const spansOf = ({ openTimes, past }: Ledger): DoneSpans | undefined =>
   openTimes?.done ?? (openTimes !== undefined && past === undefined ? {} : undefined);
 
-export function lacksPeriods(ledger: Ledger, state: FleetState, cluster: Cluster): boolean {
+export function lacksSpansOfFleet(ledger: Ledger, state: FleetState, cluster: Cluster): boolean {
   const [own, { done }] = [spansOf(ledger), periodsIn(state)];
   if (own === undefined || done === undefined) return false;
   return lacksSpans(own, done, nameOf(cluster)) && !hasUnnotedChange(own);

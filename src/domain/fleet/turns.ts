@@ -5,6 +5,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { lastResult, activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
 import { present } from "../../base/present.ts";
+import { withCursorTold } from "./periods.ts";
 import { mergeRequests } from "./requests.ts";
 import {
   latestOf,
@@ -89,7 +90,7 @@ export function turnEnded(
     left,
     wasOutside: ledger.turn === undefined ? (true as const) : undefined,
   };
-  return { turn: n, shared: present(shared) };
+  return withCursorTold({ turn: n, shared: present(shared) }, ledger);
 }
 
 function leftIn({ left, lastTick }: Shared, ledger: Ledger): Shared["left"] {
