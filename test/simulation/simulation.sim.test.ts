@@ -94,7 +94,8 @@ describe("what runs cost with three replicas", () => {
       "update jobs": 6,
       "delete jobs": 3,
       "get pods": 1 + 6,
-      "get histories": 2,
+      // The first done span looks for what a deleted job of this name has done.
+      "get histories": (row === "queued-runs" ? 1 : 0) + 2,
       "create histories": 1,
       "update histories": 1,
     });

@@ -25,7 +25,7 @@ const keepsSpans = ({ openTimes }: Ledger, { owner }: TimesFacts): boolean =>
   (openTimes?.done ?? openTimes?.ranges) !== undefined ||
   (owner !== undefined && needsEachTime(owner.spec));
 
-/** The spans may lack lines that only the History has. The start of a run does not wait for them. */
+/** The spans may lack lines that only the History has. They are read for a new line, or while no run is active. */
 export const spansNeedHistory = (ledger: Ledger, facts: TimesFacts): boolean =>
   keepsSpans(ledger, facts) &&
   ledger.past !== undefined &&
