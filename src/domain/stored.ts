@@ -43,6 +43,9 @@ export const number = v.custom<number>(Number.isFinite);
 export const integer = (least: number, most: number): Schema<number> =>
   v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 
+/** As far as dates go, ms. */
+export const instant = integer(-8.64e15, 8.64e15);
+
 /** One of a list of names that a newer release may extend. So any text fits. */
 export const anyName = <T extends string>(): Schema<T> => text as Schema<string> as Schema<T>;
 

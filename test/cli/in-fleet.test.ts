@@ -97,6 +97,7 @@ function oneRun(outcome: PastRun["outcome"]): World {
     replica: "a",
     job: "old",
     token: 7,
+    previous: tick - HOUR,
   };
   return { ledger: { past: { count: 1, lines: [lineOf(past)] } } };
 }

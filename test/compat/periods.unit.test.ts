@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { lineOf, runsOfLines, type PastRun } from "../../src/domain/history/past-run.ts";
 import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import { previousTime } from "../../src/domain/ledger/period.ts";
+import { previousTime } from "../../src/domain/periods/period.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { namesIn, open } from "./open.ts";
 import { recordings } from "./stored.ts";

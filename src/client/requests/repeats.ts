@@ -7,12 +7,13 @@ import { backlogOf, carryOver, hasTime, listTimes } from "../../domain/ledger/ba
 import { withDroppedTime } from "../../domain/ledger/edit-warning.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../domain/ledger/period-ranges.ts";
-import { previousTime, type PeriodFacts } from "../../domain/ledger/period.ts";
+import type { PeriodFacts } from "../../domain/ledger/period.ts";
+import { previousTime } from "../../domain/periods/period.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
-import { endOfLastPeriod } from "../../domain/open-times/missed.ts";
+import { endOfLastPeriod, withCursorAt } from "../../domain/periods/cursor-record.ts";
 import { linesOfTimes } from "../../domain/open-times/outcome.ts";
 import { skipAt } from "../../domain/open-times/skips.ts";
-import { firstOwnPeriod, withFirstPeriodPassedOn } from "../../domain/periods/first.ts";
+import { firstOwnPeriod } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/periods/records.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
@@ -90,7 +91,7 @@ function afterEdit(
   now: number,
 ): Ledger {
   const { ledger, dropped } = carryOver(stored, old, written, now);
-  return withFirstPeriodPassedOn(ledger, dropped && firstOwnPeriod(object, stored, old)?.previous);
+  return withCursorAt(ledger, dropped && firstOwnPeriod(object, stored, old)?.previous);
 }
 
 /** A follower also repeats the times that it has had under an older schedule of its origin. Oldest first. */

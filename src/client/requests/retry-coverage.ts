@@ -8,7 +8,7 @@ import { isClosed, type Piece } from "../../domain/periods/coverage.ts";
 import { withCheckedList } from "../../domain/periods/open-times.ts";
 import { countDone, wasDone } from "../../domain/periods/repeats.ts";
 import { merged, spanOf, within, without } from "../../domain/periods/span.ts";
-import { periodsOfAsked } from "../../domain/requests/accept.ts";
+import { periodsOfAsked, unknownPeriodText } from "../../domain/requests/accept.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { actionsText } from "../view/actions.ts";
 import type { Records, Span } from "../view/may-have-run.ts";
@@ -18,6 +18,8 @@ import { coverageOf } from "../view/periods/row.ts";
 import { spansText } from "../view/proof.ts";
 import { hasHiddenTimes } from "../view/runs.ts";
 import { scheduleOf } from "./manual-runs.ts";
+import { hasLostPeriod } from "../../domain/legacy/lines.ts";
+import { shownJobTime } from "../time/local.ts";
 
 /** With the list as the operator will have it when it accepts the retry. */
 export const withCheckedOpenTimes = (records: Records): Records => ({
@@ -25,15 +27,22 @@ export const withCheckedOpenTimes = (records: Records): Records => ({
   ledger: withCheckedList(records.ledger, { owner: records.object, past: records.past }),
 });
 
-/** No retry can do this period. */
-export function refuseLostPeriod({ object }: Records, row: RunPeriod): never {
-  const { tick } = row;
-  const choices = [
+const waysToClose = ({ object }: Records, tick: number): string =>
+  actionsText(object, [
     { purpose: "confirm it, once you have done its work by hand", verb: "confirm", tick },
     { purpose: "give it up", verb: "skip", tick },
-  ];
+  ]);
+
+/** No retry can do this period. */
+export function refuseLostPeriod(records: Records, row: RunPeriod): never {
   throw new Refusal(
-    `the present schedule cannot give a run the period from ${spansText(object, [spanOf(row)])}.${actionsText(object, choices)}`,
+    `the present schedule cannot give a run the period from ${spansText(records.object, [spanOf(row)])}.${waysToClose(records, row.tick)}`,
+  );
+}
+
+function refuseUnknownPeriod(records: Records, tick: number): never {
+  throw new Refusal(
+    `${unknownPeriodText(shownJobTime(records.object, tick))}.${waysToClose(records, tick)}`,
   );
 }
 
@@ -50,6 +59,7 @@ export function refuseWrongPeriod(
 ): void {
   const { object, ledger, past } = records;
   const facts = { owner: object, ledger, past, schedule: scheduleOf(object) };
+  if (hasLostPeriod(facts, asked.to)) refuseUnknownPeriod(records, asked.to);
   const [period] = periodsOfAsked(facts, asked);
   if (period?.previous === undefined) return;
   // Only the operator knows the holidays, and the times of a job before this one.

@@ -2,7 +2,14 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { serializeLedger } from "../../domain/ledger/json.ts";
 import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
-import { isBatch, isResolution, newIn, runsOfLines } from "../../domain/history/past-run.ts";
+import {
+  endsPeriod,
+  isBatch,
+  isResolution,
+  newIn,
+  passesPeriodOn,
+  runsOfLines,
+} from "../../domain/history/past-run.ts";
 import { withMissedInterval } from "../../domain/ledger/period.ts";
 import { needsOlderLines, withOpenTimes } from "../../domain/open-times/record.ts";
 import { withFirstTimeApart } from "../../domain/periods/first.ts";
@@ -12,6 +19,7 @@ import { decideAgain, type StepInput, type StepResult, againIn } from "../step.t
 import type { LedgerRecord } from "../interfaces.ts";
 import { kindOfRun } from "../../domain/manual/manual.ts";
 import { stopIn, withStopper } from "./persons.ts";
+import { withCursor } from "../../domain/periods/cursor-record.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -45,13 +53,8 @@ export async function writeLedger<S extends StepInput>(
     before,
     schedule,
   );
-  const ledger = withOpenTimes(recorded, {
-    owner,
-    before,
-    schedule,
-    past,
-    now: context.correctedClock.now(),
-  });
+  const facts = { owner, before, schedule, past, now: context.correctedClock.now() };
+  const ledger = withOpenTimes(withCursor(recorded, facts), facts);
   try {
     const record = await context.ledgers.write(input.record, ledger);
     return await confirmed(context, input, record, ledger);
@@ -106,7 +109,9 @@ export function reportPast(
       run.mayHaveDone !== undefined ||
       kindOfRun(splitKey(key).name, run) === "backfill",
   );
-  if (isRepair || isBatch(before.past, after.past)) context.history.add(key, after);
+  // Only its line shows that a time has passed its period on. Without it, the proof of that day would have no row.
+  const passesOn = runs.some((run) => passesPeriodOn(run) || !endsPeriod(run));
+  if (isRepair || passesOn || isBatch(before.past, after.past)) context.history.add(key, after);
 }
 
 /** The ledger has the lines of two batches. Times without a Job follow each other so fast that a crash could lose more. */

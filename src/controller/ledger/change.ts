@@ -26,11 +26,7 @@ import {
 import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
 import { withList } from "../../domain/open-times/list.ts";
 import { voidSkips, voidSkipText } from "../../domain/open-times/skips.ts";
-import {
-  firstOwnPeriod,
-  withFirstPeriodPassedOn,
-  withoutPeriodsUpTo,
-} from "../../domain/periods/first.ts";
+import { firstOwnPeriod } from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -45,8 +41,10 @@ import type { Basics, Needs, Schedules, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
-import { previousTime, withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { previousTime } from "../../domain/periods/period.ts";
 import type { PastRun } from "../../domain/history/past-run.ts";
+import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -102,8 +100,9 @@ export async function rebase(
     const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
     return commit(context, input, recorded, outcome);
   }
-  const firstBegin = firstOwnPeriod(owner, ledger, old)?.previous;
-  return (await writeMissed(context, input, next, { ...missed, firstBegin }, decided)) ?? done();
+  // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
+  const { previous } = firstOwnPeriod(owner, ledger, old) ?? {};
+  return (await writeMissed(context, input, next, { ...missed, previous }, decided)) ?? done();
 }
 
 function warnOfEdit(context: Basics, owner: LockedCronJob, ledger: Ledger, edited: Schedule): void {
@@ -250,11 +249,9 @@ export async function resume(
   // Our clock may be behind the one that wrote the time.
   const latest = now + MAX_CLOCK_SKEW_MS;
   const created = parseTime(owner.metadata.creationTimestamp);
-  const resumed = skipTo(
-    withoutPeriodsUpTo(marked, doneUntil),
-    Math.min(doneUntil, latest),
-    created,
-  );
+  const until = Math.min(doneUntil, latest);
+  const moved = calendar.ok ? withPeriodsDoneUntil(marked, calendar.schedule, until) : marked;
+  const resumed = skipTo(moved, until, created);
   if (owner.spec.onResume !== "FromNow" || keepsTimes === true) {
     return commit(context, input, resumed, "resumed");
   }
@@ -276,9 +273,14 @@ export const recordMiss: Step<"miss", Writes | "jobs"> = async (context, input, 
   const skip = skipBehind(input.ledger, missed, context.relations?.upstreamOf(input.key));
   // A time that a job before this one has given up gets a second line.
   const lines = missed.reason === Reason.UpstreamSkipped ? 2 : 1;
+  const { owner, ledger, calendar } = input;
+  const previous =
+    owner !== undefined && calendar?.ok === true && missed.reason !== Reason.ScheduleChanged
+      ? previousTime({ owner, ledger, schedule: calendar.schedule }, missed.tick)
+      : undefined;
   return (
     awaitHistory(context, input, lines) ??
-    (await writeMissed(context, input, input.ledger, { ...missed, skip })) ??
+    (await writeMissed(context, input, ledger, { ...missed, skip, previous })) ??
     decideAgain("missed")
   );
 };
@@ -307,23 +309,16 @@ async function writeMissed(
     message,
     event,
     skip,
-    firstBegin,
+    previous,
   }: Omit<DecisionTo<"miss">, "do"> & {
     skip?: Pick<PastRun, "requested"> | undefined;
-    firstBegin?: number | undefined;
+    /** Where the period of `tick` begins. */
+    previous: number | undefined;
   },
   decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(context, tick, "Missed", { reason, message });
-  const { owner, calendar } = input;
-  const missed = withFirstPeriodPassedOn(miss(ledger, decided, count, entry), firstBegin);
-  const keepsPeriod =
-    owner !== undefined && calendar?.ok === true && reason !== Reason.ScheduleChanged;
-  // The time before this one may be known only by `lastMissed`.
-  const records = { ...missed, ...present({ lastMissed: ledger.lastMissed }) };
-  const previous = keepsPeriod
-    ? previousTime({ owner, ledger: records, schedule: calendar.schedule }, tick)
-    : undefined;
+  const missed = miss(ledger, decided, count, entry);
   const next = skip
     ? withLastLine(
         withList(missed, { lines: ledger.openTimes?.lines ?? ledger.past?.count ?? 0 }),
@@ -415,10 +410,10 @@ async function startFromNow(
   const event = { type, reason: EventReason.MissSchedule, message, once: message } as const;
   // The mark of the suspension stays until the last part is recorded.
   const ledger: Ledger = tick === last ? next : { ...resumed, suspended: true };
-  return (
-    (await writeMissed(context, input, ledger, { tick, count, reason, message, event })) ??
-    decideAgain(outcome)
-  );
+  const previous =
+    schedule && previousTime({ owner: known.owner, ledger: resumed, schedule }, tick);
+  const missed = { tick, count, reason, message, event, previous };
+  return (await writeMissed(context, input, ledger, missed)) ?? decideAgain(outcome);
 }
 
 /** Whether a ledger that is rebuilt from the status would have the same facts. */

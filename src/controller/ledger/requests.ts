@@ -19,7 +19,8 @@ import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
-import { requestedPeriod, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { withMissedPeriod } from "../../domain/ledger/period.ts";
+import { requestedPeriod } from "../../domain/periods/period.ts";
 import { readPast } from "./queue.ts";
 
 /** The ledger takes the id of a request or one of its times, and starts no run for it. */

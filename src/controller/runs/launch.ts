@@ -22,7 +22,8 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
-import { periodStart, previousTime, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { withMissedPeriod } from "../../domain/ledger/period.ts";
+import { periodStart, previousTime } from "../../domain/periods/period.ts";
 import { present } from "../../base/present.ts";
 
 /** Between two dry runs, ms. */

@@ -7,6 +7,7 @@ import { asRanges, closed, needsEachTime, opened } from "../open-times/list.ts";
 import { isManual } from "../schedule/spec.ts";
 import type { Progress } from "./progress.ts";
 import { earlierJobs, type Upstreams } from "./upstream.ts";
+import { withCursorAt } from "../periods/cursor-record.ts";
 
 /**
  * A policy has dropped the time in a job before the follower, which needs it. After an outage from Friday to Monday, a first job with
@@ -44,7 +45,7 @@ export function withInheritedGiveUp(
   const previous = begin === undefined ? word.previous : Math.max(begin, word.previous ?? begin);
   const token = ledger.token + 1;
   const line = { ...word, startedAt: at, token, replica, ...present({ previous }) };
-  const next = { ...ledger, token, past: addPast(ledger.past, line) };
+  const next = { ...withCursorAt(ledger, tick), token, past: addPast(ledger.past, line) };
   const { openTimes } = ledger;
   const hasRest = begin !== undefined && previous !== undefined && begin < previous;
   if (!hasRest || openTimes?.since === undefined) return next;

@@ -16,7 +16,8 @@ import {
   specText,
   type Schedule,
 } from "../schedule/index.ts";
-import { isScheduled, previousTime } from "../ledger/period.ts";
+import { isScheduled } from "../ledger/period.ts";
+import { previousTime } from "../periods/period.ts";
 import { timesFrom } from "./graph.ts";
 
 export interface Results {

@@ -21,7 +21,7 @@ import {
   type Upstream,
 } from "./progress.ts";
 import { lastWithout, neededUpTo, timesBetween, type Pair } from "./needs.ts";
-import { previousTime } from "../ledger/period.ts";
+import { previousTime } from "../periods/period.ts";
 import type { Rerun } from "../manual/manual.ts";
 
 export type Upstreams = { ok: true; jobs: readonly Upstream[] } | ({ ok: false } & GraphTrouble);

@@ -37,7 +37,7 @@ export function learn(
     : hasLaterResult(ledger, shared, isSameTurn && known.is === "over");
   const { consecutiveFailures } = keepsCount ? ledger : shared;
   const told = cursorIn(state);
-  const cursor = leads ? laterCursor(told, ledger.cursor) : laterCursor(ledger.cursor, told);
+  const cursor = told && laterCursor(told, ledger.cursor);
   const next = {
     ...withRequests(leads ? ledger : withCalendar(ledger, shared.calendar, wanted), shared),
     ...latestOf(ledger, shared),

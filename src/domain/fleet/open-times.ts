@@ -9,6 +9,7 @@ import { withList, type SharedTimes } from "../open-times/list.ts";
 import { hasChangesOf, merged, sharedOf } from "../open-times/shared.ts";
 import { fits } from "../stored.ts";
 import type { FleetState, Part } from "./state.ts";
+import { oldFieldsOf } from "../legacy/fields.ts";
 
 /** No id of a trigger that a command or a manifest has written begins with it. */
 const PREFIX = "\0open-times ";
@@ -43,9 +44,7 @@ export function withOpenTimesOfFleet(ledger: Ledger, state: FleetState | undefin
   const newest = lists.filter((list) =>
     lists.every((other) => hasChangesOf(list, other) || !hasChangesOf(other, list)),
   );
-  const { ranges, unknown, skips, passedOn, changes } = newest.reduce(
-    merged,
-    sharedOf(ledger.openTimes),
-  );
-  return withList(ledger, { ranges, unknown, skips, passedOn, changes });
+  const list = newest.reduce(merged, sharedOf(ledger.openTimes));
+  const { ranges, unknown, skips, changes } = list;
+  return withList(ledger, { ranges, unknown, skips, ...oldFieldsOf(list), changes });
 }

@@ -16,7 +16,8 @@ import {
   withLearnedSpans,
 } from "../periods/done-shared.ts";
 import { withUnknownSpans, type DoneSpans, type SharedSpans } from "../periods/done.ts";
-import { nextPeriod } from "../periods/first.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
+import { nextPeriod } from "../periods/period.ts";
 import { spanOf } from "../periods/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { fits, openObject } from "../stored.ts";
@@ -71,11 +72,12 @@ const withPeriods = (state: FleetState, periods: SharedPeriods): FleetState =>
 export const cursorIn = (state: FleetState): PeriodCursor | undefined => periodsIn(state).cursor;
 
 /** ORDER: with the `lastTick` of the ledger. During a turn, the cursor may be past a run that a failover starts again. */
-export function withCursorTold(state: FleetState, { cursor }: Ledger): FleetState {
-  if (cursor?.at === undefined) return state;
+export function withCursorTold(state: FleetState, ledger: Ledger): FleetState {
+  const cursor = cursorOfPeriods(ledger);
+  if (cursor.at === undefined) return state;
   // Only the cluster that has decided last knows which times still wait.
   const { waiting: _, ...told } = cursorIn(state) ?? cursor;
-  return withPeriods(state, present({ cursor: laterCursor(told, cursor) }));
+  return withPeriods(state, { cursor: laterCursor(told, cursor) });
 }
 
 /** @returns the state that it got when there is no news */

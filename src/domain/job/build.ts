@@ -53,7 +53,8 @@ import { withValues } from "./container-changes.ts";
 import type { Run } from "../ledger/ledger.ts";
 import { isOfTrigger, tryOf } from "../ledger/retries.ts";
 import type { Schedule } from "../schedule/index.ts";
-import { lastSuccessBefore, periodStart, type PeriodFacts } from "../ledger/period.ts";
+import { lastSuccessBefore, type PeriodFacts } from "../ledger/period.ts";
+import { periodStart } from "../periods/period.ts";
 
 /** The scheduled time of a run, as its schedule shows it. */
 export interface Occasion {

@@ -9,6 +9,8 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { backlogOf, hasTime, listTimes } from "./backlog.ts";
 import { ticksFrom, type Ledger } from "./ledger.ts";
 import type { RunPeriod } from "./period-ranges.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
+import { newestTime, skippedPeriod } from "../periods/cursor.ts";
 
 const DAY_MS = 86_400_000;
 /** So many times show how often a schedule runs. */
@@ -52,10 +54,10 @@ function warningOf(
   old: Schedule,
   edited: Schedule,
 ): Ledger["editWarning"] {
-  const { lastLaunched = 0, lastMissed = 0, runs, carried = [], openTimes } = after;
+  const { lastLaunched = 0, runs, carried = [] } = after;
+  const cursor = cursorOfPeriods(before, old);
   const last = Math.max(
-    lastLaunched,
-    lastMissed,
+    newestTime(cursor),
     // The checkpoint of a deleted job has only its lines.
     ...runsOfLines(lastLaunched === 0 ? before.past?.lines : [])
       .filter((run) => hasStarted(run) && hasTime(old, run.tick))
@@ -69,7 +71,8 @@ function warningOf(
   if (next === null || unit === undefined) return undefined;
   const nameOf = (schedule: Schedule, tick: number): string =>
     unit(dateOf(schedule.timestamp(tick)));
-  const lastRun = openTimes?.passedOn?.tick === last ? openTimes.passedOn.previous : last;
+  const skipped = skippedPeriod(cursor);
+  const lastRun = skipped?.tick === last ? skipped.previous : last;
   if (nameOf(old, lastRun) === nameOf(edited, next))
     return { reason: Reason.DateRepeated, tick: next, span: nameOf(edited, next) };
   const { editWarning: earlier } = before;

@@ -18,7 +18,7 @@ import {
 } from "./ledger.ts";
 import { countLastFailure, withRetry } from "./retries.ts";
 import { addPast, type PastRun } from "../history/past-run.ts";
-import { withPeriodPassedOn, withSuccess } from "./period.ts";
+import { withSuccess } from "./period.ts";
 import { present } from "../../base/present.ts";
 
 /** How a run ended. */
@@ -54,8 +54,7 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
   };
-  const isDropped = run !== undefined && entry.reason === Reason.ScheduleChanged;
-  const counted = withOutcome(isDropped ? withPeriodPassedOn(told, run) : told, run, ending);
+  const counted = withOutcome(told, run, ending);
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
   const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
   return withoutTurn(

@@ -22,6 +22,7 @@ import {
   withOwnTimes,
   withRestoredJobs,
 } from "../restore/succession.ts";
+import { withCursor } from "../periods/cursor-record.ts";
 
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
   /** What the Ledger object has, of a deleted LockedCronJob with the same name. */
@@ -91,7 +92,8 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
   }
   ledger = withCoordinated(withoutTries(ledger, scene), owner);
   // The lines of the remains are older than the list, and must raise no alert.
-  ledger = withOpenTimes(ledger, { ...scene, before: known });
+  const facts = { ...scene, before: known };
+  ledger = withOpenTimes(withCursor(ledger, facts), facts);
   return { ...ledger, token: leap(ledger.token, Math.max(now, declaredAt)) };
 }
 

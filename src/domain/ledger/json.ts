@@ -35,6 +35,7 @@ import {
 } from "./ledger.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Semaphore } from "./slots.ts";
+import { OLD_LEDGER_FIELDS } from "../legacy/fields.ts";
 
 export type ParsedLedger =
   | { ok: true; ledger: Ledger }
@@ -298,7 +299,7 @@ const LEDGER = openObject<Ledger>()({
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),
   cursor: v.optional(CURSOR),
-  lastMissed: v.optional(number),
+  ...OLD_LEDGER_FIELDS,
   lastSuccess: v.optional(number),
   succeeded: v.optional(openObject<Ledger["succeeded"]>()({ tick: number, at: number })),
   lastFailure: v.optional(number),

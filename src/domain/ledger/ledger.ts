@@ -16,10 +16,11 @@ import type { Queue } from "../requests/request.ts";
 import { activeExternalJobs, type ExternalJob } from "./external-jobs.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import { withoutChanges, type Manual } from "../manual/manual.ts";
-import { addPast, endsPeriod, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
+import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
 import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
 import type { FleetPart } from "./turn.ts";
+import type { OldLedgerFields } from "../legacy/fields.ts";
 
 /**
  * The newest format of a ledger's JSON. A replica leaves a ledger of a newer format alone, so json.ts writes the lowest one that fits:
@@ -146,7 +147,7 @@ export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
 
 export type MovedTime = [tick: number, moved: number];
 
-export interface Ledger extends FleetPart, Queue {
+export interface Ledger extends FleetPart, Queue, OldLedgerFields {
   version: number;
   /** uid of the LockedCronJob. */
   owner: string;
@@ -184,9 +185,8 @@ export interface Ledger extends FleetPart, Queue {
   past?: Past;
   /** Scheduled time of the newest run that started, ms. */
   lastLaunched?: number;
+  /** Where the next period begins. Read it with `cursorOfPeriods`, because it may lack times that were decided elsewhere. */
   cursor?: PeriodCursor;
-  /** The newest missed time that has kept its period, ms. Its line may leave `past` before the next claim. See also periods/first.ts. */
-  lastMissed?: number;
   lastSuccess?: number;
   /** The newest scheduled time that had succeeded when `lastSuccess` was `at`: see period.ts. */
   succeeded?: { tick: number; at: number };
@@ -282,7 +282,6 @@ export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
   return {
     ...withEntry(ledger, entry),
     missed: ledger.missed + count,
-    ...(endsPeriod(entry) && { lastMissed: Math.max(entry.tick, ledger.lastMissed ?? 0) }),
     past: addPast(ledger.past, missedRun(entry, count)),
   };
 }

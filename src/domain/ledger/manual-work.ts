@@ -7,6 +7,7 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { hasTime } from "./backlog.ts";
 import type { Ledger } from "./ledger.ts";
 import { isScheduled, isUsual } from "./period.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
 interface Facts {
   owner: LockedCronJob;
@@ -28,11 +29,13 @@ export function timeOfManualWork(
   const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
   // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
   const isTime = schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
+  const { at = 0, skipped = 0 } = cursorOfPeriods(ledger);
   // The present schedule lacks the times from before an edit.
   const recorded = [
     isTime ? ledger.lastTick : 0,
     ledger.lastLaunched ?? 0,
-    ledger.lastMissed ?? 0,
+    at,
+    skipped,
     ...(ledger.carried ?? []),
     ...past.filter((line) => isScheduled(owner, line)).map(({ tick }) => tick),
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),

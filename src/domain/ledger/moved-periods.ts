@@ -7,6 +7,7 @@ import { lastOf } from "../open-times/list.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, MovedTime } from "./ledger.ts";
 import { workUnderWay } from "./retries.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
 /** So many of the newest ones stay for backfills, beside those of unfinished work. */
 const NEWEST_KEPT = 64;
@@ -36,10 +37,12 @@ export function fixedMove(
 
 /** Where unfinished work meets other periods. */
 function boundsInUse(ledger: Ledger): Set<number> {
-  const { lastLaunched, lastMissed, openTimes } = ledger;
+  const { lastLaunched, openTimes } = ledger;
+  const { at, skipped } = cursorOfPeriods(ledger);
   const bounds = [
     lastLaunched,
-    lastMissed,
+    at,
+    skipped,
     ...workUnderWay(ledger).flatMap(({ previous, tick }) => [previous, tick]),
     ...(openTimes?.ranges ?? []).flatMap((range) => [range.first - range.ms, lastOf(range)]),
   ];

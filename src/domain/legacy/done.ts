@@ -4,7 +4,7 @@
  */
 import { hash32 } from "../../base/hash.ts";
 import type { Past } from "../history/past-run.ts";
-import { withResult } from "../periods/done-lines.ts";
+import { isDoubtful, withResult } from "../periods/done-lines.ts";
 import { isUncounted, type DoneSpans } from "../periods/done.ts";
 import { overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
 import type { SpannedLine } from "./lines.ts";
@@ -26,12 +26,16 @@ export function withUncountedLines(
 ): DoneSpans {
   const { succeeded = [], confirmed = [], givenUp = [], inDoubt = [], unknown = [] } = stored;
   const recorded: TimeSpan[] = [...succeeded, ...confirmed, ...givenUp, ...inDoubt, ...unknown];
+  // A line does not say whether its run had `--unfinished`. So only a pod that has exited with 0 keeps the doubt.
+  const exited = new Set(
+    lines.flatMap(({ line }) => (isDoubtful(line) && line.exitCode === 0 ? line.tick : [])),
+  );
   return lines.reduce((done, { line, begin }) => {
     const span = spanOf({ tick: line.tick, previous: begin });
     // A run of the CronJob controller has no token.
     const isNew =
       isUncounted(stored, line.token) ||
       (line.outcome === "Succeeded" && !recorded.some((one) => overlaps(one, span)));
-    return isNew ? withResult(done, line, span) : done;
+    return isNew ? withResult(done, line, span, { isChecked: !exited.has(line.tick) }) : done;
   }, stored);
 }

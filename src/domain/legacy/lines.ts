@@ -114,3 +114,32 @@ function beginsByNeighbors(
 
 const lastBefore = (sorted: readonly PastRun[], time: number): PastRun | undefined =>
   sorted[bisect(sorted, ({ tick }) => tick >= time) - 1];
+
+/** Of a decided time whose own line lacks its period; undefined if the records cannot tell. */
+export function beginOfOldLine(records: PeriodRecords, tick: number): number | undefined {
+  const { owner, ledger, schedule } = records;
+  const { line, begin } =
+    spannedLines(records).findLast(
+      (one) => one.line.tick === tick && isScheduled(owner, one.line),
+    ) ?? {};
+  if (begin === undefined || line?.count !== undefined) return undefined;
+  const written = schedule?.previous(tick) ?? begin;
+  // The lines between may be lost, or be in another cluster.
+  const mayLackLines = written > (ledger?.anchor ?? Infinity) || owner.spec.fleet !== undefined;
+  return mayLackLines ? Math.max(begin, written) : begin;
+}
+
+/**
+ * Release 0.2.0 has run the first time of a daily job, and stored no period. The job is hourly now, so the schedule would give a retry
+ * of that day one hour.
+ */
+export function hasLostPeriod(records: PeriodRecords, tick: number): boolean {
+  const { owner, ledger, past } = records;
+  const lines = past.filter((line) => line.tick === tick);
+  return (
+    tick <= (ledger?.anchor ?? 0) &&
+    lines.some((line) => isScheduled(owner, line) && line.token !== undefined) &&
+    lines.every(({ previous }) => previous === undefined) &&
+    beginOfOldLine(records, tick) === undefined
+  );
+}

@@ -14,8 +14,9 @@ import type {
   SucceededSpan,
 } from "../periods/done.ts";
 import type { TimeSpan } from "../periods/span.ts";
-import { anyName, flag, integer, number, openObject, text, texts } from "../stored.ts";
+import { anyName, flag, instant, integer, number, openObject, text, texts } from "../stored.ts";
 import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./list.ts";
+import { OLD_LIST_FIELDS } from "../legacy/fields.ts";
 
 export const REQUESTED = openObject<Requested>()({
   unverifiedUser: v.optional(text),
@@ -25,9 +26,6 @@ export const REQUESTED = openObject<Requested>()({
   args: v.optional(flag),
   note: v.optional(text),
 });
-
-/** As far as dates go. */
-const instant = integer(-8.64e15, 8.64e15);
 
 const RANGE = openObject<OpenRange>()({
   first: instant,
@@ -74,7 +72,7 @@ const SHARED = {
   ranges: v.optional(v.array(RANGE)),
   unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
   skips: v.optional(v.array(openObject<PlannedSkip>()({ tick: instant, by: REQUESTED }))),
-  passedOn: v.optional(openObject<SharedTimes["passedOn"]>()({ tick: instant, previous: instant })),
+  ...OLD_LIST_FIELDS,
   changes: v.optional(v.record(text, number)),
 };
 

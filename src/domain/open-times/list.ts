@@ -8,6 +8,7 @@ import { periodsIn, toRanges, type RunPeriod } from "../ledger/period-ranges.ts"
 import type { DoneSpans } from "../periods/done.ts";
 import type { TimeSpan } from "../periods/span.ts";
 import { isManual } from "../schedule/spec.ts";
+import type { OldListFields } from "../legacy/fields.ts";
 
 /** `count` periods of `ms` each, without a gap. The first one ends at `first`. A time without a period has 0 ms. */
 export interface OpenRange {
@@ -30,15 +31,13 @@ export interface PlannedSkip {
 }
 
 /** What the clusters of a fleet share of the list. */
-export interface SharedTimes {
+export interface SharedTimes extends OldListFields {
   /** Oldest first. No range reaches into the next one. */
   ranges?: OpenRange[];
   /** Up to `count` further times in this span are open. The list had no room for them, or could not name them. */
   unknown?: TimeRange;
   /** Oldest first. */
   skips?: PlannedSkip[];
-  /** The newest time that a person has skipped. The next period begins where this one did. */
-  passedOn?: { tick: number; previous: number };
   /** Only in a fleet. A version vector: when each ledger has last changed the list, ms. */
   changes?: Record<string, number>;
 }

@@ -1,11 +1,12 @@
 /** The periods of missed times that have no line of their own. Pure. */
-import type { LockedCronJob } from "../../api/types.ts";
-import { isResolution, runsOfLines, type PastRun, type TimeRange } from "../history/past-run.ts";
+import { runsOfLines, type PastRun, type TimeRange } from "../history/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../ledger/backlog.ts";
 import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../ledger/period-ranges.ts";
-import { previousTime } from "../ledger/period.ts";
-import type { Schedule } from "../schedule/schedule.ts";
+import { backlogOfOldLine } from "../legacy/missed.ts";
+import { endOfLastPeriod } from "../periods/cursor-record.ts";
+import { previousTime } from "../periods/period.ts";
+import type { TimesFacts } from "../periods/records.ts";
 import {
   asRanges,
   between,
@@ -16,74 +17,57 @@ import {
   type OpenTimes,
 } from "./list.ts";
 
-export interface TimesFacts {
-  /** undefined when the LockedCronJob is gone. */
-  owner: LockedCronJob | undefined;
-  /** The version that the write replaces. */
-  before: Ledger | undefined;
-  /** undefined when it is not valid. */
-  schedule: Schedule | undefined;
+export interface NamedTimes {
+  /** Oldest first. */
+  periods: RunPeriod[];
+  /** The times that were too many to name, or that no schedule has any more. */
+  unknown?: TimeRange;
 }
 
-/** Times that were missed together have one line, so only the schedule of this moment can name them. */
-export function periodsOfLine(
-  line: PastRun,
+/** Where the period of a time began before this write. */
+export function beginBeforeWrite(
   ledger: Ledger,
   { owner, before, schedule }: TimesFacts,
-): { periods: RunPeriod[]; unknown?: TimeRange } {
+  tick: number,
+): number | undefined {
+  const records = before?.schedule === ledger.schedule ? before : ledger;
+  return owner && schedule && previousTime({ owner, ledger: records, schedule }, tick);
+}
+
+/** Times that were missed together have one line, so only the schedule of this moment can name them. The first begins at the cursor. */
+export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): NamedTimes {
   const { tick, count = 1 } = line;
-  // The line of several times would pass for the end of an earlier period.
-  const records = count > 1 && before?.schedule === ledger.schedule ? before : ledger;
-  const beginOf = (time: number): number | undefined =>
-    owner && schedule && previousTime({ owner, ledger: records, schedule }, time);
-  if (count === 1) {
-    const claim = before?.runs.find((run) => run.tick === tick && run.manual === undefined);
-    return { periods: [{ tick, previous: line.previous ?? claim?.previous ?? beginOf(tick) }] };
+  const backlog = backlogOfMiss(line, ledger, facts);
+  const { from = 0, schedule: times } = backlog ?? {};
+  if (times?.lastFire(from, tick) !== tick) {
+    const first = Math.floor(lastBefore(tick, ledger, facts) || (ledger.openTimes?.since ?? 0)) + 1;
+    return { periods: [], unknown: { first, last: tick, count } };
   }
-  const earlier = runsOfLines(ledger.past?.lines).filter(
-    (one) => one.job === undefined && one.tick < tick,
-  );
-  const floor = Math.max(
-    0,
-    ...earlier.map((one) => one.tick),
-    before && before.lastTick < tick ? before.lastTick : 0,
-  );
-  const undecided = before && schedule && backlogOf(before, schedule);
-  const backlog =
-    undecided && undecided.from < tick ? undecided : schedule && backlogBefore(schedule, line);
-  if (backlog?.schedule.lastFire(backlog.from, tick) !== tick)
-    return {
-      periods: [],
-      unknown: {
-        first: Math.floor(floor || (ledger.openTimes?.since ?? 0)) + 1,
-        last: tick,
-        count,
-      },
-    };
-  const { schedule: times } = backlog;
-  const from = times.lastFire(backlog.from, floor) ?? backlog.from;
   const unlisted = times.lastFire(from, tick, count < MAX_COUNTED ? count : MAX_LISTED_TIMES);
   const periods = adjacentPeriods(
     listTimes(times, times.next(unlisted ?? from), { to: tick }),
-    (first) => unlisted ?? beginOf(first),
+    (first) => unlisted ?? beginBeforeWrite(ledger, facts, first),
   );
   if (count < MAX_COUNTED || unlisted === null) return { periods };
-  return {
-    periods,
-    unknown: {
-      first: times.next(from) ?? unlisted,
-      last: unlisted,
-      count: times.countFires(from, unlisted),
-    },
-  };
+  const first = times.next(from) ?? unlisted;
+  return { periods, unknown: { first, last: unlisted, count: times.countFires(from, unlisted) } };
 }
 
-/** For a line that an older release or a predecessor has written; undefined if its times were too many to count. */
-function backlogBefore(schedule: Schedule, { tick, count = 1 }: PastRun): Backlog | undefined {
-  if (count >= MAX_COUNTED) return undefined;
-  let from = tick;
-  for (let left = count; left > 0; left--) from = schedule.previous(from) ?? from - 1;
-  return { from, schedule };
+/** The newest time before a miss that was decided apart from it; 0 if none is known. One write of a restore has several misses. */
+function lastBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
+  const missed = runsOfLines(past?.lines).filter(({ job }) => job === undefined);
+  const times = [before?.lastTick ?? 0, ...missed.map((line) => line.tick)];
+  return Math.max(0, ...times.filter((time) => time < tick));
+}
+
+function backlogOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): Backlog | undefined {
+  const { before, schedule } = facts;
+  if (schedule === undefined) return undefined;
+  const undecided = before && backlogOf(before, schedule);
+  const backlog =
+    undecided && undecided.from < line.tick ? undecided : backlogOfOldLine(schedule, line);
+  const from = backlog?.schedule.lastFire(backlog.from, lastBefore(line.tick, ledger, facts));
+  return backlog && { ...backlog, from: from ?? backlog.from };
 }
 
 /**
@@ -112,22 +96,4 @@ export function withTimesNotInherited(
   );
   const unlisted = periods.filter((period) => openAt(list, period.tick) === undefined);
   return opened(list, asRanges(unlisted, "Missed"));
-}
-
-/** A time that has passed its period on does not count. undefined before the first time. */
-export function endOfLastPeriod(ledger: Ledger): number | undefined {
-  const { lastTick, lastLaunched = 0, lastMissed = 0, runs, past, openTimes } = ledger;
-  const ends = [
-    ...runs.filter(({ manual }) => manual === undefined),
-    ...runsOfLines(past?.lines).filter((line) => isResolution(line) && line.tick === lastTick),
-  ];
-  const { passedOn } = openTimes ?? {};
-  const end = Math.max(
-    lastLaunched,
-    lastMissed,
-    passedOn?.tick ?? 0,
-    ...ends.map(({ tick }) => tick),
-  );
-  if (end === passedOn?.tick) return passedOn.previous;
-  return end > 0 ? end : undefined;
 }

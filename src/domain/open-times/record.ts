@@ -24,7 +24,7 @@ import {
 } from "../periods/done-record.ts";
 import { withSpansNoted } from "../periods/done-shared.ts";
 import { withDoubts, withManualRepairs, withoutCovered } from "../periods/open-times.ts";
-import type { PeriodRecords } from "../periods/records.ts";
+import type { PeriodRecords, TimesFacts } from "../periods/records.ts";
 import { contains, spanOf, without } from "../periods/span.ts";
 import { findRequest } from "../requests/request.ts";
 import {
@@ -40,9 +40,9 @@ import {
   withUnknown,
   type OpenTimes,
 } from "./list.ts";
-import { periodsOfLine, withTimesNotInherited, type TimesFacts } from "./missed.ts";
+import { beginBeforeWrite, timesOfMiss, withTimesNotInherited, type NamedTimes } from "./missed.ts";
 import { isOpenState, stateOfLine } from "./outcome.ts";
-import { withoutPastSkips, withRestOfSkipped } from "./passed-on.ts";
+import { withoutPastSkips, withRestOfSkipped } from "./skipped-period.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
 
 export interface WriteFacts extends DoneFacts {
@@ -93,7 +93,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);
     list = withManualRepairs(list, past);
   }
-  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, owner) });
+  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
   return ledger.turn === undefined
     ? next
     : withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
@@ -118,8 +118,7 @@ function withOverlapJudged(
 
 function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
   const { tick, job = "", previous } = line;
-  if (passesPeriodOn(line) && previous !== undefined)
-    return { ...list, passedOn: { tick, previous } };
+  if (passesPeriodOn(line)) return list;
   const run = facts.before?.runs.find(({ jobName }) => jobName === job);
   const kind = kindOfLine(line);
   const listed = openAt(list, tick);
@@ -137,17 +136,20 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";
   const isRequest = kind !== undefined && !hasStarted(line);
   if (isRequest && (listed !== undefined || !followsUpstream)) return list;
-  const { periods, unknown } = periodsOfLine(
-    { ...line, ...present({ previous: beginOfOpen(list, line, facts) }) },
-    ledger,
-    facts,
-  );
+  const { periods, unknown } = openedBy(list, line, ledger, facts);
   const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
   const state = isRequest ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
   const ranges = asRanges(periods, state).map((range) =>
     mayHaveFinished(line) ? { ...range, job } : range,
   );
   return opened(unknown ? withUnknown(list, unknown) : list, ranges);
+}
+
+function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): NamedTimes {
+  const { tick, count = 1 } = line;
+  if (count > 1) return timesOfMiss(line, ledger, facts);
+  const previous = beginOfOpen(list, line, facts) ?? beginBeforeWrite(ledger, facts, tick);
+  return { periods: [{ tick, previous }] };
 }
 
 function stateOfEnd(

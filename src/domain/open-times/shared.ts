@@ -15,14 +15,12 @@ import {
   type OpenRange,
   type SharedTimes,
 } from "./list.ts";
+import { oldFieldsOf } from "../legacy/fields.ts";
 
-export const sharedOf = ({
-  ranges,
-  unknown,
-  skips,
-  passedOn,
-  changes,
-}: SharedTimes = {}): SharedTimes => present({ ranges, unknown, skips, passedOn, changes });
+export function sharedOf(list: SharedTimes = {}): SharedTimes {
+  const { ranges, unknown, skips, changes } = list;
+  return present({ ranges, unknown, skips, ...oldFieldsOf(list), changes });
+}
 
 /** The first list has each change of the second. */
 export const hasChangesOf = (
@@ -92,7 +90,7 @@ export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
   return present({
     ...opened(doubted(opened(all, b.ranges ?? []), "InDoubt"), common),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
-    passedOn: ((a.passedOn?.tick ?? 0) > (b.passedOn?.tick ?? 0) ? a : b).passedOn,
+    ...oldFieldsOf(a, b),
     changes: changesOfBoth(a, b),
   });
 }

@@ -7,6 +7,7 @@ import { backlogOf } from "../ledger/backlog.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import type { PlannedSkip } from "./list.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
 export const skipAt = ({ openTimes }: Ledger, tick: number): PlannedSkip | undefined =>
   openTimes?.skips?.find((skip) => skip.tick === tick);
@@ -28,6 +29,6 @@ export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip)
 }
 
 /** Without the History, only the newest skip and the last lines are known. */
-export const mayBeSkipped = ({ openTimes, past }: Ledger, tick: number): boolean =>
-  tick <= (openTimes?.passedOn?.tick ?? 0) ||
-  runsOfLines(past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));
+export const mayBeSkipped = (ledger: Ledger, tick: number): boolean =>
+  tick <= (cursorOfPeriods(ledger).skipped ?? 0) ||
+  runsOfLines(ledger.past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));

@@ -17,7 +17,7 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
 import { isDoubtful } from "./done-lines.ts";
 import type { DoneSpans } from "./done.ts";
-import { nextPeriod } from "./first.ts";
+import { nextPeriod } from "./period.ts";
 import type { PeriodRecords } from "./records.ts";
 import { overlaps, spanOf, type TimeSpan } from "./span.ts";
 

@@ -1,6 +1,6 @@
 /** Where the next period of a job begins, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#periods). Pure. */
 import * as v from "valibot";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { number, openObject } from "../stored.ts";
 
@@ -11,7 +11,7 @@ export interface PeriodCursor {
   skipped?: number;
   /** The periods of times up to `at` that still wait for their Job. */
   waiting?: RunPeriod[];
-  /** The `lastTick` that the cursor belongs to. A ledger with a later one has times that were decided without it. */
+  /** The newest decided time that the cursor knows of. If the ledger has a later one, that was decided elsewhere, or its record is lost. */
   lastTick: number;
 }
 
@@ -27,15 +27,35 @@ export const CURSOR = openObject<PeriodCursor>()({
 export const movedTo = (cursor: PeriodCursor, at = 0): PeriodCursor =>
   at > (cursor.at ?? 0) ? { ...cursor, at } : cursor;
 
+export const knownUpTo = (cursor: PeriodCursor, lastTick: number): PeriodCursor =>
+  lastTick > cursor.lastTick ? { ...cursor, lastTick } : cursor;
+
+/** The cursor stays where the skipped period begins. */
+export const withSkip = (cursor: PeriodCursor, { tick, previous }: RunPeriod): PeriodCursor => ({
+  ...knownUpTo(movedTo(cursor, previous), tick),
+  skipped: Math.max(tick, cursor.skipped ?? 0),
+});
+
+/** The skipped times whose periods the next run will get, as one period. */
+export const skippedPeriod = ({
+  at,
+  skipped = 0,
+}: PeriodCursor): { tick: number; previous: number } | undefined =>
+  at !== undefined && skipped > at ? { tick: skipped, previous: at } : undefined;
+
+/** The newest time that has got its period, or was skipped; 0 if there is none. */
+export const newestTime = ({ at = 0, skipped = 0 }: PeriodCursor): number => Math.max(at, skipped);
+
+/** Of two periods of one time, the later entry counts. */
+export const onePerTime = (periods: readonly RunPeriod[]): RunPeriod[] | undefined =>
+  orNone([...new Map(periods.map(({ tick, previous }) => [tick, { tick, previous }])).values()]);
+
 /** What two versions of a cursor know together. */
-export function laterCursor(
-  own: PeriodCursor | undefined,
-  other: PeriodCursor | undefined,
-): PeriodCursor | undefined {
-  if (own === undefined || other === undefined) return own ?? other;
+export function laterCursor(own: PeriodCursor, other: PeriodCursor | undefined): PeriodCursor {
+  if (other === undefined) return own;
   return present({
-    ...((other.at ?? 0) > (own.at ?? 0) ? other : own),
+    ...movedTo(knownUpTo(own, other.lastTick), other.at),
     skipped: Math.max(own.skipped ?? 0, other.skipped ?? 0) || undefined,
-    lastTick: Math.max(own.lastTick, other.lastTick),
+    waiting: onePerTime([...(own.waiting ?? []), ...(other.waiting ?? [])]),
   });
 }

@@ -27,20 +27,25 @@ export function isDoubtful(line: PastRun): boolean {
   return state === "InDoubt" || state === "MayHaveRun";
 }
 
-/**
- * @param line not of a trigger
- * @param isUnasked nobody wanted this run to repeat work. Default: it is the first Job of a scheduled time
- */
+/** What the person who has asked for a run knew. */
+export interface Intent {
+  /** Nobody wanted this run to repeat work. Default: it is the first Job of a scheduled time. */
+  isUnasked?: boolean | undefined;
+  /** The person has found that an earlier run in doubt has not done the work. */
+  isChecked: boolean;
+}
+
+/** @param line not of a trigger */
 export function withResult(
   before: DoneSpans,
   line: PastRun,
   span: TimeSpan,
-  isUnasked = kindOfLine(line) === undefined,
+  { isUnasked = kindOfLine(line) === undefined, isChecked }: Intent,
 ): DoneSpans {
   const { tick, job, reason, outcome } = line;
   if (reason === Reason.Confirmed) return withConfirmed(before, span);
   if (reason === Reason.GivenUp) return withGivenUp(before, span);
-  const done = hasStarted(line) ? withoutDoubtOf(before, span) : before;
+  const done = hasStarted(line) ? withoutDoubtOf(before, span, isChecked) : before;
   if (outcome !== "Succeeded")
     return job !== undefined && isDoubtful(line) ? withDoubt(done, { ...span, tick, job }) : done;
   if (stateOfLine(line) === "Confirmed" && doneParts(done, span).length === 0)

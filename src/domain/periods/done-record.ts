@@ -7,12 +7,11 @@ import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
 import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines } from "../legacy/lines.ts";
 import { needsEachTime, openAt, spanOfRange } from "../open-times/list.ts";
-import type { TimesFacts } from "../open-times/missed.ts";
 import { findRequest } from "../requests/request.ts";
 import { coverage } from "./coverage.ts";
-import { isDoubtful, isNewResult, kindOfLine, withResult } from "./done-lines.ts";
+import { isDoubtful, isNewResult, kindOfLine, withResult, type Intent } from "./done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans, type DoneSpans } from "./done.ts";
-import type { PeriodRecords } from "./records.ts";
+import type { PeriodRecords, TimesFacts } from "./records.ts";
 import { spanOf, within, type TimeSpan } from "./span.ts";
 
 export interface DoneFacts extends TimesFacts {
@@ -90,7 +89,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
     const span = isResult && !isOfTrigger(run?.manual) && spanOfResult(line, ledger, facts);
     if (!span || !isNewResult(done, line, span)) continue;
     const untold = untoldSpans(done, line, span, facts);
-    done = withResult(done, line, span, run && before && !mayRepeat(run, before));
+    done = withResult(done, line, span, intentOf(run, before));
     if (untold.length > 0) done = withUnknownSpans(done, untold);
   }
   return withinBound(counted(done, ledger));
@@ -121,10 +120,19 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
   return found && spanOf({ tick, previous: found.begin });
 }
 
-/** A person has asked for this run whether or not its period is done. A plain retry is meant only for what is not. */
-function mayRepeat({ manual, tick }: Run, ledger: Ledger): boolean {
-  if (manual === undefined) return false;
-  if (manual.kind === "retry") return !isOfSchedule(manual);
-  const { onlyOpen, unfinished } = findRequest(ledger, manual.id) ?? {};
-  return !onlyOpen || unfinished === true || openAt(ledger.openTimes, tick)?.state === "Outdated";
+/** A plain retry is meant only for what is not done. A backfill runs whether or not its period is done. */
+function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
+  if (run?.manual === undefined || ledger === undefined) return { isChecked: true };
+  const { manual, tick } = run;
+  if (manual.kind === "retry") return { isUnasked: isOfSchedule(manual), isChecked: true };
+  const {
+    onlyOpen = false,
+    unfinished = false,
+    kind,
+    source,
+  } = findRequest(ledger, manual.id) ?? {};
+  const isOutdated = openAt(ledger.openTimes, tick)?.state === "Outdated";
+  // `retry` refuses a time in doubt without `--unfinished`.
+  const isChecked = kind === "Retry" && source !== "Upstream";
+  return { isUnasked: onlyOpen && !unfinished && !isOutdated, isChecked };
 }

@@ -164,12 +164,17 @@ export const withGivenUp = (done: DoneSpans, span: TimeSpan): DoneSpans =>
 export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>
   withLists(done, { inDoubt: [...(done.inDoubt ?? []), doubt].toSorted(byBegin) });
 
-/** A person who runs a time in doubt again has checked that time, but no other one that overlaps it. */
-export function withoutDoubtOf(done: DoneSpans, period: TimeSpan): DoneSpans {
-  const inDoubt = done.inDoubt?.flatMap((one) =>
-    one.tick === period.to ? cut([one], period) : [one],
-  );
-  return inDoubt === undefined ? done : withLists(done, { inDoubt });
+/**
+ * A time in doubt runs again. That says nothing of another time that overlaps it.
+ * @param isChecked a person has found that the work was not done. Otherwise this run may be its second one, so it is unknown
+ */
+export function withoutDoubtOf(done: DoneSpans, period: TimeSpan, isChecked: boolean): DoneSpans {
+  const { inDoubt: all = [] } = done;
+  const own = all.filter(({ tick }) => tick === period.to);
+  if (own.length === 0) return done;
+  const inDoubt = all.flatMap((one) => (own.includes(one) ? cut([one], period) : [one]));
+  const next = withLists(done, { inDoubt });
+  return isChecked ? next : withUnknownSpans(next, within(merged(own), period));
 }
 
 export const withUnknownSpans = (done: DoneSpans, spans: readonly TimeSpan[]): DoneSpans =>

@@ -16,3 +16,13 @@ export interface PeriodRecords {
   /** The present one. It helps only where a line lacks its period. */
   schedule?: Schedule | undefined;
 }
+
+/** What a write of the ledger knows beside its new version. */
+export interface TimesFacts {
+  /** undefined when the LockedCronJob is gone. */
+  owner: LockedCronJob | undefined;
+  /** The version that the write replaces. */
+  before: Ledger | undefined;
+  /** undefined when it is not valid. */
+  schedule: Schedule | undefined;
+}

@@ -8,7 +8,8 @@ import { backlogOf, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
 import { withDroppedTime } from "../ledger/edit-warning.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import { adjacentPeriods, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
-import { previousTime, type PeriodFacts } from "../ledger/period.ts";
+import type { PeriodFacts } from "../ledger/period.ts";
+import { previousTime } from "../periods/period.ts";
 import { cursorOf, scheduleFor } from "../ledger/requests-done.ts";
 import type { Annotated } from "../manual/manual.ts";
 import { openAt, periodsOf } from "../open-times/list.ts";
@@ -27,6 +28,7 @@ import {
   type RunRequest,
 } from "./request.ts";
 import { whyServed } from "./succeeded.ts";
+import { hasLostPeriod } from "../legacy/lines.ts";
 
 export interface AcceptFacts extends PeriodFacts {
   /** With the lines of the History. */
@@ -203,6 +205,9 @@ export const withRefused = (ledger: Ledger, request: RunRequest, why: string): L
 
 export const TOO_MANY_TIMES = `it has more than ${MAX_FIXED_TIMES} times, which is the limit with --downstream. Use a shorter range`;
 
+export const unknownPeriodText = (time: string): string =>
+  `no record has the period of ${time}, and the schedule may have been another one then`;
+
 function whyRefused(
   facts: AcceptFacts,
   asked: AskedBackfill,
@@ -218,6 +223,8 @@ function whyRefused(
     const source = timesFrom(owner.spec);
     return `${source ? `the history of ${source}` : "the schedule, with its calendars,"} has no time from ${rfc3339(from)} to ${rfc3339(to)}`;
   }
+  if (asked.retry && !asked.onlyOpen && hasLostPeriod(facts, to))
+    return `${unknownPeriodText(rfc3339(to))}. Do its work by hand, and confirm it`;
   return (
     (asked.retry && whyServed(facts, request, to)) ?? whyFull(ledger, request, MAX_OPEN_REQUESTS)
   );

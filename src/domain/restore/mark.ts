@@ -26,6 +26,8 @@ import type { OpenTimes } from "../open-times/list.ts";
 import { asManual, isOpenRequest } from "../requests/request.ts";
 import { fits, integer, number, openObject, text, texts } from "../stored.ts";
 import { listForMark } from "./open-times.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
+import { CURSOR, type PeriodCursor } from "../periods/cursor.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
 export interface Position {
@@ -62,6 +64,7 @@ export interface Mark extends Position {
   /** The ids of the tries that had still to get their first POST. Any other one may have run. */
   retries?: string[];
   openTimes?: OpenTimes;
+  cursor?: PeriodCursor;
   /** When the ledger was deleted, ms. Only such a mark shows that nothing came after it. */
   endedAt?: number;
   /** Only in the memory of a replica. */
@@ -104,6 +107,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
   const scheduled = jobless.filter(({ manual }) => manual === undefined);
   const open = [...carried.filter((tick) => tick > lastTick), ...scheduled.map(({ tick }) => tick)];
   const unsent = jobless.filter((run) => !hasUnsettled(run));
+  const cursor = cursorOfPeriods(ledger);
   return {
     token,
     generation,
@@ -124,6 +128,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
       open: openIn(ledger),
       movedTimes: ledger.movedTimes,
       openTimes: listForMark(ledger),
+      cursor: cursor.at === undefined ? undefined : cursor,
     }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
@@ -206,6 +211,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   open: v.optional(texts),
   retries: v.optional(texts),
   openTimes: v.optional(OPEN_TIMES),
+  cursor: v.optional(CURSOR),
   endedAt: v.optional(count),
 });
 

@@ -53,6 +53,7 @@ import {
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
+import { laterCursor } from "../periods/cursor.ts";
 
 /** What a ledger is fixed with. */
 export interface Scene {
@@ -273,6 +274,7 @@ function withFacts(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
     ...withDone(before, mark.done),
+    ...present({ cursor: mark.cursor && laterCursor(mark.cursor, before.cursor) }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
     // The schedule of the mark may have had other times.

@@ -60,6 +60,7 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
     schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
     anchor: mark.gaps?.until ?? mark.settled,
     ...present({ carried: mark.gaps?.open, past: mark.past, suspended: mark.suspended }),
+    ...present({ cursor: mark.cursor }),
     ...(mark.moved === true && { moved: true }),
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),

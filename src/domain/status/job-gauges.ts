@@ -24,6 +24,7 @@ import { checkSuccess } from "./success.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { isPaused, isStopped } from "../suspend/pause.ts";
 import { needsReview, restoreStatus } from "../restore/review.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
 export type JobFacts = RunFacts;
 
@@ -205,7 +206,7 @@ function neverSucceeded(job: JobFacts): number | undefined {
   if (endsElsewhere(job.owner)) return undefined;
   const { next, movedAt, unmovedAt } = job.schedule.schedule;
   // As for SuccessOverdue, no success is expected of a time that a person has skipped.
-  const skipped = job.ledger?.openTimes?.passedOn?.tick ?? 0;
+  const { skipped = 0 } = job.ledger ? cursorOfPeriods(job.ledger) : {};
   const first = next(Math.max(anchor, skipped, unmovedAt(resumedAt(job.owner))));
   return first === null ? undefined : movedAt(first);
 }

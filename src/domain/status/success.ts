@@ -26,6 +26,7 @@ import {
 } from "./last-runs.ts";
 import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
+import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
 /** A success is overdue when so many scheduled times have passed without one. */
 const TIMES_WITHOUT_SUCCESS = 3;
@@ -128,7 +129,7 @@ function successOverdueAt(facts: KnownFacts): number {
   // An edit of a calendar may move a time to the future that has succeeded.
   const done = Math.max(
     schedule.isMoved ? newestSucceededTime(facts) : 0,
-    facts.ledger.openTimes?.passedOn?.tick ?? 0,
+    cursorOfPeriods(facts.ledger).skipped ?? 0,
   );
   const first = timeAfter(Math.max(schedule.unmovedAt(since), facts.ledger.anchor, done), facts);
   const from = Math.max(since, facts.ledger.anchor);

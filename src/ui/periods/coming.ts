@@ -3,7 +3,7 @@ import type { KnownTimes } from "../../client/view/coming-times.ts";
 import type { Records } from "../../client/view/may-have-run.ts";
 import { hasHiddenTimes, writtenTimes } from "../../client/view/runs.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { previousTime } from "../../domain/ledger/period.ts";
+import { previousTime } from "../../domain/periods/period.ts";
 import { voidSkips } from "../../domain/open-times/skips.ts";
 
 /** Where the period will begin if nobody acts. undefined where a calendar, which only the operator reads, may change that. */

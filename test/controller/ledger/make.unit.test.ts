@@ -190,6 +190,8 @@ describe("a ledger that was lost", () => {
   const last = aLedger({
     lastTick: NOON + HOUR,
     lastLaunched: NOON,
+    cursor: { at: NOON + HOUR, lastTick: NOON + HOUR },
+    lastMissed: NOON + HOUR,
     lastSuccess: NOON + 1_000,
     anchor: NOON - MINUTE,
     token: 7,

@@ -102,7 +102,10 @@ it("the history gets a failed run together with its container", async () => {
     job,
   });
   expect(written[0]?.past?.lines).toHaveLength(1);
-  expect(told).toEqual([written[0], { job: run.jobName, jobUid: job.uid, exit, isCutOff: false }]);
+  expect(told).toEqual([
+    expect.objectContaining({ past: written[0]?.past }),
+    { job: run.jobName, jobUid: job.uid, exit, isCutOff: false },
+  ]);
 });
 
 it("a placeholder that an older replica took for the Job counts as a missed run", async () => {

@@ -75,7 +75,7 @@ it("a change that meets no other one is applied as it was made", () => {
         const from = below(12);
         const span = { from, to: from + 1 + below(4) };
         next = [
-          withSucceeded(withoutDoubtOf(next, span), span, random() < 0.5),
+          withSucceeded(withoutDoubtOf(next, span, true), span, random() < 0.5),
           withConfirmed(next, span),
           withGivenUp(next, span),
           withUnknownSpans(next, [span]),

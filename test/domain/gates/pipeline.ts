@@ -47,7 +47,9 @@ export function job(
   stored: Partial<Ledger> = {},
 ): Results {
   const owner = { ...aLockedCronJob({}, { name, creationTimestamp: at(CREATED) }), spec };
+  const lines = runs.filter((run) => typeof run !== "number").map(lineOf);
   const ledger = aLedger({
+    past: { count: lines.length, lines: lines.slice(-10) },
     schedule: specText(spec),
     anchor: CREATED,
     lastTick: Math.max(0, ...runs.map((run) => (typeof run === "number" ? run : run.tick))),
@@ -55,7 +57,6 @@ export function job(
     ...stored,
   });
   const parsed = parseSpec(spec, `team/${name}`);
-  const lines = runs.filter((run) => typeof run !== "number").map(lineOf);
   return resultsOf(
     owner,
     ledger,

@@ -2,13 +2,9 @@ import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { lineOf, type PastRun } from "../../../src/domain/history/past-run.ts";
 import { buildJob, occasionWithPeriod } from "../../../src/domain/job/build.ts";
-import { miss, type Ledger } from "../../../src/domain/ledger/ledger.ts";
-import {
-  lastSuccessBefore,
-  periodStart,
-  withPeriodPassedOn,
-  withSuccess,
-} from "../../../src/domain/ledger/period.ts";
+import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { lastSuccessBefore, withSuccess } from "../../../src/domain/ledger/period.ts";
+import { periodStart } from "../../../src/domain/periods/period.ts";
 import { periodsOfAsked } from "../../../src/domain/requests/accept.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import {
@@ -58,18 +54,8 @@ describe("the period of noon begins", () => {
     ],
     ["at the last time of a rarer schedule", facts([run(ago(12))]), 12],
     [
-      "at a missed time whose line has left the ledger",
-      facts([], {
-        ...miss(aLedger({ anchor: NOON - MINUTE, lastLaunched: ago(1.5) }), ago(0.5), 1, {
-          at: 0,
-          tick: ago(0.5),
-          decision: "Missed",
-          reason: "TooLate",
-          message: "",
-          replica: "a",
-        }),
-        past: { count: 11, lines: [] },
-      }),
+      "at a time that 0.3.0 has missed, and whose line has left the ledger",
+      facts([], { lastTick: ago(0.5), lastLaunched: ago(1.5), lastMissed: ago(0.5) }),
       0.5,
     ],
     ["at the last time of a more frequent one", facts([run(ago(0.25))]), 0.25],
@@ -91,7 +77,8 @@ describe("the period of noon begins", () => {
 
   it("where it did before, when it runs again after another edit", () => {
     const known = facts([], { anchor: ago(-30), past: { count: 40, lines: [] } });
-    expect(periodStart({ ...known, past: [run(ago(24)), run(NOON)] }, BACKFILL)).toBe(ago(24));
+    const past = [run(ago(24), { token: 1 }), run(NOON, { token: 2 })];
+    expect(periodStart({ ...known, past }, BACKFILL)).toBe(ago(24));
     expect(
       periodStart({ ...known, past: [run(ago(24)), missed(NOON, "QueueFull", 24)] }, BACKFILL),
     ).toBe(ago(1));
@@ -102,13 +89,6 @@ describe("the period of noon begins", () => {
     const asked = { id: "b", from: ago(1), to: NOON, policy: "Forbid" } as const;
     for (const cursor of [undefined, ago(1)])
       expect(periodsOfAsked(known, asked, cursor).at(-1)).toEqual({ tick: NOON, previous: ago(1) });
-  });
-
-  it("where that of a dropped claim began", () => {
-    const ledger = aLedger({ runs: [aRun({ previous: ago(1) })] });
-    expect(
-      withPeriodPassedOn(ledger, aRun({ tick: ago(1), previous: ago(2) })).runs[0]?.previous,
-    ).toBe(ago(2));
   });
 
   it("nowhere for a trigger", () => {

@@ -5,7 +5,7 @@ import { runsOut } from "../../../calendars/report.ts";
 import { graphTrouble, originOf, type SpecOf } from "../../../domain/after/graph.ts";
 import { listTimes } from "../../../domain/ledger/backlog.ts";
 import { newLedger } from "../../../domain/ledger/ledger.ts";
-import { previousTime } from "../../../domain/ledger/period.ts";
+import { previousTime } from "../../../domain/periods/period.ts";
 import {
   isManual,
   parseSpec,

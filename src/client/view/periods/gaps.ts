@@ -13,6 +13,7 @@ import type { Records, Span } from "../may-have-run.ts";
 import { scheduleSpecOf, writtenTimes } from "../runs.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { partIn, rowOfSpan, timesWithin } from "./spans.ts";
+import { cursorOfPeriods } from "../../../domain/periods/cursor-record.ts";
 
 /**
  * @param known oldest first
@@ -29,9 +30,10 @@ export function withGaps(
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const first = span.from > -Infinity ? span.from : recordsFrom(records, known[0]?.tick);
   const done = doneOf(periodRecordsOf(records));
-  const { lastTick, lastLaunched = 0, lastMissed = 0 } = ledger;
+  const { lastTick, lastLaunched = 0 } = ledger;
+  const { at, skipped } = cursorOfPeriods(ledger);
   // Each of these was a scheduled time, also if the present schedule lacks it.
-  const ends = new Set([lastLaunched, lastMissed, ...known.map(({ previous }) => previous)]);
+  const ends = new Set([lastLaunched, at, skipped, ...known.map(({ previous }) => previous)]);
   const rows = new Map(known.map((row) => [row.tick, row]));
   const decided = {
     from: -Infinity,

@@ -5,7 +5,7 @@ import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/legacy/lines.ts";
 import { lastOf, openAt, overlapping } from "../../../domain/open-times/list.ts";
-import { endOfLastPeriod } from "../../../domain/open-times/missed.ts";
+import { endOfLastPeriod } from "../../../domain/periods/cursor-record.ts";
 import { outcomesOf } from "../../../domain/open-times/outcome.ts";
 import { shownRanges } from "../../../domain/open-times/status.ts";
 import { withCoveredOutcomes } from "../../../domain/periods/open-times.ts";

@@ -1,0 +1,39 @@
+/** What a skip leaves in the list of open times. Pure. */
+import { orNone } from "../../base/present.ts";
+import { runsOfLines } from "../history/past-run.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { isSameWork } from "../ledger/retries.ts";
+import { cursorOfPeriods, endOfLastPeriod } from "../periods/cursor-record.ts";
+import { skippedPeriod } from "../periods/cursor.ts";
+import { withDoubts } from "../periods/open-times.ts";
+import type { TimesFacts } from "../periods/records.ts";
+import { spanOf } from "../periods/span.ts";
+import { asRanges, opened, withList, type OpenTimes } from "./list.ts";
+
+/**
+ * A month is skipped, the job becomes weekly, and a backfill of the skipped time does the last week. The next run then begins after
+ * that week, so the rest of the month is open.
+ */
+export function withRestOfSkipped(
+  list: OpenTimes,
+  { runs, past }: Ledger,
+  { owner, before }: TimesFacts,
+): OpenTimes {
+  if (list.since === undefined || owner === undefined || before === undefined) return list;
+  const skipped = skippedPeriod(cursorOfPeriods(before));
+  if (skipped === undefined) return list;
+  const end = runs.find((run) => run.jobUID !== undefined && isSameWork(run, skipped))?.previous;
+  if (end === undefined || end <= skipped.previous) return list;
+  // The next run has got the whole month already.
+  if (endOfLastPeriod(before) !== skipped.previous) return list;
+  const rest = { tick: end, previous: skipped.previous };
+  const records = { owner, past: runsOfLines(past?.lines) };
+  return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
+}
+
+export function withoutPastSkips(ledger: Ledger): Ledger {
+  const { skips } = ledger.openTimes ?? {};
+  return skips === undefined
+    ? ledger
+    : withList(ledger, { skips: orNone(skips.filter(({ tick }) => tick > ledger.lastTick)) });
+}
