@@ -52,6 +52,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/goes-on.test.ts": "test/simulation/simulation.sim.test.ts",
   "test/chaos/priority.test.ts": "test/simulation/priority.sim.test.ts",
   "test/chaos/surroundings.test.ts": "tools/demo/main.ts",
+  "test/chaos/upgrade-proof.test.ts": "test/compat/periods.unit.test.ts",
   "test/chart/addresses.test.ts": "test/house/addresses.test.ts",
   "test/chart/installations.test.ts": "test/chart/alerts.test.ts",
   "test/chart/queries.test.ts": "test/chart/alerts.test.ts",
@@ -106,5 +107,4 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/no-operator.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
-  "test/upgrade/proof.test.ts": "test/compat/periods.unit.test.ts",
 };

@@ -44,6 +44,7 @@ export function createJob(
     createdAt: time.now,
     closedAt: Infinity,
     timetables,
+    recreations: [],
     history: [],
     shown: new Map(),
   });

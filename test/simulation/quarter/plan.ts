@@ -13,6 +13,7 @@ import {
   type Cadence,
   type Timetable,
 } from "./timetable.ts";
+import { LOSSES } from "./losses.ts";
 
 export interface TeamJob {
   name: string;
@@ -39,7 +40,7 @@ export interface QuarterStep {
   at: number;
   /** The name of its first job. */
   pipeline: string;
-  incident: Incident;
+  incident: Incident | keyof typeof LOSSES;
   seed: number;
 }
 
@@ -157,6 +158,8 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   const { repairByHand } = INCIDENTS;
   steps.push(stepsOf(dice, pipelines[0]!, 1, { repairByHand })[0]!);
   for (const { jobs } of pipelines) if (dice.chance(0.4)) jobs[0]!.isReference = true;
+  for (const [incident, act] of Object.entries(LOSSES))
+    steps.push(stepsOf(dice, dice.pick(pipelines[0]!, ...pipelines), 1, { [incident]: act })[0]!);
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

@@ -18,6 +18,7 @@ export function repairedDay() {
       after: [],
       tries: 0,
       timetables: [],
+      recreations: [],
       history: [],
       shown: new Map(),
       ...more,

@@ -76,7 +76,7 @@ export function createTerminal(cluster: Simulated, books: Books) {
   /** A time from before the job's records has a row only if the person asks for it. */
   async function rowsBefore([verb, name = "", ...flags]: string[]): Promise<Row[]> {
     const { rows } = await readProof(cluster, books, name);
-    const named = Date.parse(flags.find((word) => word.includes(":")) ?? "");
+    const named = Date.parse(flags.includes("--run") ? flags[flags.indexOf("--run") + 1]! : "");
     if (verb === "retry" || Number.isNaN(named) || rows.some((row) => row.time === named))
       return rows;
     return (await readProof(cluster, books, name, { first: named, last: named })).rows;

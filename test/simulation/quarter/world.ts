@@ -34,6 +34,7 @@ import {
   watchPrograms,
   watchStatus,
 } from "./witness.ts";
+import { LOSSES } from "./losses.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
@@ -111,7 +112,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const scene = sceneOf(pipeline, seed);
     await (scene.chance(0.75) ? review(pipeline) : operator.wait(scene.between(1, 5_000)));
     stage.say?.(`INCIDENT ${incident}`);
-    await INCIDENTS[incident](scene);
+    await { ...INCIDENTS, ...LOSSES }[incident](scene);
     if (!scene.chance(0.85)) return;
     // Runs and requests of the incident are still under way.
     await checkParts(pipeline, 1);

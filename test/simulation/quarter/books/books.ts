@@ -15,6 +15,8 @@ export interface Books {
   proofs: Proof[];
   /** When no replica ran. */
   outages: { from: number; to: number }[];
+  /** How many of them began right at the end of a run. */
+  crashes: number;
   end: number;
   /** Why the quarter could not be played to its end. */
   error?: string;
@@ -26,6 +28,8 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
   closedAt: number;
   /** One for each edit. Empty if the job inherits its times. */
   timetables: (Timetable & { since: number })[];
+  /** When it was deleted, to be created again some seconds later. `isUnseen`: no replica ran. */
+  recreations: { at: number; isUnseen: boolean }[];
   history: HistoryLine[];
   /** The last that `status.requests` has said of each id. */
   shown: Map<string, ShownRequest>;
@@ -141,6 +145,7 @@ export const emptyBooks = (): Books => ({
   reviews: [],
   proofs: [],
   outages: [],
+  crashes: 0,
   end: 0,
 });
 
@@ -190,11 +195,19 @@ export function timeOf({ runs }: Books, command: Command): number {
   return runs.find(({ job }) => job === named)?.time ?? Date.parse(told);
 }
 
+/** With `--from` and `--to`, `confirm` closes the rows that were open, repeated or unknown. */
+export function timesClosedBy(books: Books, command: Command): number[] {
+  const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag) ?? ""));
+  if (Number.isNaN(from)) return [timeOf(books, command)];
+  const times = timesWith(command.rows ?? [], new Set([...OPEN, "Repeated", "Unknown"]));
+  return times.filter((time) => from! <= time && time <= to!);
+}
+
 /** The confirmations and skips of one time that were not refused, and not taken back. */
 export const closingsOf = (books: Books, name: string, time: number, verbs = ["confirm", "skip"]) =>
   verbs
     .flatMap((verb) => writesOf(books, verb, name))
-    .filter((one) => one.code === 0 && timeOf(books, one) === time)
+    .filter((one) => one.code === 0 && timesClosedBy(books, one).includes(time))
     .filter((one, i, all) =>
       all.slice(i).every(({ argv }) => argv[0] !== one.argv[0] || !argv.includes("--undo")),
     );
@@ -205,7 +218,7 @@ export function succeededAt(books: Books, run: Run): number {
   const confirm = writesOf(books, "confirm", run.name).find(
     (one) =>
       flagOf(one, "--run") === run.job ||
-      (timeOf(books, one) === run.time &&
+      (timesClosedBy(books, one).includes(run.time) &&
         runsOf(books, run.name, run.time).findLast(({ createdAt }) => createdAt < one.wroteAt) ===
           run),
   );
@@ -215,3 +228,7 @@ export function succeededAt(books: Books, run: Run): number {
 /** Its work is done, or may be. */
 export const mayBeDone = ({ outcome }: Run): boolean =>
   outcome === "succeeded" || outcome === "inDoubt";
+
+/** Its Ledger was deleted between these moments while no replica ran. Only the checkpoint is left of it, and that has no lines. */
+export const hasLostLedger = ({ recreations }: BookedJob, from: number, to: number): boolean =>
+  recreations.some(({ at, isUnseen }) => isUnseen && from <= at && at <= to);

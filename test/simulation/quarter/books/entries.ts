@@ -14,6 +14,8 @@ export interface Entry extends Span {
   at: number;
   /** The Job of a run. */
   job?: string;
+  /** The person has given the period up in a job before this one. */
+  isInherited?: boolean;
 }
 
 /** A span whose instants all have the same entries. */

@@ -26,3 +26,9 @@ export function claimedFrom({ outages, runs }: Books, run: Run): number {
 
 export const isClaimedAfter = (books: Books, run: Run, at: number): boolean =>
   claimedFrom(books, run) > knownBy(books, at);
+
+/** The operator has recorded the end of a Job, or a person's word, so long after it has learned of it. */
+export const RECORD_MS = 3_000;
+
+export const recordedBy = (books: Books, at: number): number =>
+  knownBy(books, knownBy(books, at) + RECORD_MS);

@@ -1,7 +1,33 @@
 /** Books what a person has confirmed or given up: the period that its row showed before the command. */
-import { isOrFollows, jobOf, originOf, timeOf, type Books, type Command } from "./books.ts";
-import type { Entry } from "./entries.ts";
+import {
+  isOrFollows,
+  jobOf,
+  OPEN,
+  originOf,
+  timeOf,
+  timesClosedBy,
+  type Books,
+  type Command,
+} from "./books.ts";
+import type { Entry, Span } from "./entries.ts";
 import { shownSpan } from "./times.ts";
+
+/** The hours that `confirm --from --to` names as unknown or repeated. */
+function printedSpans(output: string): Span[] {
+  const [, list = ""] = /that the work from (.*) is done once/.exec(output) ?? [];
+  return [...list.matchAll(/(\S+) to ([^\s,]+)/g)].map(([, from, to]) => ({
+    from: Date.parse(from!),
+    to: Date.parse(to!),
+  }));
+}
+
+function openSpansOf(books: Books, command: Command): Span[] {
+  const { argv, rows = [], startedAt } = command;
+  const closed = timesClosedBy(books, command);
+  return rows
+    .filter(({ time, state }) => OPEN.has(state) && closed.includes(time))
+    .map((row) => shownSpan(books, jobOf(books, argv[1]!), row, startedAt));
+}
 
 export function entriesOfWord(books: Books, command: Command): Entry[] {
   const { argv, code, output, wroteAt: at, rows = [] } = command;
@@ -10,6 +36,10 @@ export function entriesOfWord(books: Books, command: Command): Entry[] {
   const isGiveUp = argv[0] === "skip" && output.includes("gave up");
   if (code !== 0 || at === undefined || !(isConfirmation || isGiveUp)) return [];
   const job = jobOf(books, argv[1]!);
+  if (argv.includes("--from")) {
+    const spans = [...openSpansOf(books, command), ...printedSpans(output)];
+    return spans.map((span) => ({ name: job.name, kind: "confirmation", at, ...span }));
+  }
   const row = rows.find(({ time }) => time === timeOf(books, command));
   if (row === undefined) return [];
   const span = shownSpan(books, job, row, at);
@@ -18,5 +48,5 @@ export function entriesOfWord(books: Books, command: Command): Entry[] {
   return books.jobs
     .filter((one) => isOrFollows(books, one.name, job.name))
     .filter((one) => originOf(books, one) === originOf(books, job))
-    .map(({ name }) => ({ name, kind: "giveUp", at, ...span }));
+    .map(({ name }) => ({ name, kind: "giveUp", at, ...span, isInherited: name !== job.name }));
 }

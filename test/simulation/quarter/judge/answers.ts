@@ -2,15 +2,25 @@
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import { adviceIn } from "../books/advice.ts";
-import { closingsOf, flagOf, jobOf, runsOf, type Books, type Command } from "../books/books.ts";
+import {
+  closingsOf,
+  flagOf,
+  hasLostLedger,
+  jobOf,
+  runsOf,
+  type Books,
+  type Command,
+  type Run,
+} from "../books/books.ts";
 import { hasManualWork } from "../books/manual-runs.ts";
-import { knownBy } from "../books/order.ts";
+import { knownBy, RECORD_MS } from "../books/order.ts";
 import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
 import { isBookedElsewhere } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
-/** The operator has recorded the end of a Job by then. */
-const RECORD_MS = 3_000;
+/** By a manual run, or by a retry that only a lost Ledger knew of. */
+const mayBeRepaired = (books: Books, run: Run, by: number): boolean =>
+  hasManualWork(books, run, by) || hasLostLedger(jobOf(books, run.name), run.createdAt, by);
 
 function isValid(books: Books, command: Command): boolean {
   const { argv, startedAt, endedAt } = command;
@@ -23,7 +33,7 @@ function isValid(books: Books, command: Command): boolean {
     argv.includes("--run") &&
     runs.length > 0 &&
     !isBookedElsewhere(books, jobOf(books, argv[1]!), time!, endedAt) &&
-    (argv.includes("--unfinished") || !hasManualWork(books, runs.at(-1)!, endedAt)) &&
+    (argv.includes("--unfinished") || !mayBeRepaired(books, runs.at(-1)!, endedAt)) &&
     closingsOf(books, argv[1]!, time!, ["confirm"]).length === 0 &&
     runs.every(
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,

@@ -11,11 +11,13 @@ import { doubleBookings } from "./doubles.ts";
 import { wrongOpenCounts } from "./open-count.ts";
 import { falseProofs } from "./proofs.ts";
 import { lostRuns } from "./served.ts";
+import { falseAlarms, proofsOfRightBooks } from "./right-books.ts";
 
 const RULES = [
   falseProofs,
   doubleBookings,
   deadEnds,
+  falseAlarms,
   unaskedJobs,
   lostRuns,
   falseAnswers,
@@ -24,13 +26,19 @@ const RULES = [
 ];
 
 /** How much the rules had to judge. Rule 1 says nothing about a sweep in which no check passes. */
-export const countsOfQuarter = ({ proofs, entries, runs }: Books): Record<string, number> => ({
-  "checks that pass": proofs.filter(({ passes }) => passes).length,
-  "checks that fail": proofs.filter(({ passes }) => !passes).length,
-  "repairs by hand": runs.filter(isRepair).length,
-  "periods confirmed": entries.filter(({ kind }) => kind === "confirmation").length,
-  "periods given up": entries.filter(({ kind }) => kind === "giveUp").length,
-});
+export function countsOfQuarter(books: Books): Record<string, number> {
+  const { proofs, entries, runs, jobs, crashes } = books;
+  return {
+    "checks that pass": proofs.filter(({ passes }) => passes).length,
+    "checks that fail": proofs.filter(({ passes }) => !passes).length,
+    "checks that had to pass": proofsOfRightBooks(books, requestsIn(books), true).length,
+    "kills at the end of a run": crashes,
+    "re-creations": jobs.flatMap(({ recreations }) => recreations).length,
+    "repairs by hand": runs.filter(isRepair).length,
+    "periods confirmed": entries.filter(({ kind }) => kind === "confirmation").length,
+    "periods given up": entries.filter(({ kind }) => kind === "giveUp").length,
+  };
+}
 
 export function judgeQuarter(books: Books): Violation[] {
   const { error, end } = books;

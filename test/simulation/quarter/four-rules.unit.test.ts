@@ -1,4 +1,4 @@
-/** The checker finds a gap, a double and a dead end, and accepts the same books with a warning or a person's word. */
+/** The checker finds a gap, a double, a dead end and a false alarm, and accepts the same books with a warning or a person's word. */
 import { describe, expect, it } from "vitest";
 import { stamp } from "../world/time.ts";
 import type { Command, Proof } from "./books/books.ts";
@@ -9,6 +9,7 @@ import { DAY, HOUR } from "./timetable.ts";
 
 const GAP = "the check passes over a gap";
 const DOUBLE = "the check passes over a double";
+const FALSE_ALARM = "the check fails on right books";
 const WARNING = "This period has succeeded before, and runs again.";
 const RETRY = `retry load --run ${stamp(TIME)}`;
 const ROW = { time: TIME, periodStart: TIME - DAY, state: "Done" };
@@ -80,6 +81,37 @@ describe("a passing check", () => {
     check(40);
     expect(verdict()).toEqual(kinds);
   });
+});
+
+describe("a failing check", () => {
+  const failing = { passes: false, rows: [{ ...ROW, state: "Unknown" }] };
+
+  it("is wrong once the period is booked, also after a kill and a re-creation", () => {
+    const { books, load, check, verdict } = bookedDay();
+    books.outages.push({ from: minute(16), to: minute(18) });
+    load.recreations.push({ at: minute(17), isUnseen: true });
+    check(12.5, failing);
+    expect(verdict()).toEqual([]);
+    check(20, failing);
+    expect(verdict()).toEqual([FALSE_ALARM]);
+  });
+
+  it.each([
+    { outcome: "failed", isConfirmed: false, kinds: [] },
+    { outcome: "failed", isConfirmed: true, kinds: [FALSE_ALARM] },
+    { outcome: "succeeded", isConfirmed: false, kinds: [] },
+    { outcome: "succeeded", isConfirmed: true, kinds: [FALSE_ALARM] },
+  ] as const)(
+    "after a repetition that has $outcome gives $kinds. Confirmed: $isConfirmed",
+    ({ outcome, isConfirmed, kinds }) => {
+      const { type, run, answer, check, verdict } = bookedDay();
+      type(`${BACKFILL} --id b`, 20, { output: WARNING });
+      run("load", 21, { id: "b", outcome });
+      if (isConfirmed) answer("confirm", 30);
+      check(40, failing);
+      expect(verdict()).toEqual(kinds);
+    },
+  );
 });
 
 describe("a second booking", () => {
@@ -166,6 +198,6 @@ it.each([{ rows: [ROW] }, { rows: [] }])(
   ({ rows }) => {
     const { check, verdict } = bookedDay();
     check(60, { rows, passes: false, isFinal: true });
-    expect(verdict()).toEqual(["the advice ends in a failing check"]);
+    expect(verdict()).toEqual(["the advice ends in a failing check", FALSE_ALARM]);
   },
 );

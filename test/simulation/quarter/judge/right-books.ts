@@ -1,0 +1,96 @@
+/** Rule 4: if the books are right and no data was destroyed, `--check` passes. */
+import type { Violation } from "../../judge/seen.ts";
+import { hasLostLedger, jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
+import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
+import { claimedFrom, recordedBy } from "../books/order.ts";
+import { requestOfRun, type Request } from "../books/requests.ts";
+import { shownSpan, spanOfTimes } from "../books/times.ts";
+import { ofProof } from "./violations.ts";
+
+interface Scene {
+  books: Books;
+  requests: Request[];
+  proof: Proof;
+}
+
+const overlaps = (one: Span, other: Span): boolean => one.from < other.to && other.from < one.to;
+
+/** When a person last confirmed these instants, or gave them up while they lacked work. */
+function lastWord({ books, proof }: Scene, piece: Piece): number {
+  const kinds = piece.bookings.length === 0 ? ["confirmation", "giveUp"] : ["confirmation"];
+  const words = entriesOf(books.entries, proof.name, proof.at).filter(
+    (entry) => kinds.includes(entry.kind) && !entry.isInherited && overlaps(entry, piece),
+  );
+  return words.at(-1)?.at ?? 0;
+}
+
+/** With `--unfinished`, a person says that the Jobs of this time have not done its work. */
+const isSaidUnfinished = ({ requests }: Scene, doubtful: Run, later: Run[]): boolean =>
+  later.some(
+    (run) =>
+      run.createdAt > doubtful.createdAt &&
+      run.time === doubtful.time &&
+      requestOfRun(requests, run)?.command.argv.includes("--unfinished") === true,
+  );
+
+/** A job before this one has been asked to do this time again, so what this job has made of it is out of date. */
+const isOwed = ({ books, requests, proof }: Scene, piece: Piece, since: number): boolean =>
+  requests.some(
+    ({ name, parts, command }) =>
+      name !== proof.name &&
+      command.startedAt <= proof.at &&
+      since < recordedBy(books, command.endedAt) &&
+      parts.get(proof.name)?.may.some((time) => {
+        const row = proof.rows.find((one) => one.time === time) ?? { time, state: "" };
+        return overlaps(shownSpan(books, jobOf(books, proof.name), row, proof.at), piece);
+      }) === true,
+  );
+
+/**
+ * The instants are booked once or given up, and nothing has happened to them since. A Job that has failed after the booking may have
+ * spoilt it. A manual run, or a Job whose end is not known, needs a person's word.
+ */
+function isRight(scene: Scene, piece: Piece): boolean {
+  const { books, proof } = scene;
+  if (isGap(piece) || isDouble(piece)) return false;
+  const word = lastWord(scene, piece);
+  const runs = runsOf(books, proof.name).filter(
+    (run) =>
+      overlaps({ from: run.previous, to: run.time }, piece) &&
+      run.endedAt > word &&
+      claimedFrom(books, run) <= proof.at,
+  );
+  const [booking, last] = [piece.bookings[0], runs.at(-1)];
+  const isOfLastJob = last?.outcome === "succeeded" && last.job === booking?.job;
+  if (last === undefined ? word === 0 || booking?.kind === "run" : !isOfLastJob) return false;
+  if (runs.some((run) => run.outcome === "inDoubt" && !isSaidUnfinished(scene, run, runs)))
+    return false;
+  const job = jobOf(books, proof.name);
+  // A job that does not need each time stores no spans, so the lines of its Ledger are all the data that it has.
+  if (job.hasDefaults && hasLostLedger(job, last?.endedAt ?? word, proof.at)) return false;
+  const isRecorded = recordedBy(books, last?.endedAt ?? word) <= proof.at;
+  return isRecorded && !isOwed(scene, piece, last?.createdAt ?? word);
+}
+
+/** The failing checks, or the passing ones, whose books are right. */
+export function proofsOfRightBooks(books: Books, requests: Request[], passes: boolean): Proof[] {
+  return books.proofs.filter((proof) => {
+    if (proof.passes !== passes) return false;
+    const job = jobOf(books, proof.name);
+    const entries = entriesOf(books.entries, job.name, proof.at);
+    const spans = proof.rows.map((row) => shownSpan(books, job, row, proof.at));
+    const asked = spanOfTimes(books, job, proof, proof.at);
+    // Without a time in the range, there is nothing to prove.
+    if (spans.length === 0 && (asked === undefined || asked.from >= asked.to)) return false;
+    return [...spans, ...(asked ? [asked] : [])]
+      .flatMap((span) => piecesOf(entries, span))
+      .every((piece) => isRight({ books, requests, proof }, piece));
+  });
+}
+
+export function* falseAlarms(books: Books, requests: Request[]): Iterable<Violation> {
+  for (const proof of proofsOfRightBooks(books, requests, false)) {
+    const states = new Set(proof.rows.map(({ state }) => state));
+    yield ofProof("the check fails on right books", proof, [...states].join(", "));
+  }
+}
