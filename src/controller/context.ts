@@ -219,6 +219,8 @@ export interface FailedRun {
 export interface HistoryBook {
   /** The newest runs in this ledger are a batch. */
   add(key: Key, ledger: Ledger): void;
+  /** The batch of a process that has ended may be lost. So the first write after the start of this one adds the lines again. */
+  addAfterRestart(key: Key, before: Ledger, ledger: Ledger): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
   addFailed(key: Key, ledger: Ledger, run: FailedRun): void;
   /** Writes its batch at once. @returns whether it has one that is worth waiting for */

@@ -123,6 +123,7 @@ export function aContext(
       metrics: ignoring(parts.metrics),
       history: calls("history", {
         add: () => undefined,
+        addAfterRestart: () => undefined,
         addFailed: () => undefined,
         flush: () => false,
         check: () => Promise.resolve(undefined),

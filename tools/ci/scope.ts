@@ -104,7 +104,10 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/headlamp.test.ts": "test/ui/views.test.ts",
   "test/ui/in-fleet.test.ts": "test/ui/in-fleet.unit.test.ts",
   "test/ui/keycloak.test.ts": "test/ui/login.unit.test.ts",
+  "test/simulation/requests/long-proof.sim.test.ts": "test/domain/periods/done.test.ts",
+  "test/simulation/requests/two-releases.sim.test.ts": "test/domain/periods/cursor.test.ts",
   "test/ui/no-operator.test.ts": "test/ui/server.unit.test.ts",
+  "test/ui/spans.test.ts": "test/simulation/requests/spans.sim.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
 };

@@ -2,7 +2,12 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
-import { endsPeriod, passesPeriodOn } from "../../domain/history/past-run.ts";
+import {
+  endsPeriod,
+  isResolution,
+  passesPeriodOn,
+  type PastRun,
+} from "../../domain/history/past-run.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
@@ -73,6 +78,8 @@ export function allRows(records: Records, span: Span, now: number): PeriodRow[] 
   );
 }
 
+const isOfDropped = (line: PastRun): boolean => !endsPeriod(line) && !passesPeriodOn(line);
+
 /**
  * A daily job is suspended on 15 January, and edited on 2 February. The 18 dropped times have one line, in February, and January is
  * not done until their period is. The row of 1 February in a faultless job also reaches into January, but has no time of it.
@@ -95,8 +102,11 @@ function answersForSpan(
     next === 0 ||
     row.line?.count !== undefined ||
     rows.slice(0, next).some((one) => one.tick - (one.previous ?? 0) <= span.to - previous);
-  const isDropped = ({ line }: PeriodRow): boolean =>
-    line !== undefined && !endsPeriod(line) && !passesPeriodOn(line);
+  // A person's word may have taken the place of that line in its row.
+  const dropped = records.past.filter(isOfDropped);
+  const isDropped = ({ tick, line }: PeriodRow): boolean =>
+    line !== undefined &&
+    (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
   const hasUnnamedTimes = row.state === "Unknown" || row.line?.count !== undefined;
   // A follower learns of the dropped times only when it gets to them. Until then, only its last period shows the edit.
   const last = rows[next - 1];

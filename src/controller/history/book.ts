@@ -7,7 +7,7 @@ import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { addLogs, type FailedLog } from "../../domain/history/failed-log.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history/history.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import { BATCH, runsOfLines } from "../../domain/history/past-run.ts";
 import { keptJobs, triesOf, type Tries } from "../../domain/history/tries.ts";
 import { parseLedger } from "../../domain/ledger/json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore/restore.ts";
@@ -58,6 +58,7 @@ export function createHistoryBook(
   runsToKeep: (key: Key) => number = () => MAX_PAST_RUNS,
 ): HistoryBook {
   const batches = new Map<Key, Batch>();
+  const startedAt = o.correctedClock.now();
   const sweep = startHistorySweep(o, owners, (key) => add(key, NO_RUNS, 0));
   const keeper = o.keepFailedLogs === 0 ? undefined : startLogKeeper(o);
   const queue = createReports(o, {
@@ -102,6 +103,12 @@ export function createHistoryBook(
 
   return {
     add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
+    addAfterRestart(key, { decisions }, ledger) {
+      // Fewer lines are all in the next batch.
+      const mayLoseLines = (ledger.past?.count ?? 0) > BATCH;
+      if (mayLoseLines && (decisions.at(-1)?.at ?? 0) < startedAt)
+        add(key, batchOf(ledger, []), DELAY_MS);
+    },
     addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.
       if (keeper !== undefined)

@@ -86,6 +86,7 @@ async function confirmed<S extends StepInput>(
   ledger: Ledger,
 ): Promise<Written<S>> {
   reportPast(context, input.key, input.owner, input.ledger, ledger);
+  context.history.addAfterRestart(input.key, input.ledger, ledger);
   // ORDER: before a POST that this version allows. The checkpoint is kept in Redis and in memory. It shows that a restored
   // ledger has lost this version, and the ledger is then moved past its times. Without Redis, the POST still follows.
   await context.marks.raise(input.key, record);

@@ -58,7 +58,6 @@ export const AWAIT_REDIS_MS = 20_000;
 
 const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
-  past: ledger.past,
   isHere: true,
 });
 

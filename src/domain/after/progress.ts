@@ -171,10 +171,12 @@ export function resultAt(
 }
 
 /** By the done spans, for a time whose line is lost or in another cluster. */
-function isClosedAt({ owner, ledger, hasSameTimes }: Upstream, time: number): boolean {
+function isClosedAt({ owner, ledger, times, hasSameTimes }: Upstream, time: number): boolean {
   const { done, ranges } = ledger?.openTimes ?? {};
-  const span = spanOf({ tick: time });
-  if (done === undefined || overlapping(ranges, span).length > 0) return false;
+  if (done === undefined) return false;
+  // After an edit, a backfill may have a time whose period begins before the first run of this job.
+  const span = spanOf({ tick: time, previous: times.previous(time) ?? undefined });
+  if (overlapping(ranges, span).length > 0) return false;
   // A job with the same times must not start for one that was given up.
   return coverage({ owner, done, past: [] }, span).every(
     (piece) => isClosed(piece) && !(hasSameTimes && piece.is === "givenUp"),

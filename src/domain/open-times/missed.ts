@@ -16,6 +16,8 @@ import {
   periodsOf,
   type OpenTimes,
 } from "./list.ts";
+import { doneParts } from "../periods/done.ts";
+import { spanOf, without, type TimeSpan } from "../periods/span.ts";
 
 export interface NamedTimes {
   /** Oldest first. */
@@ -94,6 +96,11 @@ export function withTimesNotInherited(
     [...times, end],
     (first) => endOfLastPeriod(before) ?? origin.previous(first) ?? undefined,
   );
-  const unlisted = periods.filter((period) => openAt(list, period.tick) === undefined);
+  // A backfill may have done such a time already.
+  const lacksWork = (span: TimeSpan): boolean =>
+    without(span, doneParts(list.done ?? {}, span)).length > 0;
+  const unlisted = periods.filter(
+    (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
+  );
   return opened(list, asRanges(unlisted, "Missed"));
 }

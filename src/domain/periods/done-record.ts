@@ -62,12 +62,22 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
     past.find((line) => isScheduled(owner, line))?.tick ?? Infinity,
   );
   // Only its History may be left of a predecessor.
-  const to = ledger.lastLaunched ?? created;
+  const to = Math.min(ledger.lastLaunched ?? created, completeFrom(records, ledger, created));
   // An active backfill says nothing of what was done before it.
   const runs = ledger.runs.filter(({ manual }) => manual?.kind !== "backfill");
   return coverage({ ...records, ledger: { ...ledger, runs } }, { from, to }).filter(
     ({ is }) => is === "unknown",
   );
+}
+
+/**
+ * After an edit or a holiday, a first period may begin days after the creation. No run is lost in those days if this ledger has all its
+ * lines, and has kept its list since before the first time.
+ */
+function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created: number): number {
+  const { since = Infinity } = ledger.openTimes ?? {};
+  if ((ledger.past?.count ?? 0) > past.length || ledger.turn !== undefined) return Infinity;
+  return (schedule?.next(created) ?? 0) > since ? created : since;
 }
 
 const counted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>

@@ -18,7 +18,7 @@ import {
 } from "../ledger/ledger.ts";
 import type { JobView } from "../job/job.ts";
 import type { Manual } from "../manual/manual.ts";
-import type { Past } from "../history/past-run.ts";
+import { runOfLine, type Past } from "../history/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { digestOf } from "../ledger/requests-done.ts";
 import { OPEN_TIMES } from "../open-times/json.ts";
@@ -67,9 +67,9 @@ export interface Mark extends Position {
   cursor?: PeriodCursor;
   /** When the ledger was deleted, ms. Only such a mark shows that nothing came after it. */
   endedAt?: number;
-  /** Only in the memory of a replica. */
+  /** The History may lack these lines, so they would be lost with the ledger. */
   past?: Past | undefined;
-  /** Only there as well: this ledger is known to be of this cluster. */
+  /** Only in the memory of a replica: this ledger is known to be of this cluster. */
   isHere?: boolean;
   /** Only there as well, and with `endedAt`: the runs that had a Job and no result yet. */
   active?: readonly Trace[];
@@ -128,6 +128,7 @@ export function markOf(ledger: Ledger, generation: number): Mark {
       open: openIn(ledger),
       movedTimes: ledger.movedTimes,
       openTimes: listForMark(ledger),
+      past: ledger.past,
       cursor: cursor.at === undefined ? undefined : cursor,
     }),
     ...(backfill && { backfill: progressOf(backfill, unsent) }),
@@ -185,14 +186,14 @@ export function futureIn(
 }
 
 export function markText(mark: Mark): string {
-  const { token, generation, past: _, isHere: __, active: ___, ...rest } = mark;
+  const { token, generation, isHere: _, active: __, ...rest } = mark;
   return `${token} ${generation} ${JSON.stringify(rest)}`;
 }
 
 /** From here a token can still go on counting exactly. Dates end before it. */
 const count = integer(0, 2 ** 52);
 
-const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
+const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
   token: count,
   generation: number,
   owners: texts,
@@ -212,6 +213,7 @@ const MARK = openObject<Omit<Mark, "past" | "isHere" | "active">>()({
   retries: v.optional(texts),
   openTimes: v.optional(OPEN_TIMES),
   cursor: v.optional(CURSOR),
+  past: v.optional(openObject<Past>()({ count, lines: v.pipe(texts, v.readonly()) })),
   endedAt: v.optional(count),
 });
 
@@ -220,10 +222,23 @@ export function parseMark(text: string): Mark | undefined {
   const [, token, generation, json = ""] = /^(\d+) (\d+) (.*)$/s.exec(text) ?? [];
   const rest = parseJson(json);
   if (!isRecord(rest)) return undefined;
-  const { past: _, isHere: __, active: ___, ...stored } = rest;
+  const { isHere: _, active: __, ...stored } = rest;
   const mark: unknown = { ...stored, token: Number(token), generation: Number(generation) };
-  return fits(MARK, mark) ? mark : undefined;
+  if (!fits(MARK, mark)) return undefined;
+  return mark.past === undefined ? mark : { ...mark, past: withoutVerifiedNames(mark.past) };
 }
+
+/** Whoever can write to Redis must not put a checked name into the history. Such lines go to the History at once, so few are lost. */
+const withoutVerifiedNames = ({ count: all, lines }: Past): Past => ({
+  count: all,
+  lines: lines.filter((line) => {
+    const run = runOfLine(line);
+    return (
+      run !== undefined &&
+      (run.requested?.verifiedUser ?? run.stoppedBy?.verifiedUser) === undefined
+    );
+  }),
+});
 
 /** The mark of a mutex is its token. */
 export const tokenText = (token: number): string => `${token} 0 {}`;

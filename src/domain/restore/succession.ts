@@ -59,14 +59,14 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
     owner: owner.metadata.uid,
     schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
     anchor: mark.gaps?.until ?? mark.settled,
-    ...present({ carried: mark.gaps?.open, past: mark.past, suspended: mark.suspended }),
-    ...present({ cursor: mark.cursor }),
+    ...present({ carried: mark.gaps?.open, cursor: mark.cursor, suspended: mark.suspended }),
     ...(mark.moved === true && { moved: true }),
     // Else an old request would end a pause.
     ...(resume !== undefined && { resumes: [resume] }),
     // Else it may be the mark of a twin in another cluster.
     ...((mark.endedAt !== undefined || mark.isHere === true) && {
       formerOwners: mark.owners.slice(-MAX_FORMER_OWNERS),
+      ...present({ past: mark.past }),
     }),
   });
 }

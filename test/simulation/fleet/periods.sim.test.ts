@@ -70,6 +70,19 @@ it("a ledger that keeps the job all the time does not collect its changes", () =
     await expectFaults(billing, 3, []);
   }));
 
+it("the next cluster begins where the last period ended, after a skip and an edit", () =>
+  withBilling({}, async (billing) => {
+    const { eu, us, periods } = billing;
+    await untilMinute(0.5);
+    await eu.command("skip", "bill", "--run", timeOf(2));
+    await untilMinute(2.3);
+    for (const site of [eu, us]) site.edit({ schedule: "*/4 * * * *" });
+    eu.order("drained");
+    await untilMinute(4.5);
+    expect(periods).toEqual(["eu 0-1", "us 1-4"]);
+    await expectFaults(billing, 4, []);
+  }));
+
 // These load a second controller from the git history.
 if (!IS_QUICK) {
   const released = await releaseOf("f7d0af7b");
@@ -91,6 +104,23 @@ if (!IS_QUICK) {
       }
       expect(await writesOf(THIS_RELEASE)).toEqual(await writesOf(released));
     },
+  );
+
+  it.each(["eu", "us"] as const)("periods join across a skip if %s has 0.3.0", (old) =>
+    withBilling({}, async (billing) => {
+      const { eu, us, periods } = billing;
+      billing[old].install(released);
+      await untilMinute(0.7);
+      await eu.command("skip", "bill", "--run", timeOf(2));
+      await untilMinute(2.3);
+      eu.order("drained");
+      await untilMinute(3.3);
+      await us.command("skip", "bill", "--run", timeOf(4));
+      await untilMinute(4.3);
+      eu.order(null);
+      await untilMinute(5.5);
+      expect(periods).toEqual(["eu 0-1", "us 1-3", "eu 3-5"]);
+    }),
   );
 
   it("the runs of a cluster with 0.3.0 are unknown to the other one until it is upgraded", () =>

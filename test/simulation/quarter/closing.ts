@@ -46,6 +46,8 @@ function decisionOn(scene: Scene, job: BookedJob, row: Row, round: number): stri
   const pieces = piecesOf(entriesOf(books.entries, job.name), span);
   const target = `${job.name} --run ${stamp(row.time)}`;
   if (row.state === "Repeated" || row.state === "Unknown") return `confirm ${target}`;
+  // Only `restored --start` would run such a time of a job without a list, so the team does its work by hand.
+  if (row.state === "MayHaveRun" && job.hasDefaults) return `confirm ${target}`;
   if (row.state === "LeftOut") return `${pick("confirm", "skip")} ${target}`;
   if (!OPEN.has(row.state)) return undefined;
   if (!REPEATABLE.has(row.state))

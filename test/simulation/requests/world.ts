@@ -85,7 +85,7 @@ export type World = ReturnType<typeof worldOf>;
 export function withJobs(
   specs: Record<string, object>,
   play: (world: World) => Promise<unknown>,
-  options: Pick<SimulatedOptions, "stepMs" | "seed" | "workOf"> = {},
+  options: Pick<SimulatedOptions, "stepMs" | "seed" | "workOf" | "mostTimers"> = {},
 ) {
   const work: Parameters<typeof worldOf>[1] = {};
   function workOf({ metadata }: Job) {

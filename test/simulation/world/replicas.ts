@@ -67,6 +67,8 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const isRedisAway = (): boolean => stage.fault("redisAway") !== undefined;
   const redis = createRedis(time, isRedisAway);
   const slots: Replica[] = [];
+  /** Of the next process. */
+  const release = { createController };
   /** Crashes that wait for their step of the protocol. */
   const armed = new Set<Crash>();
   /** The slots whose fault never ends. */
@@ -124,7 +126,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     const specs = () =>
       slots[slot]?.host === host ? slots[slot].controller.fleetSpecs() : undefined;
     const member = connect?.({ host, process, reach, specs });
-    const controller = (member?.createController ?? createController)({
+    const controller = (member?.createController ?? release.createController)({
       ...DEFAULTS,
       ...reportsOf(host),
       client,
@@ -251,6 +253,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
 
   return {
     start,
+    release,
     crash(crash: Crash): void {
       if (crash.point === undefined) return hit(slots[crash.slot ?? lastWriter]!, crash);
       armed.add(crash);

@@ -7,6 +7,8 @@ export const presentPart = ({ output }: Command): string => output.split("\nDeci
 const ADVICE =
   /(?<=lockedcron )\w+ [\w-]+ -n \w+(?: --(?:run|from|to|id) [\w:+-]+(?:\.\d+Z)?| --[\w-]+)*/g;
 
-/** The commands that the output recommends. The simulation has no logs. */
+/** The commands that the output recommends. The simulation has no logs, and the team repairs a time that may have run like one in doubt. */
 export const adviceIn = (command: Command): string[] =>
-  [...new Set(presentPart(command).match(ADVICE))].filter((line) => !line.startsWith("logs"));
+  [...new Set(presentPart(command).match(ADVICE))].filter(
+    (line) => !/^(logs|restored) /.test(line),
+  );

@@ -229,6 +229,6 @@ export function succeededAt(books: Books, run: Run): number {
 export const mayBeDone = ({ outcome }: Run): boolean =>
   outcome === "succeeded" || outcome === "inDoubt";
 
-/** Its Ledger was deleted between these moments while no replica ran. Only the checkpoint is left of it, and that has no lines. */
+/** Its Ledger was deleted between these moments while no replica ran. Only the checkpoint is left of it, and nothing shows that it is the newest one. */
 export const hasLostLedger = ({ recreations }: BookedJob, from: number, to: number): boolean =>
   recreations.some(({ at, isUnseen }) => isUnseen && from <= at && at <= to);

@@ -1,8 +1,8 @@
 /** Rule 4: if the books are right and no data was destroyed, `--check` passes. */
 import type { Violation } from "../../judge/seen.ts";
-import { hasLostLedger, jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
+import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
-import { claimedFrom, recordedBy } from "../books/order.ts";
+import { claimedFrom, RECORD_MS, recordedBy } from "../books/order.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 import { shownSpan, spanOfTimes } from "../books/times.ts";
 import { ofProof } from "./violations.ts";
@@ -23,6 +23,12 @@ function lastWord({ books, proof }: Scene, piece: Piece): number {
   );
   return words.at(-1)?.at ?? 0;
 }
+
+/** Its node has lost the exit code, or its pod was deleted while no replica ran. */
+const hasUnknownEnd = ({ outages }: Books, { outcome, endedAt }: Run): boolean =>
+  outcome === "inDoubt" ||
+  (outcome === "stopped" &&
+    outages.some(({ from, to }) => from < endedAt + RECORD_MS && endedAt < to));
 
 /** With `--unfinished`, a person says that the Jobs of this time have not done its work. */
 const isSaidUnfinished = ({ requests }: Scene, doubtful: Run, later: Run[]): boolean =>
@@ -63,11 +69,8 @@ function isRight(scene: Scene, piece: Piece): boolean {
   const [booking, last] = [piece.bookings[0], runs.at(-1)];
   const isOfLastJob = last?.outcome === "succeeded" && last.job === booking?.job;
   if (last === undefined ? word === 0 || booking?.kind === "run" : !isOfLastJob) return false;
-  if (runs.some((run) => run.outcome === "inDoubt" && !isSaidUnfinished(scene, run, runs)))
+  if (runs.some((run) => hasUnknownEnd(books, run) && !isSaidUnfinished(scene, run, runs)))
     return false;
-  const job = jobOf(books, proof.name);
-  // A job that does not need each time stores no spans, so the lines of its Ledger are all the data that it has.
-  if (job.hasDefaults && hasLostLedger(job, last?.endedAt ?? word, proof.at)) return false;
   const isRecorded = recordedBy(books, last?.endedAt ?? word) <= proof.at;
   return isRecorded && !isOwed(scene, piece, last?.createdAt ?? word);
 }

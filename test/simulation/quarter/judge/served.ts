@@ -3,6 +3,7 @@ import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import {
   closingsOf,
+  hasLostLedger,
   jobOf,
   mayBeDone,
   originOf,
@@ -24,6 +25,7 @@ import {
   timesBehind,
 } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
+import { hasManualWork } from "../books/manual-runs.ts";
 
 /** One time that a request has asked of one job. */
 interface Wanted {
@@ -160,7 +162,19 @@ const isInNextRun = (wanted: Wanted): boolean => {
   );
 };
 
+/** A retry has waited for a manual run, which has then done the work or may have. */
+const isLeftToManualRun = (wanted: Wanted): boolean => {
+  const { books, job, time, request } = wanted;
+  const { skipped = 0, endedAt = 0 } = shownOf(wanted) ?? {};
+  return (
+    skipped > 0 &&
+    request.command.argv[0] === "retry" &&
+    runsOf(books, job.name, time).some((run) => hasManualWork(books, run, endedAt))
+  );
+};
+
 const ENDS = [
+  isLeftToManualRun,
   isInNextRun,
   hasRun,
   isNoLongerOpen,
@@ -201,6 +215,8 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
     if (isRemovedByEdit(books, job, time)) continue;
     const lines = job.history.filter((line) => covers(line, time));
     if (lines.some(({ reason = "" }) => MISSES.has(reason))) continue;
+    const isHeld = lines.some(({ reason }) => reason === "MayHaveRun");
+    if (isHeld && hasLostLedger(job, time - 10_000, books.end)) continue;
     if (originOf(books, job).hasDefaults && lines.some(({ job: started }) => started === undefined))
       continue;
     yield {
