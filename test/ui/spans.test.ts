@@ -72,6 +72,4 @@ it.each(JOBS)("proves $sheet of $schedule, and finds one failed run in it", asyn
   await failed.getByText("1 period neither done once nor closed").waitFor();
   expect(await failed.locator(".sheet [data-standing=open]").count()).toBe(1);
   await failed.getByRole("button", { name: "Retry 1 open" }).waitFor();
-  if (process.env.SHOT)
-    await failed.screenshot({ path: `/tmp/shot-${job.name}.png`, fullPage: true });
 });

@@ -21,7 +21,7 @@ import { notesOnRetry } from "../view/manual-runs.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
-import { hasCalendar, openRuns, waitingTries, hasHiddenTimes } from "../view/runs.ts";
+import { hasCalendar, openRuns, waitingTries, hasHiddenTimes, writtenTimes } from "../view/runs.ts";
 import { Refusal, refusalOf } from "../../domain/manual/change.ts";
 import { isPassedOn } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
@@ -48,6 +48,8 @@ import {
   refuseUnlisted,
   type Run,
 } from "./retry-refusals.ts";
+import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
+import { overlaps, spanOf } from "../../domain/periods/span.ts";
 
 export interface Retry {
   id: string;
@@ -144,7 +146,7 @@ export function retryRequested(
     records,
     { id, from, to: tick, policy, retry: true, ...options },
     now,
-    tokenBefore(records, tick),
+    tokenBefore(records, row ?? { tick }),
   );
   if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
   return { ...change, id, job, tick, text, notes };
@@ -168,10 +170,15 @@ function startOf(
   return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };
 }
 
-/** A run that is being stopped may still succeed, so it counts as newer than the request. */
-function tokenBefore({ ledger }: Records, tick: number): number {
-  const ending = ledger.runs.filter((one) => one.tick === tick && one.ended !== true);
-  return Math.min(ledger.token, ...ending.map((one) => one.token - 1));
+/** A run that is being stopped may still succeed, and so may one of another time with some of these hours. Both count as newer than the request. */
+function tokenBefore({ ledger }: Records, period: RunPeriod): number {
+  const active = ledger.runs.filter(
+    (run) =>
+      run.ended !== true &&
+      (run.tick === period.tick ||
+        (run.previous !== undefined && overlaps(spanOf(run), spanOf(period)))),
+  );
+  return Math.min(ledger.token, ...active.map((run) => run.token - 1));
 }
 
 /** The operator may refuse a backfill whose times a client cannot know. */
@@ -323,6 +330,13 @@ function named(
   if (run !== undefined) return run;
   const row = tick === null ? undefined : findPeriodRow(records, tick, now);
   if (row?.span) refuseCovered(records, row, false);
+  // After an edit, a backfill has done only the end of a failed period. The rest need not begin at a time of the present schedule.
+  if (
+    row?.line &&
+    isOpenState(row.state) &&
+    row.previous !== writtenTimes(object)?.previous(row.tick)
+  )
+    refuseLostPeriod(records, row);
   const other =
     tick === null
       ? "Write the name of a Job, or a day or a scheduled time such as 2026-01-31T06:00"

@@ -31,6 +31,7 @@ import {
 import { partIn, rowOfTime } from "./periods/spans.ts";
 import { withCoverage } from "./periods/states.ts";
 import { writtenTimes } from "./runs.ts";
+import { parseTime } from "../../base/text.ts";
 
 export type { PeriodRow, PeriodState };
 
@@ -98,6 +99,10 @@ function answersForSpan(
   const { previous } = row;
   // The line of a skipped or dropped time may be gone with those before it.
   if (rows[next - 1]?.span) return partIn(records, row, span) !== undefined;
+  // No row names a time of the span, but the schedule from before an edit may have had one.
+  const created = parseTime(object.metadata.creationTimestamp);
+  const isBeforeEdit = created < span.to && span.to <= ledger.anchor;
+  if (isBeforeEdit && (rows[next - 1]?.tick ?? -Infinity) < span.from) return true;
   const hasRoomForTime =
     next === 0 ||
     row.line?.count !== undefined ||

@@ -50,15 +50,19 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
-  // The last lines of a predecessor are lost if only its mark in Redis was left.
+  // The last lines of a predecessor are lost if only a checkpoint of 0.3.0 was left.
   const created = schedule.unmovedAt(Date.parse(job.owner.metadata.creationTimestamp));
   const recreated = Math.min(created, ledger.anchor);
   for (const [index, tick] of own.entries()) {
     const [before, line] = [own[index - 1], scheduled.get(tick)];
     // Between two single records from before an edit, the times of the present schedule never were times of the job.
+    const hasJoiningPeriod = (line?.previous ?? Infinity) <= (before ?? 0);
     const isComplete =
       before !== undefined &&
-      (recreated <= before || tick <= recreated || ledger.formerOwners === undefined) &&
+      (hasJoiningPeriod ||
+        recreated <= before ||
+        tick <= recreated ||
+        ledger.formerOwners === undefined) &&
       (line?.count === undefined || isDropped(line));
     const floor = Math.max(from, before ?? from, isComplete ? ledger.anchor : from);
     if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;

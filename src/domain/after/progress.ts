@@ -140,7 +140,10 @@ export function resultAt(
   const pending = pendingText(upstream, time, now);
   if (pending !== undefined) return progressAt(upstream, time, "pending", pending);
   const run = `run ${rfc3339(time)}`;
-  const line = upstream.lines.get(time) ?? missedWithOthers(upstream, time);
+  const line =
+    repeatedPart(upstream, time, reruns) ??
+    upstream.lines.get(time) ??
+    missedWithOthers(upstream, time);
   const lacksResult = !upstream.lines.has(time) || upstream.outcomes.get(time)?.state === "Unknown";
   // Only its line would show that the result is a new one.
   const isRepeated = reruns.some(({ from, to }) => from <= time && time <= to);
@@ -168,6 +171,21 @@ export function resultAt(
       ? `has ${run} open (${reason})`
       : `has ${outcome.toLowerCase()} ${run} (${reason})`;
   return { ...progressAt(upstream, time, is, text), endedAt };
+}
+
+/**
+ * Saturday is open with two days, and after an edit `backfill --downstream` does only the second. The time stays open, but a follower
+ * with the same times has been asked for just that day.
+ */
+function repeatedPart(
+  { outcomes, hasSameTimes }: Upstream,
+  time: number,
+  reruns: readonly Rerun[],
+): PastRun | undefined {
+  const line = hasSameTimes ? outcomes.get(time)?.partlyDoneBy : undefined;
+  const isAskedFor = ({ periods = [], token }: Rerun): boolean =>
+    (line?.token ?? 0) > token && periodAt(periods, time)?.previous === (line?.previous ?? NaN);
+  return reruns.length > 0 && reruns.every(isAskedFor) ? line : undefined;
 }
 
 /** By the done spans, for a time whose line is lost or in another cluster. */

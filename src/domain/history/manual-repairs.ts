@@ -8,10 +8,13 @@ import type { PastRun } from "./past-run.ts";
  */
 export function manualRepairs(past: readonly PastRun[]): Map<number, PastRun> {
   const repairs = new Map<number, PastRun>();
+  // After an edit, a backfill may do only the last hours of the period that has failed.
+  const lacksHours = ({ tick, previous = 0 }: PastRun): boolean =>
+    past.some((one) => one.tick === tick && (one.previous ?? Infinity) < previous);
   for (const line of past) {
     const { tick, mayHaveDone, outcome } = line;
     if (mayHaveDone === undefined) {
-      if (outcome === "Succeeded") repairs.delete(tick);
+      if (outcome === "Succeeded" && repairs.has(tick) && !lacksHours(line)) repairs.delete(tick);
     } else if (outcome === "Succeeded" || !repairs.has(mayHaveDone)) {
       // A later run that was stopped must not hide a success.
       repairs.set(mayHaveDone, line);

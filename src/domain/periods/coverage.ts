@@ -38,7 +38,7 @@ export interface Piece extends TimeSpan {
   line?: PastRun | undefined;
   /** An active run or a waiting try has it. */
   isAtWork: boolean;
-  /** It is given up, and a manual run may have done it all the same. */
+  /** A manual run may have done it, also if it is given up. */
   mayBeRepaired?: true;
 }
 
@@ -135,8 +135,8 @@ function ofLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidenc
     .map(({ line }): Evidence => ({
       ...spanOf(line),
       apply(tally) {
+        if (tally.is === "notDone" || tally.is === "givenUp") tally.mayBeRepaired = true;
         if (tally.is === "notDone") tally.is = "inDoubt";
-        if (tally.is === "givenUp") tally.mayBeRepaired = true;
       },
     }));
   return [...results, ...doubts];

@@ -45,7 +45,8 @@ export function withResult(
   const { tick, job, reason, outcome } = line;
   if (reason === Reason.Confirmed) return withConfirmed(before, span);
   if (reason === Reason.GivenUp) return withGivenUp(before, span);
-  const done = hasStarted(line) ? withoutDoubtOf(before, span, isChecked) : before;
+  const endsDoubt = isChecked ? hasStarted(line) : outcome === "Succeeded";
+  const done = endsDoubt ? withoutDoubtOf(before, span, isChecked) : before;
   if (outcome !== "Succeeded")
     return job !== undefined && isDoubtful(line) ? withDoubt(done, { ...span, tick, job }) : done;
   if (stateOfLine(line) === "Confirmed" && doneParts(done, span).length === 0)

@@ -134,7 +134,7 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
 function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
   if (run?.manual === undefined || ledger === undefined) return { isChecked: true };
   const { manual, tick } = run;
-  if (manual.kind === "retry") return { isUnasked: isOfSchedule(manual), isChecked: true };
+  if (manual.kind === "retry") return { isUnasked: isOfSchedule(manual), isChecked: false };
   const {
     onlyOpen = false,
     unfinished = false,

@@ -61,8 +61,10 @@ async function repair(scene: Scene, job: BookedJob, rows: Row[], round: number):
   for (const row of rows) {
     const decision = decisionOn(scene, job, row, round);
     if (decision?.startsWith("retry")) {
-      await type(decision);
+      const command = await type(decision);
       await operator.rest();
+      for (const next of round > 1 && command.code !== 0 ? adviceIn(command) : [])
+        if (next.startsWith("skip ")) await type(next, { advisedBy: command });
       // The retries of two rounds have not helped, as when the job before it lacks that time.
       if (round > 1) await pasteAdvice(scene, `status ${job.name}`, new Set());
     } else if (decision !== undefined) await type(decision);

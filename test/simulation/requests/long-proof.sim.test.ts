@@ -6,6 +6,7 @@ import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
 import { periodsOfSheet, ticksWith } from "../../../src/ui/periods/periods.ts";
 import { sheetNamed } from "../../../src/ui/periods/sheet.ts";
 import { withJobs, type World } from "./world.ts";
+import { blockWith } from "../../../tools/docs/blocks.ts";
 
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 /** The queue holds them, so the replica need not live through each idle hour. */
@@ -48,7 +49,9 @@ it.each([
       expect(w.ledgerText("load").length).toBeLessThan(1.02 * youngBytes);
 
       const check = () =>
-        w.run(`history load --periods --check -o json --from ${span} --to ${span}`);
+        w.run(
+          `history load --periods --check -o json --from ${rfc3339(sheet.from)} --to ${rfc3339(sheet.to)}`,
+        );
       function openInPage() {
         const ledger = ledgerOf(w);
         const records = { object: w.get("load"), ledger, past: runsOfLines(ledger.past?.lines) };
@@ -61,6 +64,14 @@ it.each([
       );
       expect([code, notDone]).toMatchObject([1, [{ scheduled: rfc3339(failed), state: "Failed" }]]);
       expect(openInPage()).toEqual([failed]);
+
+      if (span === "2028") {
+        const line = "history load --periods --from 2028-02 --to 2028-02 --check";
+        const printed = await w.run(line);
+        expect(`$ lockedcron ${line}\n${printed.out}${printed.error}`).toBe(
+          blockWith("docs/periods.md", "$ lockedcron history load"),
+        );
+      }
 
       await w.ask("retry load --all --wait");
       expect([(await check()).code, openInPage()]).toEqual([0, []]);

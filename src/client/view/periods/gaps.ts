@@ -14,6 +14,7 @@ import { scheduleSpecOf, writtenTimes } from "../runs.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { partIn, rowOfSpan, timesWithin } from "./spans.ts";
 import { cursorOfPeriods } from "../../../domain/periods/cursor-record.ts";
+import { newestTime } from "../../../domain/periods/cursor.ts";
 
 /**
  * @param known oldest first
@@ -30,7 +31,7 @@ export function withGaps(
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const first = span.from > -Infinity ? span.from : recordsFrom(records, known[0]?.tick);
   const done = doneOf(periodRecordsOf(records));
-  const { lastTick, lastLaunched = 0 } = ledger;
+  const { lastLaunched = 0 } = ledger;
   const { at, skipped } = cursorOfPeriods(ledger);
   // Each of these was a scheduled time, also if the present schedule lacks it.
   const ends = new Set([lastLaunched, at, skipped, ...known.map(({ previous }) => previous)]);
@@ -38,7 +39,7 @@ export function withGaps(
   const decided = {
     from: -Infinity,
     to: Math.max(
-      lastTick,
+      lastDecided(records),
       lastLaunched,
       pieces.findLast(isClosed)?.to ?? 0,
       ...known
@@ -69,6 +70,16 @@ export function withGaps(
     records,
     schedule,
   );
+}
+
+/** A reference goes on from the moment at which it takes its CronJob over. A holiday before that moment belongs to its next run. */
+function lastDecided({ object, ledger }: Records): number {
+  const { lastTick, anchor } = ledger;
+  const cursor = cursorOfPeriods(ledger);
+  const isKnown = cursor.at !== undefined && cursor.lastTick >= lastTick;
+  if (object.spec.cronJobRef === undefined || !isKnown) return lastTick;
+  // An edit may have dropped the times before it.
+  return Math.max(newestTime(cursor), Math.min(lastTick, anchor));
 }
 
 /** Where a proof without `--from` begins. */

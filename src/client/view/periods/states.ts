@@ -69,7 +69,9 @@ export function withCoverage(
 
 /** A run has done it, or may have. The hours that a partly done time lacks are in doubt only for that time. */
 const hasHadRun = (piece: Piece): boolean =>
-  wasDone(piece) || (piece.line !== undefined && stateOfLine(piece.line) === "InDoubt");
+  wasDone(piece) ||
+  (piece.is === "inDoubt" && piece.mayBeRepaired === true) ||
+  (piece.line !== undefined && stateOfLine(piece.line) === "InDoubt");
 
 /** The next scheduled run gets all that was passed on since the last time that has kept its period. */
 function ofNextRun({ object, ledger, past }: Records): TimeSpan[] {
