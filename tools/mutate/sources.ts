@@ -4,7 +4,7 @@ import path from "node:path";
 import { mutantsOf, type Mutant } from "./mutants.ts";
 
 export const SOURCES = [
-  "src/domain/{decide,after,gates,manual,requests,open-times,periods}/*.ts",
+  "src/domain/{decide,after,gates,manual,requests,open-times,periods,legacy}/*.ts",
   "src/domain/fleet/{decide,decide-news,hand-over}.ts",
   "src/domain/ledger/{ledger,end,rebuild,json,claim,backlog,ahead,period,period-ranges,moved-periods,edit-warning}.ts",
   "src/domain/{status/overdue,job/pending,takeover/follow}.ts",

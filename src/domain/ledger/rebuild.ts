@@ -71,6 +71,7 @@ export function rebuildLedger(remains: Remains): Ledger {
         lastSuccess: parseTime(status?.lastSuccessfulTime) || undefined,
         lastFailure: parseTime(status?.lastFailureTime) || undefined,
         consecutiveFailures: status?.consecutiveFailures,
+        past: remains.mark?.past,
       }),
       decisions: entriesIn(status),
       // Else an old request would end a pause.

@@ -27,7 +27,7 @@ import { asManual, isOpenRequest } from "../requests/request.ts";
 import { fits, integer, number, openObject, text, texts } from "../stored.ts";
 import { listForMark } from "./open-times.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
-import { CURSOR, type PeriodCursor } from "../periods/cursor.ts";
+import { CURSOR, newestTime, type PeriodCursor } from "../periods/cursor.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
 export interface Position {
@@ -178,10 +178,16 @@ export const descendsFrom = ({ owners }: Mark, { owner }: Ledger): boolean =>
 
 /** The latest time in a mark that lies in the future. Obeyed, it would prevent each run until then. A moved time can be decided that early. */
 export function futureIn(
-  { settled, gaps, tried, launched, moved }: Mark,
+  { settled, gaps, tried, launched, cursor, moved }: Mark,
   now: number,
 ): number | undefined {
-  const latest = Math.max(settled, gaps?.until ?? 0, tried, launched);
+  const latest = Math.max(
+    settled,
+    gaps?.until ?? 0,
+    tried,
+    launched,
+    cursor ? newestTime(cursor) : 0,
+  );
   return moved !== true && latest > now + 2 * MAX_CLOCK_SKEW_MS ? latest : undefined;
 }
 

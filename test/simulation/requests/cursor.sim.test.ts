@@ -32,6 +32,14 @@ describe.each(LOSSES)("after %s", (_, lose) => {
       expect(w.periods("load")).toEqual(["12:00 12:01", "12:01 12:03"]);
     }));
 
+  it("the runs that the History lacked are still there", () =>
+    withJobs({ load: DEFAULTS }, async (w) => {
+      await w.until("12:04:05");
+      await lose(w);
+      await w.until("12:05:15");
+      expect(await statesOf(w, "load")).toEqual(Array(5).fill("Done"));
+    }));
+
   it("the first run of an edited schedule begins at a missed time", () =>
     withJobs({ load: { ...DEFAULTS, schedule: "1,2 * * * *" } }, async (w) => {
       w.pods("load", { seconds: 70 });
@@ -43,14 +51,6 @@ describe.each(LOSSES)("after %s", (_, lose) => {
       expect(w.periods("load").at(-1)).toBe("12:02 12:04");
     }));
 });
-
-it("a re-creation while no replica runs keeps the runs that the History lacks", () =>
-  withJobs({ load: DEFAULTS }, async (w) => {
-    await w.until("12:04:05");
-    await w.withoutOperator(() => recreate(w));
-    await w.until("12:05:15");
-    expect(await statesOf(w, "load")).toEqual(Array(5).fill("Done"));
-  }));
 
 it("two kills that each lose a batch of the History lose no run", () =>
   withJobs({ load: DEFAULTS }, async (w) => {
