@@ -100,10 +100,16 @@ export async function showPeriods(
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
   if (!switches.has("check") || (rows.length > 0 && rows.every(isAccountedFor))) return 0;
+  if (rows.some(({ state }) => state === "Unknown"))
+    io.error(
+      "If your data lacks the work of an unknown time, backfill it before you confirm it.\n",
+    );
   const advice = actionsText(object, proofActions(records, rows, io.now()));
   if (advice !== "") io.error(`${advice.trimStart()}\n`);
   return 1;
 }
+
+const isUnproven = ({ state }: PeriodRow): boolean => state === "Unknown" || state === "Repeated";
 
 /** For the open times, and for the oldest row that needs a person's check. */
 function proofActions(records: Records, rows: readonly PeriodRow[], now: number): Action[] {
@@ -125,25 +131,27 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
   if (tick === undefined) return all;
-  const span = spanAction(
-    records,
-    rows.filter((row) => row.tick >= tick),
-  );
-  if (span !== undefined) return [...all, span];
+  // The summary names a double by its hours. Pasted into `confirm`, they would also close the time before it.
+  const first = rows.findIndex((row) => row.tick >= tick && isUnproven(row));
+  const span = first < 0 ? undefined : spanAction(records, rows.slice(first));
+  if (span !== undefined && rows[first]?.tick === tick) return [...all, span];
+  const spans = span === undefined ? [] : [span];
   const giveUp = { purpose: "give it up", verb: "skip", tick };
-  if (manualJob !== undefined) return [...choicesAfterManual(tick, manualJob), giveUp, ...all];
+  if (manualJob !== undefined)
+    return [...choicesAfterManual(tick, manualJob), giveUp, ...all, ...spans];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
     ...(state === "Repeated" ? [] : [giveUp]),
+    ...spans,
   ];
 }
 
 /** For the unknown and repeated rows at the start, unless that is one time. It ends before the next open time, which needs its own check. */
 function spanAction({ object, ledger }: Records, rows: readonly PeriodRow[]): Action | undefined {
-  const end = rows.findIndex(({ state }) => state !== "Unknown" && state !== "Repeated");
+  const end = rows.findIndex((row) => !isUnproven(row));
   const [first, ...others] = end < 0 ? rows : rows.slice(0, end);
   if (first === undefined || currentList(ledger)?.since === undefined) return undefined;
   if (others.length === 0 && !first.span) return undefined;

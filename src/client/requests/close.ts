@@ -1,7 +1,6 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { parseTime } from "../../base/text.ts";
 import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
 import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
@@ -14,9 +13,16 @@ import {
   queuedResolutions,
   type Resolution,
 } from "../../domain/manual/queued-request.ts";
-import { between, countOf, isRepeatable, lastOf, openAt } from "../../domain/open-times/list.ts";
+import {
+  between,
+  countOf,
+  isRepeatable,
+  lastOf,
+  openAt,
+  spanOfRange,
+} from "../../domain/open-times/list.ts";
 import { closableIn, closableUnknown, isUndecided } from "../../domain/open-times/resolve.ts";
-import { spanOf, within, type TimeSpan } from "../../domain/periods/span.ts";
+import { merged, spanOf, within, type TimeSpan } from "../../domain/periods/span.ts";
 import { timesText } from "../../domain/restore/review.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
@@ -37,6 +43,7 @@ import { spansText } from "../view/proof.ts";
 import { knownLedger, lacksQueue } from "../view/requests.ts";
 import { writtenTimes, type Seen } from "../view/runs.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
+import { recordsFrom } from "../view/periods/gaps.ts";
 
 export interface Word extends SpanTexts {
   id: string;
@@ -111,7 +118,7 @@ export function closeRequested(
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
-  const early = line === undefined ? earlyNote(object, tick) : "";
+  const early = line === undefined ? earlyNote(records, tick) : "";
   const period =
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
@@ -177,13 +184,17 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
     jobTime(object, seen.from),
     jobTime(object, seen.to),
   );
+  const periods =
+    ranges.length === 0
+      ? ""
+      : `\nThat is the work from ${spansText(object, merged(ranges.map(spanOfRange)))}.`;
   const doubts = action === "GiveUp" ? ranges.filter((range) => !isRepeatable(range)) : [];
   const doubt =
     doubts.length > 0
       ? `\nA run may have done the work of ${rangesText(object, doubts)}. If so, confirm each with --run.`
       : "";
   return {
-    text: TEXTS[action](times) + doubt + (beside ? `\nAlso ${beside.text}` : "") + rest,
+    text: TEXTS[action](times) + periods + doubt + (beside ? `\nAlso ${beside.text}` : "") + rest,
     closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
     body: resolutionBody(
       records,
@@ -218,7 +229,7 @@ export function spansConfirmed(
   const spans = all.slice(0, MAX_CONFIRMED_SPANS);
   const begin = spans[0]?.from ?? 0;
   const text = [
-    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${earlyNote(object, writtenTimes(object)?.next(begin) ?? begin)}`,
+    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${earlyNote(records, writtenTimes(object)?.next(begin) ?? begin)}`,
     all.length > spans.length &&
       `One request has room for ${spans.length} spans. Confirm again for the other ${all.length - spans.length}.`,
   ];
@@ -232,9 +243,10 @@ export function spansConfirmed(
   };
 }
 
-/** Empty unless the time is older than the job. */
-function earlyNote(object: LockedCronJob, tick: number): string {
-  const created = parseTime(object.metadata.creationTimestamp);
+/** Empty unless the time is older than the job, and than the records of a deleted one with its name. */
+function earlyNote(records: Records, tick: number): string {
+  const { object } = records;
+  const created = recordsFrom(records, undefined);
   return tick < created
     ? `\nCheck the date: ${jobTime(object, tick)} was not open, because the job exists only since ${jobTime(object, created)}.`
     : "";

@@ -51,7 +51,7 @@ export function createUpstreams(
       : MAX_PAST_RUNS;
   const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);
   const known = createResults(parts, pasts);
-  /** What the times of a job, and its place in the graph, follow from. */
+  /** What the jobs further down need of a job: its times, its place in the graph, and its open times. */
   const shapes = new Map<Key, string>();
 
   function living(key: Key): LockedCronJob | undefined {
@@ -68,7 +68,9 @@ export function createUpstreams(
     if (owner === undefined) known.forget(key);
     // At each change, so that no line of its ledger passes unseen.
     const { ledger, schedule } = (owner && known.of(key, owner)) ?? {};
-    const shape = `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined}`;
+    // A job further down advises the repair of the first job that has the time open.
+    const open = JSON.stringify(ledger?.openTimes?.ranges);
+    const shape = `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined} ${open}`;
     wakeAfter(key, shapes.get(key) !== shape);
     shapes.set(key, shape);
   }

@@ -11,7 +11,13 @@ import type { Ledger } from "../ledger/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { hasAllLines, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
-import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../open-times/list.ts";
+import {
+  currentList,
+  isCompleteAt,
+  isRepeatable,
+  spanOfRange,
+  type OpenRange,
+} from "../open-times/list.ts";
 import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
@@ -156,7 +162,9 @@ function addLine(tally: Tally, line: PastRun, hasList: boolean): void {
     if (explains(line, tally.is)) tally.line = line;
     return;
   }
-  if (tally.is === "inDoubt" && !hasStarted(line)) return;
+  // Only a run of the same time answers a doubt. A line of several times does not name each.
+  const isOfOtherTime = tally.line?.count === undefined && tally.line?.tick !== line.tick;
+  if (tally.is === "inDoubt" && (!hasStarted(line) || isOfOtherTime)) return;
   const state = stateOfLine(line);
   // Saturday has failed, and is not listed as open any more. So the record of its repair is lost.
   const mayBeRepaired = hasList && isOpenState(state);
@@ -170,10 +178,10 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const asNotDone = (tally: Tally): void => {
     if (tally.is === "unknown") tally.is = "notDone";
   };
-  // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too.
-  const ranges = (currentList(ledger)?.ranges ?? []).toSorted(
-    (a, b) => Number(isRepeatable(a)) - Number(isRepeatable(b)),
-  );
+  // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too. Those of a lost run stay in doubt.
+  const rankOf = (range: OpenRange): number =>
+    range.state === "MayHaveRun" ? 2 : Number(isRepeatable(range));
+  const ranges = (currentList(ledger)?.ranges ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {

@@ -82,7 +82,27 @@ describe("confirm --from --to", () => {
       await w.ask(`backfill load ${range(6, 6)}`);
       await w.ask("confirm load --from 2027-01 --to 2027-01");
       await w.wait(15);
-      expect((await statesOf(w, "load")).join()).toBe("Done,Done,Done,Confirmed,Done,Repeated");
+      expect((await statesOf(w, "load")).join()).toBe(
+        "Confirmed,Confirmed,Done,Confirmed,Confirmed,Repeated",
+      );
+    }));
+
+  it("is advised for a double behind a time in doubt, and leaves that time open", () =>
+    withLoad(async (w) => {
+      w.pods("load", { fails: true, exitCode: 255 });
+      await w.until("12:01:15");
+      w.pods("load", {});
+      await w.until("12:03:15");
+      await w.ask(`backfill load ${range(2, 3)}`);
+      await w.wait(10);
+      await w.ask(
+        `${/lockedcron (confirm .*--from.*)/.exec((await check(w)).error)![1]} --note dedup`,
+      );
+      expect(JSON.parse((await check(w, "-o json")).out)).toMatchObject([
+        { state: "InDoubt" },
+        { state: "Confirmed", successes: 2, note: "dedup" },
+        { state: "Confirmed", successes: 2, note: "dedup" },
+      ]);
     }));
 
   it("closes an unknown span as the proof advises, and a backfill of its last time gets one period", () =>

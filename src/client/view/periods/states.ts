@@ -1,7 +1,7 @@
 /** The state of a row follows from what has become of its whole period, and not only from its own runs. */
 import { Reason } from "../../../api/reasons.ts";
 import { orNone, present } from "../../../base/present.ts";
-import { hasStarted, passesPeriodOn } from "../../../domain/history/past-run.ts";
+import { hasStarted, passesPeriodOn, type PastRun } from "../../../domain/history/past-run.ts";
 import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
 import { needsEachTime, openAt } from "../../../domain/open-times/list.ts";
@@ -58,6 +58,9 @@ export function withCoverage(
   return rows.map((row) => {
     const parts = within(pieces, spanOf(row));
     const state = stateOf(row, parts);
+    // The time has succeeded twice, and a person has confirmed a span around it. The row shows that word, as after `confirm --run`.
+    const word = state === "Done" ? wordOnSpan(parts) : undefined;
+    if (word !== undefined) return { ...row, state: "Confirmed", line: word };
     const isPartlyDone = state === "InDoubt" && parts.some(wasDone);
     const missing = isPartlyDone
       ? merged(parts.filter((piece) => !wasDone(piece) && !isClosed(piece)))
@@ -66,6 +69,9 @@ export function withCoverage(
     return { ...row, state, ...present({ missing: orNone(missing), repeated: orNone(repeated) }) };
   });
 }
+
+const wordOnSpan = (parts: readonly Piece[]): PastRun | undefined =>
+  parts.find(({ is, line }) => is === "confirmed" && line?.spanFrom !== undefined)?.line;
 
 /** A run has done it, or may have. The hours that a partly done time lacks are in doubt only for that time. */
 const hasHadRun = (piece: Piece): boolean =>
