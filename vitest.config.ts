@@ -63,6 +63,8 @@ export default defineConfig({
           env: { ...PATIENT.env, [SIMULATED_VARIABLE]: "1", KUBECONFIG: "/nonexistent" },
           setupFiles: ["test/simulation/vitest-setup.ts", ...LOGS],
           include: ["test/**/*.sim.test.ts", "test/commands/*.test.ts"],
+          // A long file of test/commands is left out only on the real API server.
+          exclude: LEFT_OUT.filter((file) => file.endsWith(".sim.test.ts")),
           ...NATIVE,
           isolate: false,
           execArgv: ["--max-semi-space-size=64"],

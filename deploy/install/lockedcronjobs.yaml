@@ -3096,6 +3096,13 @@ spec:
              first: {description: The first scheduled time., type: string, format: date-time}
              last: {description: The last one., type: string, format: date-time}
              count: {description: How many times., type: integer, format: int64, minimum: 0}
+           repeated:
+            description: The oldest span that was done twice although nobody had asked for that, until it is confirmed.
+            type: object
+            required: [from, to]
+            properties:
+             from: {description: Where it begins., type: string, format: date-time}
+             to: {description: Where it ends., type: string, format: date-time}
          skips:
           description: The coming times that lockedcron skip leaves out.
           type: array

@@ -22,6 +22,7 @@ import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
 import { startLogKeeper, type LogKeeperOptions } from "./logs.ts";
 import { startHistorySweep, type SweepOptions } from "./sweep.ts";
+import type { Ledger } from "../../domain/ledger/ledger.ts";
 
 type HistoryOptions = LogKeeperOptions &
   SweepOptions &
@@ -50,6 +51,10 @@ function keptOf({ lines, source }: Batch, ledger: PastOf | undefined): readonly 
   if (!source || !ledger || !hasLostPast(ledger, source.ledger)) return lines;
   return lines.slice(0, Math.max(0, lines.indexOf(ledger.past?.lines[0] ?? "")));
 }
+
+/** The last entry is older than this process. Of fewer lines, each is in the next batch anyway. */
+const mayHaveLostBatch = ({ past, decisions }: Ledger, startedAt: number): boolean =>
+  (past?.count ?? 0) > BATCH && (decisions.at(-1)?.at ?? 0) < startedAt;
 
 export function createHistoryBook(
   o: HistoryOptions,
@@ -103,11 +108,8 @@ export function createHistoryBook(
 
   return {
     add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
-    addAfterRestart(key, { decisions }, ledger) {
-      // Fewer lines are all in the next batch.
-      const mayLoseLines = (ledger.past?.count ?? 0) > BATCH;
-      if (mayLoseLines && (decisions.at(-1)?.at ?? 0) < startedAt)
-        add(key, batchOf(ledger, []), DELAY_MS);
+    addAfterRestart(key, before, ledger) {
+      if (mayHaveLostBatch(before, startedAt)) add(key, batchOf(ledger, []), DELAY_MS);
     },
     addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.

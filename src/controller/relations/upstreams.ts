@@ -51,7 +51,6 @@ export function createUpstreams(
       : MAX_PAST_RUNS;
   const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);
   const known = createResults(parts, pasts);
-  /** What the jobs further down need of a job: its times, its place in the graph, and its open times. */
   const shapes = new Map<Key, string>();
 
   function living(key: Key): LockedCronJob | undefined {
@@ -67,10 +66,7 @@ export function createUpstreams(
     const owner = living(key);
     if (owner === undefined) known.forget(key);
     // At each change, so that no line of its ledger passes unseen.
-    const { ledger, schedule } = (owner && known.of(key, owner)) ?? {};
-    // A job further down advises the repair of the first job that has the time open.
-    const open = JSON.stringify(ledger?.openTimes?.ranges);
-    const shape = `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined} ${open}`;
+    const shape = shapeOf(owner, owner && known.of(key, owner));
     wakeAfter(key, shapes.get(key) !== shape);
     shapes.set(key, shape);
   }
@@ -120,6 +116,13 @@ export function createUpstreams(
     close: pasts.close,
   };
 }
+
+/** What the jobs further down need of a job: its times, its place in the graph, and the open times whose repair they advise. */
+const shapeOf = (
+  owner: LockedCronJob | undefined,
+  { ledger, schedule }: Partial<Results> = {},
+): string =>
+  `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined} ${JSON.stringify(ledger?.openTimes?.ranges)}`;
 
 /** These read the History of a job from the API server. */
 function createReaders(

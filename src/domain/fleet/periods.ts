@@ -8,7 +8,7 @@ import { orNone, present } from "../../base/present.ts";
 import { activeRuns, type Ledger } from "../ledger/ledger.ts";
 import { SHARED_SPANS } from "../open-times/json.ts";
 import { withList } from "../open-times/list.ts";
-import { CURSOR, laterCursor, type PeriodCursor } from "../periods/cursor.ts";
+import { laterCursor, type PeriodCursor } from "../periods/cursor.ts";
 import {
   hasUnnotedChange,
   lacksSpans,
@@ -22,6 +22,7 @@ import { spanOf } from "../periods/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { fits, openObject } from "../stored.ts";
 import { nameOf, type Cluster, type FleetState, type Part } from "./state.ts";
+import { CURSOR } from "../periods/json.ts";
 
 interface SharedPeriods {
   cursor?: PeriodCursor;

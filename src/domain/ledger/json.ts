@@ -6,7 +6,7 @@ import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { OPEN_TIMES, REQUESTED } from "../open-times/json.ts";
 import { MAX_LISTED_TIMES } from "../open-times/list.ts";
-import { CURSOR } from "../periods/cursor.ts";
+import { CURSOR } from "../periods/json.ts";
 import type { Downstream, RunRequest } from "../requests/request.ts";
 import type { ExternalJob } from "./external-jobs.ts";
 import type { Turn } from "./turn.ts";
@@ -35,7 +35,7 @@ import {
 } from "./ledger.ts";
 import type { LockTerms, Waiting } from "./lock-terms.ts";
 import type { Semaphore } from "./slots.ts";
-import { OLD_LEDGER_FIELDS } from "../legacy/fields.ts";
+import { OLD_LEDGER_FIELDS } from "../legacy/json.ts";
 
 export type ParsedLedger =
   | { ok: true; ledger: Ledger }

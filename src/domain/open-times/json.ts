@@ -16,7 +16,7 @@ import type {
 import type { TimeSpan } from "../periods/span.ts";
 import { anyName, flag, instant, integer, number, openObject, text, texts } from "../stored.ts";
 import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./list.ts";
-import { OLD_LIST_FIELDS } from "../legacy/fields.ts";
+import { OLD_LIST_FIELDS } from "../legacy/json.ts";
 
 export const REQUESTED = openObject<Requested>()({
   unverifiedUser: v.optional(text),

@@ -1,8 +1,6 @@
 /** Where the next period of a job begins, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#periods). Pure. */
-import * as v from "valibot";
 import { orNone, present } from "../../base/present.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { number, openObject } from "../stored.ts";
 
 export interface PeriodCursor {
   /** The end of the newest period that has started or was missed, ms. Absent before the first one. */
@@ -14,15 +12,6 @@ export interface PeriodCursor {
   /** The newest decided time that the cursor knows of. If the ledger has a later one, that was decided elsewhere, or its record is lost. */
   lastTick: number;
 }
-
-export const CURSOR = openObject<PeriodCursor>()({
-  at: v.optional(number),
-  skipped: v.optional(number),
-  waiting: v.optional(
-    v.array(openObject<RunPeriod>()({ tick: number, previous: v.optional(number) })),
-  ),
-  lastTick: number,
-});
 
 export const movedTo = (cursor: PeriodCursor, at = 0): PeriodCursor =>
   at > (cursor.at ?? 0) ? { ...cursor, at } : cursor;

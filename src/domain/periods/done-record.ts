@@ -77,7 +77,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
 function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created: number): number {
   const { since = Infinity } = ledger.openTimes ?? {};
   if ((ledger.past?.count ?? 0) > past.length || ledger.turn !== undefined) return Infinity;
-  return (schedule?.next(created) ?? 0) > since ? created : since;
+  return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;
 }
 
 const counted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>

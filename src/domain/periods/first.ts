@@ -1,10 +1,11 @@
 /** Where the first of several times begins that get no Job. They share a line, and after an edit no schedule tells. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { addPast, newIn, runsOfLines } from "../history/past-run.ts";
+import { addPast, endsPeriod, newIn, runsOfLines } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
+import { isOfScheduledTime } from "./cursor-lines.ts";
 
 /** The first period that is this job's to do, until it has decided a time. */
 export function firstOwnPeriod(
@@ -20,10 +21,12 @@ export function firstOwnPeriod(
 
 /** The `lastTick` of a new reference is the last time of its CronJob, or the creation of that. */
 function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): boolean {
-  const { lastTick, lastLaunched, missed, runs } = ledger;
+  const { lastTick, lastLaunched, past, runs } = ledger;
   if (lastTick === 0 || owner?.spec.cronJobRef === undefined) return lastTick === 0;
   return (
-    lastLaunched === undefined && missed === 0 && runs.every(({ manual }) => manual !== undefined)
+    lastLaunched === undefined &&
+    runs.every(({ manual }) => manual !== undefined) &&
+    !runsOfLines(past?.lines).some((line) => isOfScheduledTime(line) && endsPeriod(line))
   );
 }
 

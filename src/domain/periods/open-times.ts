@@ -85,7 +85,8 @@ export function withoutCovered<T extends SharedTimes>(
   const gaps = piecesOf(earlier, ranges).filter((piece) => !isClosed(piece));
   const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
   const done = piecesOf(lines, ranges).filter(isClosed);
-  return coveredIn([...lacking, ...coveredIn(ranges, [span])], done).reduce(
+  const confirmed = done.filter(({ is }) => is === "confirmed");
+  return coveredIn([...lacking, ...coveredIn(ranges, [span, ...confirmed])], done).reduce(
     (next, range) => closed(next, range.first, lastOf(range)),
     list,
   );

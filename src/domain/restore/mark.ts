@@ -27,7 +27,8 @@ import { asManual, isOpenRequest } from "../requests/request.ts";
 import { fits, integer, number, openObject, text, texts } from "../stored.ts";
 import { listForMark } from "./open-times.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
-import { CURSOR, newestTime, type PeriodCursor } from "../periods/cursor.ts";
+import { newestTime, type PeriodCursor } from "../periods/cursor.ts";
+import { CURSOR } from "../periods/json.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
 export interface Position {
