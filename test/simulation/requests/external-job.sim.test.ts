@@ -136,7 +136,7 @@ describe("a Job from the CronJob", () => {
       create(w, "b");
       await w.wait();
       const lines = JSON.parse(w.ledgerText("bill")).past.lines;
-      expect(runsOfLines(lines).map(({ job }) => job)).toEqual(["b"]);
+      expect(runsOfLines(lines).map(({ job }) => job)).toEqual(["bill-29998801", "a", "b"]);
     }));
 
   it("keeps its result if it is deleted as it ends", () =>
