@@ -130,9 +130,11 @@ export async function carryOut(
       // In the foreground, a Job stays in status.active until its pods are gone.
       for (const job of step.jobs) await parts.jobs.delete(job, "Foreground");
       break;
-    case "release":
-      await patchStatus(client, cronJob, { lastScheduleTime: step.until }, endedHold(step.by));
+    case "release": {
+      const ended = endedHold(step.by, step.isLeftByDeleted ? step.until : 0);
+      await patchStatus(client, cronJob, { lastScheduleTime: step.until }, ended);
       break;
+    }
     case "drop":
       await undefinedIfGone(
         client.delete(resources.takeovers, place, { preconditions: { uid, resourceVersion } }),

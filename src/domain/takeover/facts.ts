@@ -41,8 +41,8 @@ export type TakeoverStep =
   | { do: "adopt"; by: string; owner: LockedCronJob; job: JobView }
   /** Deletes the Jobs of a deleted reference. The garbage collector does not, because the CronJob owns them. */
   | { do: "collect"; by: string; jobs: JobView[] }
-  /** Ends the hold. The CronJob controller continues after `until`, ms. */
-  | { do: "release"; by: string; until: number }
+  /** Ends the hold. The CronJob controller continues after `until`, ms. With `isLeftByDeleted`, it has started nothing since the hold. */
+  | { do: "release"; by: string; until: number; isLeftByDeleted?: true }
   /** Deletes the Takeover. */
   | { do: "drop"; by: string }
   /** Removes the ended hold. This write wakes a controller that backs off after refusals. */

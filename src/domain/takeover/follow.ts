@@ -6,6 +6,7 @@ import { Reason } from "../../api/reasons.ts";
 import { notHeldText, whyPassed } from "./gates.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
+import { continuesPredecessor, hasInheritedHold, startedByController } from "./guard.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
@@ -32,9 +33,11 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
   if (hold === undefined) return isEdited ? notHeld(name) : undefined;
   // In a fleet, the times before are those of other clusters.
   const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
-  const last = Math.max(hold.after, lastStarted);
+  const last = startedByController(owner, ledger);
   const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
-  if (tick <= ledger.lastTick) return decideRecord(known);
+  // A ledger that was made from a checkpoint may have its position only in the anchor, which `skipTo` would move back.
+  const followed = hasInheritedHold(owner, ledger) ? ticksFrom(ledger) : ledger.lastTick;
+  if (tick <= followed) return decideRecord(known);
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
   if (!isOurTurn(input, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);
@@ -43,6 +46,8 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
     : schedule.lastFire(from, Math.min(tick, Math.max(created, hold.lapsed)));
   const next = isEdited ? undefined : nextOfController(known, from, tick);
   const missed = lost ?? (next?.isSure === true ? schedule.lastFire(from, next.tick - 1) : null);
+  const unknown = missed === null && last > lastStarted ? heldOrStarted(known, last) : undefined;
+  if (unknown !== undefined) return unknown;
   if (missed === null) {
     return { do: "follow", tick: next?.tick ?? tick, reason: Reason.CronJobHeld, message };
   }
@@ -58,6 +63,24 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
     reason,
     message: `${text} missed: CronJob ${name} ${why}`,
   };
+}
+
+/**
+ * A reference is created again, and each replica has restarted since the deletion. Nothing tells whether the old hold has written
+ * `last` into the CronJob, or a run whose Job is gone.
+ */
+function heldOrStarted(
+  { owner, ledger, schedule }: PolicyInput,
+  last: number,
+): Decision | undefined {
+  const isFromBefore = last <= parseTime(owner.metadata.creationTimestamp);
+  if (!isFromBefore || !continuesPredecessor(owner, ledger)) return undefined;
+  const { from, schedule: open } = backlogOf(ledger, schedule);
+  const tick = open.lastFire(from, last);
+  if (tick === null) return undefined;
+  const { count, text } = missedRuns(open, from, tick);
+  const message = `${text} held back: the LockedCronJob was created again, and no record shows whether its CronJob ran meanwhile`;
+  return { do: "miss", tick, count, reason: Reason.MayHaveRun, message };
 }
 
 /**

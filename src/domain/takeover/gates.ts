@@ -10,9 +10,12 @@ export const whyPassed = ({ spec }: GateInput["owner"]): Reason =>
   catchUpOf(spec) === "All" ? Reason.CronJobNotHeld : Reason.Superseded;
 
 /** A time that the controller has started gets no Job. */
-export function startedByCronJob({ source, claim }: Candidate, { owner }: GateInput): Answer {
+export function startedByCronJob(
+  { source, claim }: Candidate,
+  { owner, ledger }: GateInput,
+): Answer {
   if (source !== "Schedule" || claim === undefined) return OPEN;
-  const started = startedByController(owner);
+  const started = startedByController(owner, ledger);
   if (claim.tick > started) return OPEN;
   const { name = "", jobs = [] } = referenceOf(owner) ?? {};
   const isSame = claim.tick === started || jobs.some(({ tick }) => tick === claim.tick);

@@ -1,5 +1,6 @@
 /** When the operator may create a scheduled Job of a reference, because the CronJob controller cannot. Pure. */
-import { expiryOf, holdIn, holdOf, LEAD_MS, nextStartOf, SETTLE_MS } from "./hold.ts";
+import type { Ledger } from "../ledger/ledger.ts";
+import { expiryOf, holdIn, holdOf, isInherited, LEAD_MS, nextStartOf, SETTLE_MS } from "./hold.ts";
 import { referenceOf, type Resolved } from "./reference.ts";
 import { namesCollide } from "./rules.ts";
 
@@ -44,8 +45,23 @@ export function createBeforeOf(owner: Resolved, now: number): number | undefined
   return Math.min(guardedUntil(owner, now) + POST_MS, now + LEAD_MS);
 }
 
-/** The newest time that the controller is known to have started, ms. */
-export function startedByController(owner: Resolved | undefined): number {
+/** The newest time that the controller may have started, ms. */
+export function startedByController(owner: Resolved, ledger: Ledger): number {
   const { cronJob, lastStarted = 0 } = referenceOf(owner) ?? {};
-  return Math.max(lastStarted, (owner && cronJob && holdOf(owner, cronJob))?.after ?? 0);
+  if (cronJob === undefined || hasInheritedHold(owner, ledger)) return lastStarted;
+  return Math.max(lastStarted, holdOf(owner, cronJob)?.after ?? 0);
 }
+
+/**
+ * Monday to Friday wait in a suspended reference, whose hold has written Friday into the CronJob. A deploy creates the reference
+ * again, and its ledger goes on. So those days are still its own to start.
+ */
+export function hasInheritedHold(owner: Resolved, ledger: Ledger): boolean {
+  const { cronJob } = referenceOf(owner) ?? {};
+  const hold = cronJob && holdOf(owner, cronJob);
+  return hold !== undefined && isInherited(hold) && continuesPredecessor(owner, ledger);
+}
+
+/** The ledger knows which times a deleted LockedCronJob of the same name has started. In a fleet, only the register does. */
+export const continuesPredecessor = ({ spec }: Resolved, ledger: Ledger): boolean =>
+  spec.fleet === undefined && ledger.formerOwners !== undefined;

@@ -26,7 +26,7 @@ export interface Hold {
   until: number;
   /** The times up to this one were not the holder's. */
   after: number;
-  /** The `until` before the controller started a time. What still waited then does not start any more. */
+  /** The `until` before the controller started a time. What still waited then does not start any more. See also `isInherited`. */
   lapsed: number;
   /** The write came late. No run starts before this time, so that a Job of the CronJob controller is seen first. */
   settled: number;
@@ -87,6 +87,9 @@ export function holdOf(owner: LockedCronJob, cronJob: CronJob): Hold | undefined
   const hold = holdIn(cronJob);
   return hold?.uid === owner.metadata.uid && hold.until === lastTimeOf(cronJob) ? hold : undefined;
 }
+
+/** A deleted LockedCronJob of the same name has held the times up to `after`, and the controller has started none since. */
+export const isInherited = ({ after, lapsed }: Hold): boolean => after > 0 && after === lapsed;
 
 /** The last time that the CronJob has run itself. Its lastScheduleTime may be a later one that this holder has written. */
 export function ranUntil({ metadata }: LockedCronJob, cronJob: HeldCronJob): number {
@@ -156,8 +159,11 @@ export function nextHold(
   if (isCurrent && (byPolicy || expiry > now + LEAD_MS)) return undefined;
   const { name: by, uid } = owner.metadata;
   const last = lastTimeOf(cronJob);
-  const old = [cronJob.lostHold, holdIn(cronJob)].find((hold) => hold?.uid === uid);
-  const foreign = old?.until === last ? 0 : Math.min(last, now + LEAD_MS);
+  const known = [cronJob.lostHold, holdIn(cronJob)];
+  const old =
+    known.find((hold) => hold?.uid === uid) ??
+    known.find((hold) => hold?.uid === "" && hold.by === by && hold.until === last);
+  const foreign = old?.uid === uid && old.until === last ? 0 : Math.min(last, now + LEAD_MS);
   // If only the annotation was lost, the policy has refused the controller all the time.
   const wasGuarded = byPolicy && old?.byPolicy === true && old.until === last;
   const settled = expiry <= now + SETTLE_MS && !wasGuarded ? now + SETTLE_MS : 0;

@@ -19,11 +19,14 @@ import { isListed, statusNews } from "./true-status.ts";
 const NOT_BEGUN_MS = 2_000;
 const IDLE: TakeoverStep = { do: "nothing", at: Infinity };
 
-/** What stays of a hold until the Takeover is gone. It names no uid. */
-export const endedHold = (by: string): Hold => ({
+/**
+ * What stays of a hold until the Takeover is gone. It names no uid.
+ * @param until the lastScheduleTime that a deleted holder leaves behind, for a successor of the same name
+ */
+export const endedHold = (by: string, until = 0): Hold => ({
   by,
   uid: "",
-  until: 0,
+  until,
   after: 0,
   lapsed: 0,
   settled: 0,
@@ -72,8 +75,9 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob, hold: Hold): TakeoverStep
       return f.now < at ? { do: "nothing", at } : { do: "collect", by, jobs };
     }
     // An old copy of a living LockedCronJob may still start the time that it holds.
-    const isOpen = isIntact && !f.lives(by, uid) && last > f.now + NOT_BEGUN_MS;
-    return { do: "release", by, until: isOpen ? openAfter(cronJob, f.now, last) : last };
+    if (!isIntact || f.lives(by, uid)) return { do: "release", by, until: last };
+    const until = last > f.now + NOT_BEGUN_MS ? openAfter(cronJob, f.now, last) : last;
+    return { do: "release", by, until, isLeftByDeleted: true };
   }
   const ledger = refers(f, owner) ? atRest(f, owner) : f.ledgerOf(owner);
   if (ledger === undefined || (keeps(f, owner) && needsHold(f, owner))) return undefined;
