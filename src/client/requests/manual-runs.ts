@@ -18,6 +18,7 @@ import {
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeLimit, isUnlimited, type Ledger } from "../../domain/ledger/ledger.ts";
+import { runsAtWork, tryOf } from "../../domain/ledger/retries.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualJobAt, manualWorkText } from "../view/actions.ts";
 import { openText, openTimesCommand } from "../view/open-times.ts";
@@ -113,10 +114,25 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow, ledger?: 
       ({ tick }) =>
         `An automatic try of ${shownJobTime(object, tick)} waits, and starts even if this run succeeds.`,
     ),
+    ...jobsWithTriesLeft(object, ledger).map(
+      (job) => `If Job ${job} fails, an automatic try may start even if this run succeeds.`,
+    ),
     ...(doubt === undefined ? [] : [`${doubt} This run may do it again.`]),
     ...(count > 0 ? [repair] : []),
     ...inFleet(object, wanted),
   ];
+}
+
+/**
+ * A person sees a pod fail, and starts the program by hand before a replica has recorded that. So no try waits yet. With Allow, runs
+ * are meant to overlap, and there may be many.
+ */
+function jobsWithTriesLeft(object: LockedCronJob, ledger: Ledger | undefined): string[] {
+  if (ledger === undefined || isUnlimited(object.spec)) return [];
+  const { limit = 0 } = object.spec.retry ?? {};
+  return runsAtWork(ledger)
+    .filter(({ mayRetry, manual, stop }) => mayRetry && !stop && tryOf(manual) <= limit)
+    .map(({ jobName }) => jobName);
 }
 
 /** What to type instead. The page shows only the warnings. */
@@ -130,6 +146,10 @@ function otherCommands(
     other !== undefined && askThere(other),
     ...waitingTries({ object, ledger }).map(
       ({ job }) => `To cancel that try: ${commandFor(object.metadata, "stop", "--run", job)}`,
+    ),
+    ...jobsWithTriesLeft(object, ledger).map(
+      (job) =>
+        `To end that Job without a try: ${commandFor(object.metadata, "stop", "--run", job)}`,
     ),
     isDrained(object) &&
       `Or ask another cluster with the same id, so that it runs once: --id ${shellWord(id)}`,

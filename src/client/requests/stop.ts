@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
+import { isOfTrigger, jobBeforeTry, requestOf, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/manual/queued-request.ts";
 import { coverage } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
@@ -70,13 +70,18 @@ export function stopRequested(
   wanted: Stop,
   now: number,
 ): Stopped {
-  const before = jobsToStop(seen.object);
+  const before = jobsToStop(seen.object).map((job) => currentJobOf(seen, job));
   // A trigger that waits is stopped only by its name.
   const queued = waitingTriggers(seen)
     .map(({ id }) => ({ job: triggeredJob(seen.object.metadata.name, id) }))
     .filter(({ job }) => job === wanted.run || before.includes(job));
   const open: OpenRun[] = [...openRuns(seen), ...waitingTries(seen), ...queued];
-  const run = wanted.run && runNamed(seen, wanted.run, now, () => open, "active run");
+  const run =
+    wanted.run &&
+    currentJobOf(
+      seen,
+      runNamed(seen, wanted.run, now, () => open, "active run"),
+    );
   const chosen = choose(seen.object, open, { ...wanted, run });
   const jobs = chosen.map(({ job }) => job);
   const added = chosen.map(stopNameOf).filter((name) => !before.includes(name));
@@ -117,6 +122,12 @@ export function stopRequested(
     isExact: true,
   } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
+}
+
+/** A Job that has failed since the person has read its name stands for the try that waits. */
+function currentJobOf({ object: { metadata }, ledger }: Seen, job: string): string {
+  const retry = ledger?.retries?.find((one) => jobBeforeTry(metadata.name, one) === job);
+  return retry === undefined ? job : manualJobName(metadata.name, requestOf(retry), retry.tick);
 }
 
 /** So many of the longest names fit into one request. */

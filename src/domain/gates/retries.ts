@@ -9,6 +9,7 @@ import {
   isOfSchedule,
   isOfTrigger,
   isSameWork,
+  jobBeforeTry,
   MAX_RETRIES,
   nextTry,
   tryOf,
@@ -86,9 +87,12 @@ function isOvertaken({ owner, ledger }: Facts, retry: Retry): boolean {
 export function retryWanted({ retry, request, tick }: Candidate, input: GateInput): Answer {
   if (retry === undefined || request === undefined) return OPEN;
   const { owner } = input;
-  const job = manualJobName(owner.metadata.name, request, tick);
-  if (jobsToStop(owner).includes(job)) {
-    return { is: "skip", reason: Reason.StopRequested, message: `a person stopped Job ${job}` };
+  const { name } = owner.metadata;
+  // A person stops a Job in the second in which it fails, or while no replica has recorded that. The stop is meant for the whole run.
+  const jobs = [manualJobName(name, request, tick), jobBeforeTry(name, retry)];
+  const stopped = jobs.find((job) => jobsToStop(owner).includes(job));
+  if (stopped !== undefined) {
+    return { is: "skip", reason: Reason.StopRequested, message: `a person stopped Job ${stopped}` };
   }
   if (isOvertaken(input, retry)) {
     const message =

@@ -28,6 +28,13 @@ export const jobOfTry = (name: string, first: string, number: number, tick: numb
 export const tryOf = (request: Manual | undefined): number =>
   request?.kind === "retry" ? Number(request.id.slice(request.id.lastIndexOf("-") + 1)) : 1;
 
+/** The Job after whose failure this try follows. */
+export function jobBeforeTry(name: string, retry: Pick<Retry, "id" | "tick">): string {
+  const first = `${name}-${retry.id.slice(0, retry.id.lastIndexOf("-"))}`;
+  const number = tryOf(requestOf(retry)) - 1;
+  return number === 1 ? first : jobOfTry(name, first, number, retry.tick);
+}
+
 /** The first try was a run of the schedule, whose Job has digits there. */
 export const isOfSchedule = ({ id }: Pick<Retry, "id">): boolean => /^\d/.test(id);
 

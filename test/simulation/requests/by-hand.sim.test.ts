@@ -267,6 +267,28 @@ it("trigger says that a try waits, and how to stop that", () =>
     expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
   }));
 
+it.each(["before", "after"])(
+  "trigger names a failure that no replica has recorded, and a stop %s its record cancels the try",
+  (order) =>
+    withFailure(
+      { retry: { limit: 1, delaySeconds: 120 } },
+      async (w) => {
+        let stop = "";
+        await w.withoutOperator(async () => {
+          await w.until("12:02:00");
+          stop = /lockedcron (stop .*)/.exec(await w.ask("trigger bill"))![1]!;
+          if (order === "before") await w.ask(stop);
+        });
+        await w.wait();
+        if (order === "after") await w.ask(stop);
+        await w.until("12:05:30");
+        expect(runsOfNight(w)).toBe(1);
+        expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+      },
+      40,
+    ),
+);
+
 it("retry says that the try of a trigger waits, and how to stop that", () =>
   withFailure({}, async (w) => {
     w.edit("bill", { retry: { limit: 1, delaySeconds: 120 } });
