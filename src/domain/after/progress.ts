@@ -15,8 +15,8 @@ import {
   openAt,
   overlapping,
 } from "../open-times/list.ts";
-import { isLeftOut, isOpenState } from "../open-times/outcome.ts";
-import { coverage, isClosed } from "../periods/coverage.ts";
+import { isLeftOut, isOpenState, stateOfLine } from "../open-times/outcome.ts";
+import { isClosed, mayBeDone } from "../periods/coverage.ts";
 import { spanOf, within } from "../periods/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -24,7 +24,7 @@ import { MAX_PERIOD_TIMES } from "./needs.ts";
 import { counts, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
 import { isLostInRestore } from "../restore/review.ts";
-import { periodAt } from "../ledger/period-ranges.ts";
+import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -176,29 +176,46 @@ export function resultAt(
 /**
  * Saturday is open with two days, and after an edit `backfill --downstream` does only the second. The time stays open, but a follower
  * with the same times has been asked for just that day.
+ * @returns the line of that backfill
  */
 function repeatedPart(
-  { outcomes, hasSameTimes }: Upstream,
+  upstream: Upstream,
   time: number,
   reruns: readonly Rerun[],
 ): PastRun | undefined {
-  const line = hasSameTimes ? outcomes.get(time)?.partlyDoneBy : undefined;
-  const isAskedFor = ({ periods = [], token }: Rerun): boolean =>
-    (line?.token ?? 0) > token && periodAt(periods, time)?.previous === (line?.previous ?? NaN);
-  return reruns.length > 0 && reruns.every(isAskedFor) ? line : undefined;
+  if (!upstream.hasSameTimes || upstream.outcomes.get(time)?.state !== "InDoubt") return undefined;
+  const lines = reruns.flatMap(({ periods = [], token }) => {
+    const asked = periodAt(periods, time);
+    const pieces = asked ? upstream.coverageOf(asked) : [undefined];
+    return pieces.map((piece) => ((piece?.line?.token ?? 0) > token ? piece?.line : undefined));
+  });
+  const isDone = (line?: PastRun): boolean => line?.tick === time && stateOfLine(line) === "Done";
+  return lines.every(isDone) ? lines[0] : undefined;
 }
 
-/** By the done spans, for a time whose line is lost or in another cluster. */
-function isClosedAt({ owner, ledger, times, hasSameTimes }: Upstream, time: number): boolean {
-  const { done, ranges } = ledger?.openTimes ?? {};
-  if (done === undefined) return false;
-  // After an edit, a backfill may have a time whose period begins before the first run of this job.
-  const span = spanOf({ tick: time, previous: times.previous(time) ?? undefined });
-  if (overlapping(ranges, span).length > 0) return false;
+/** After an edit, a backfill may have a time whose period begins before the first run of this job. */
+const periodOf = ({ times }: Upstream, tick: number): RunPeriod => ({
+  tick,
+  previous: times.previous(tick) ?? undefined,
+});
+
+/** For a time without a result of its own: its line is lost or in another cluster, or runs of an older schedule have done its hours. */
+function isClosedAt(upstream: Upstream, time: number): boolean {
+  const period = periodOf(upstream, time);
+  if (overlapping(upstream.ledger?.openTimes?.ranges, spanOf(period)).length > 0) return false;
   // A job with the same times must not start for one that was given up.
-  return coverage({ owner, done, past: [] }, span).every(
-    (piece) => isClosed(piece) && !(hasSameTimes && piece.is === "givenUp"),
-  );
+  return upstream
+    .coverageOf(period)
+    .every((piece) => isClosed(piece) && !(upstream.hasSameTimes && piece.is === "givenUp"));
+}
+
+/** A backfill of this time, which has no Job of its own, would repeat hours that other times have done. */
+export const isPartlyDone = (upstream: Upstream, time: number): boolean =>
+  hasNoJob(upstream, time) && upstream.coverageOf(periodOf(upstream, time)).some(mayBeDone);
+
+function hasNoJob({ lines }: Upstream, time: number): boolean {
+  const line = lines.get(time);
+  return line === undefined || !hasStarted(line);
 }
 
 /** The time is older than the history and the done spans, and the list of open times shows that it needs no repair. */
@@ -274,10 +291,8 @@ export function resultOfAll(
       .map(([from, to]) => ({ first: rfc3339(from), last: rfc3339(to) })),
   };
   if (lost.length === 0) return { ...first, text, lacking: facts };
-  const needsBackfill = (one: Progress): boolean => {
-    const line = upstream.lines.get(one.time);
-    return isLost(one) && (line === undefined || !hasStarted(line));
-  };
+  const needsBackfill = (one: Progress): boolean =>
+    isLost(one) && hasNoJob(upstream, one.time) && !isPartlyDone(upstream, one.time);
   const [, through] = (needsBackfill(first) && rangesOf(results, needsBackfill)[0]) || [];
   const endedAt = Math.max(...lost.map((one) => one.endedAt));
   const doubt = lost.some(({ time }) => mayHaveRun(upstream, time))

@@ -18,6 +18,9 @@ import {
 } from "../schedule/index.ts";
 import { isScheduled } from "../ledger/period.ts";
 import { previousTime } from "../periods/period.ts";
+import type { Piece } from "../periods/coverage.ts";
+import { piecesByPeriod } from "../periods/repeats.ts";
+import type { RunPeriod } from "../ledger/period-ranges.ts";
 import { timesFrom } from "./graph.ts";
 
 export interface Results {
@@ -37,6 +40,8 @@ export interface Results {
   times: Schedule;
   /** The schedule of a job that has its times from this one. It lacks those that only a request has had. */
   inherited: Schedule;
+  /** What has become of the period of one of its times, also by the runs of other times. */
+  coverageOf(period: RunPeriod): Piece[];
 }
 
 /** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
@@ -98,7 +103,12 @@ export function resultsOf(
       schedule === undefined && { isIncomplete: true }),
   };
   const results = { owner, ledger, schedule, lines, scheduled, outcomes, known: listed, times };
-  return { ...results, inherited: inheritedOf(results, until) };
+  let piecesOf: Results["coverageOf"] | undefined;
+  return {
+    ...results,
+    inherited: inheritedOf(results, until),
+    coverageOf: (period) => (piecesOf ??= piecesByPeriod(records))(period),
+  };
 }
 
 /** The times of the schedule itself that may have no line yet. */
@@ -113,7 +123,7 @@ function lastValidSchedule(ledger: Ledger): Schedule {
 }
 
 /** After an edit, or with `@every`, a backfill has times between those that the job has had. No later job may start them by itself. */
-function inheritedOf(job: Omit<Results, "inherited">, until: number): Schedule {
+function inheritedOf(job: Omit<Results, "inherited" | "coverageOf">, until: number): Schedule {
   const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
   if (ledger === undefined || isManual(owner.spec)) return times;
   const open = carriedOrClaimed(ledger);

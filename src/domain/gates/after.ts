@@ -16,7 +16,7 @@ import { requestName } from "../requests/request.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
-import type { Progress, Upstream } from "../after/progress.ts";
+import { isPartlyDone, type Progress, type Upstream } from "../after/progress.ts";
 
 /** So many times are skipped with one write. */
 const MOST_SKIPPED = 1_000;
@@ -31,7 +31,7 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
   const repeat =
     offeredRequest(input, upstream) ??
     (source === "Retry" ? repeatOf(owner, ledger, tick) : undefined);
-  if (repeat === undefined) return source === "Retry" ? comingRequest(upstream, input.now) : OPEN;
+  if (repeat === undefined) return comingRequest(upstream, input.now);
   const name = repeat.downstream?.origin ?? repeat.upstream?.[0]?.name ?? "";
   const message = `${requestName(repeat)} repeats times of LockedCronJob ${name}, and goes first`;
   return {
@@ -43,7 +43,10 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
   };
 }
 
-/** After an outage, a try is due before the jobs in spec.after have passed a request on. It would run on results that are being replaced. */
+/**
+ * After an outage, a run is due before the jobs in spec.after have passed a request on. It would work on results that are being
+ * replaced, and the request would then repeat it, although its command has warned of no repetition.
+ */
 function comingRequest(upstream: Upstreams, now: number): Answer {
   const name = jobWithComingRequest(upstream);
   if (name === undefined) return OPEN;
@@ -105,6 +108,8 @@ function repairText(progress: Progress): string {
   if (successes > 0 && through === undefined) return doubtText(owner, run, `${retry} --downstream`);
   if (manualJob !== undefined)
     return `. Job ${manualJob}, a manual run, may have done its work${doubtText(owner, run, retry)}`;
+  if (through === undefined && progress.is === "failed" && isPartlyDone(progress.upstream, time))
+    return `. Other runs may have done a part of its period. To see what it lacks: ${commandFor(owner.metadata, "history", "--periods")}`;
   const command = through === undefined ? retry : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);

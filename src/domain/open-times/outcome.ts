@@ -44,8 +44,6 @@ export interface TimeOutcome {
   successes: number;
   /** Absent unless the list of open times has it. */
   listed?: OpenRange;
-  /** Its newest Job has succeeded, but has left the time open, as with a shorter period. */
-  partlyDoneBy?: PastRun;
   /** With `InDoubt`: the Job of a manual run that may have done its work. */
   manualJob?: string | undefined;
 }
@@ -131,9 +129,6 @@ export function outcomesOf(
         successes,
         listed,
         ...present({ manualJob: range.manualJob }),
-        ...(range.state === "InDoubt" &&
-          line &&
-          stateOfLine(line) === "Done" && { partlyDoneBy: line }),
       });
     }
   }

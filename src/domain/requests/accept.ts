@@ -134,7 +134,8 @@ function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
     ({ manual, jobUID, tick }) =>
       downstream && (manual ?? jobUID) === undefined && from <= tick && tick <= to,
   );
-  return Math.min(ledger.token, ...claims.map((run) => run.token - 1));
+  // The command has warned only of the runs that it has read. One that was claimed since then is newer than the request.
+  return Math.min(token ?? Infinity, ledger.token, ...claims.map((run) => run.token - 1));
 }
 
 /** Absent if the schedule has decided all its times. */
