@@ -28,7 +28,7 @@ import {
   type PeriodRow,
   type PeriodState,
 } from "./periods/row.ts";
-import { partIn, rowOfTime } from "./periods/spans.ts";
+import { partIn, rowOfTime, timesWithin } from "./periods/spans.ts";
 import { withCoverage } from "./periods/states.ts";
 import { writtenTimes } from "./runs.ts";
 import { parseTime } from "../../base/text.ts";
@@ -103,6 +103,12 @@ function answersForSpan(
   const created = parseTime(object.metadata.creationTimestamp);
   const isBeforeEdit = created < span.to && span.to <= ledger.anchor;
   if (isBeforeEdit && (rows[next - 1]?.tick ?? -Infinity) < span.from) return true;
+  const schedule = writtenTimes(object) ?? NO_TIMES;
+  // A follower waits for Sunday, which its origin has missed together with Saturday. Only the origin knows that Saturday was no holiday.
+  if (row.state === "Waiting" && timesFrom(object.spec) !== undefined) {
+    const unnamed = { from: Math.max(previous, rows[next - 1]?.tick ?? 0), to: row.tick };
+    if (timesWithin(unnamed, schedule, span, 1).length > 0) return true;
+  }
   const hasRoomForTime =
     next === 0 ||
     row.line?.count !== undefined ||
@@ -115,7 +121,6 @@ function answersForSpan(
   const hasUnnamedTimes = row.state === "Unknown" || row.line?.count !== undefined;
   // A follower learns of the dropped times only when it gets to them. Until then, only its last period shows the edit.
   const last = rows[next - 1];
-  const schedule = writtenTimes(object) ?? NO_TIMES;
   const isOriginEdited =
     timesFrom(object.spec) !== undefined &&
     last !== undefined &&

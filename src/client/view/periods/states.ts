@@ -44,6 +44,8 @@ export function withCoverage(
     const hasResult =
       state === "Done" || state === "Confirmed" || state === "Skipped" || state === "PassedOn";
     if (left.length > 0 && isLeftToLaterRun(row)) return stateOfSkipped(row, left);
+    if (state === "Skipped" && left.length > 0 && left.every((piece) => isDoubtOfOther(row, piece)))
+      return state;
     if (left.length > 0 && hasResult)
       return left.some(({ is }) => is === "inDoubt") ? "InDoubt" : "Unknown";
     if (left.length > 0 || isOpen)
@@ -69,6 +71,13 @@ export function withCoverage(
     return { ...row, state, ...present({ missing: orNone(missing), repeated: orNone(repeated) }) };
   });
 }
+
+/**
+ * Monday 06:00 was given up. After an edit, a backfill of Monday 04:00 ends in doubt. That time has its own row, and whatever its Job
+ * has done, the older one needs no work.
+ */
+const isDoubtOfOther = ({ tick }: PeriodRow, { is, line, timesDone }: Piece): boolean =>
+  is === "inDoubt" && timesDone === 0 && line !== undefined && line.tick !== tick;
 
 const wordOnSpan = (parts: readonly Piece[]): PastRun | undefined =>
   parts.find(({ is, line }) => is === "confirmed" && line?.spanFrom !== undefined)?.line;
