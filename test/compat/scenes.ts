@@ -416,6 +416,30 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"manualJob"');
     },
   },
+  // A year that was done twice is confirmed as a span. Done spans came with the same release as manualJob.
+  "confirmed-span": {
+    needs: "manualJob",
+    async play(s) {
+      const year = ["--from=2024-01-01T00:00:00Z", "--to=2024-01-01T00:00:00Z"];
+      await s.create(EACH_YEAR, SHORT);
+      await s.ledgerHas('"anchor"');
+      await s.command("backfill", ...year);
+      await s.ledgerHas('"lastSuccess"');
+      await s.command("backfill", ...year);
+      await s.ledgerHas('"again"');
+      await s.command("confirm", ...year);
+      await s.ledgerHas('"confirmed":[');
+    },
+  },
+  // A time waits for a mutex while later ones are left out, so the cursor keeps its period.
+  "waiting-period": {
+    needs: "manualJob",
+    async play(s) {
+      await s.ledgerHas(STARTED, "holder");
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Skip", lock: DB });
+      await s.ledgerHas('"waiting":[{"tick"');
+    },
+  },
   // The line of several missed times has their interval, which came with the same release as openTimes.
   interval: {
     needs: "openTimes",
