@@ -18,6 +18,7 @@ import {
   countOf,
   isRepeatable,
   lastOf,
+  MAX_LISTED_TIMES,
   openAt,
   spanOfRange,
 } from "../../domain/open-times/list.ts";
@@ -31,13 +32,14 @@ import { activeIn } from "../view/fleet.ts";
 import type { Records } from "../view/may-have-run.ts";
 import { rangesText, requireList } from "../view/open-times.ts";
 import {
+  allRows,
   belongsToNextRun,
   outcomeIn,
   periodRowAt,
   timeNamed,
   toListPeriods,
 } from "../view/periods.ts";
-import { coverageOf } from "../view/periods/row.ts";
+import { coverageOf, MOST_ROWS } from "../view/periods/row.ts";
 import { unprovenSpans } from "../view/periods/unproven.ts";
 import { spansText } from "../view/proof.ts";
 import { knownLedger, lacksQueue } from "../view/requests.ts";
@@ -159,6 +161,9 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const wait = unproven.length > 0 && whyNoSpans(object);
   const rest = [
     wait,
+    unproven.length > 0 &&
+      allRows(records, { from, to }, now).length >= MOST_ROWS &&
+      `Only the newest ${MAX_LISTED_TIMES} times of this span were looked at. Confirm again for the older ones.`,
     active > 0 && `Left out, because a run is active: ${active} of the open times.`,
     action === "GiveUp" &&
       coming <= to &&

@@ -60,7 +60,8 @@ export function endSentence(object: LockedCronJob, run: PastRun & NamedRun): str
 
 /** Its outcome says "missed", "skipped" or "stopped", but it may have done its work. */
 function lostText({ outcome, reason }: PastRun): string {
-  if (reason === Reason.MayHaveRun) return "may have run: after a restore, no record shows it";
+  if (reason === Reason.MayHaveRun)
+    return "may have run: after a restore or a re-creation, no record shows it";
   return outcome === "Stopped"
     ? "has started, but its result was lost in a restore"
     : "ran or did not start before a restore. The record is lost";

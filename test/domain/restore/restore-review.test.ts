@@ -48,7 +48,7 @@ it("times that may have run are a problem, and the job stays ready", () => {
   });
   expect(conditionOf(owner, "Restored")).toMatchObject({
     status: "True",
-    message: `it was restored from a backup, and 3 of the times from ${at(RANGE.first)} to ${at(NOON)} may have run. To review it: lockedcron restored report -n team`,
+    message: `it was restored from a backup or created again, and 3 of the times from ${at(RANGE.first)} to ${at(NOON)} may have run. To review it: lockedcron restored report -n team`,
   });
   expect(conditionOf(owner, "Ready")?.status).toBe("True");
   expect(problemOf(owner, now)).toBe("MayHaveRun");

@@ -87,6 +87,15 @@ describe("confirm --from --to", () => {
       );
     }));
 
+  it("says that it has not reached the oldest times of a very long span, and a second call does", () =>
+    withLoad(async (w) => {
+      await w.until("12:01:30");
+      const line = "confirm load --from 2026-11-01 --to 2026-12-10";
+      expect(await w.ask(line)).toContain("Confirm again for the older ones");
+      expect(await w.ask(line)).not.toContain("Confirm again");
+      expect((await check(w, "--from 2026-11-01 --to 2026-12-10")).code).toBe(0);
+    }));
+
   it("is advised for a double behind a time in doubt, and leaves that time open", () =>
     withLoad(async (w) => {
       w.pods("load", { fails: true, exitCode: 255 });
