@@ -185,7 +185,7 @@ function beginningText(
     runs.length === MAX_PAST_RUNS ||
     runs.length === MAX_NEEDED_RUNS;
   // The time of a backfill says nothing about the runs around it.
-  const oldest = past.find((run) => isScheduled(object, run))?.tick ?? (past[0] && endOf(past[0]));
+  const oldest = past.find(isScheduled)?.tick ?? (past[0] && endOf(past[0]));
   const created = parseTime(object.metadata.creationTimestamp);
   const first =
     switches.has("days") && days[0]

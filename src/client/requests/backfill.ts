@@ -82,8 +82,7 @@ export function backfillSpan(
   const stepMs = 1000 * (writtenTimes(object)?.intervalSeconds ?? 0);
   if (stepMs === 0 || spanIn(object, { to: texts.from }, now).to === from) return { from, to };
   const known =
-    past.find((run) => run.tick >= from && isScheduled(object, run))?.tick ??
-    ticksFrom(knownLedger(seen));
+    past.find((run) => run.tick >= from && isScheduled(run))?.tick ?? ticksFrom(knownLedger(seen));
   return { from: known - stepMs * Math.floor((known - from) / stepMs), to };
 }
 

@@ -59,9 +59,7 @@ export function resultsOf(
   const records = { owner, ledger, past: recorded };
   const outcomes = withCoveredOutcomes(outcomesOf(records), records);
   const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));
-  const scheduled = new Map(
-    recorded.filter((run) => isScheduled(owner, run)).map((run) => [run.tick, run]),
-  );
+  const scheduled = new Map(recorded.filter(isScheduled).map((run) => [run.tick, run]));
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
   const claimed = runs.filter(

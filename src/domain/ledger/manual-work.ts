@@ -37,7 +37,7 @@ export function timeOfManualWork(
     at,
     skipped,
     ...(ledger.carried ?? []),
-    ...past.filter((line) => isScheduled(owner, line)).map(({ tick }) => tick),
+    ...past.filter(isScheduled).map(({ tick }) => tick),
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];

@@ -13,7 +13,7 @@ import {
   type PastRun,
   type Requested,
 } from "../history/past-run.ts";
-import { kindOfRun } from "../manual/manual.ts";
+import { kindOfLine } from "../manual/manual.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Ledger, Run } from "./ledger.ts";
 import { restoredAt, isLostInRestore } from "../restore/review.ts";
@@ -27,8 +27,8 @@ export interface PeriodFacts {
   past?: readonly PastRun[] | undefined;
 }
 
-export const isScheduled = ({ metadata }: LockedCronJob, run: PastRun): boolean =>
-  !isResolution(run) && kindOfRun(metadata.name, run) === undefined;
+export const isScheduled = (line: PastRun): boolean =>
+  !isResolution(line) && kindOfLine(line) === undefined;
 
 /** The line that this write has added gets further facts. */
 export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
@@ -109,7 +109,7 @@ export function lastSuccessBefore(
     (run) => run.outcome === "Succeeded" && endOf(run) + ROUNDING_MS >= (ledger.lastSuccess ?? 0),
   );
   const hasAllSince = (run: PastRun): boolean =>
-    hasNewest && isScheduled(owner, run) && endOf(run) > restoredAt(ledger);
+    hasNewest && isScheduled(run) && endOf(run) > restoredAt(ledger);
   const hasGap =
     past.some((run) => run.tick > time && lacksResult(run)) ||
     (previous !== undefined && past.every((run) => run.tick !== previous));

@@ -33,7 +33,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     if (previous !== undefined && line.reason === Reason.ScheduleChanged) return previous;
     if (previous !== undefined && (count === 1 || isResolution(line)))
       return tick - count * (tick - previous);
-    if (isScheduled(owner, line)) return beginOfScheduled(line);
+    if (isScheduled(line)) return beginOfScheduled(line);
     const same = earlier.get(tick);
     const repeated = same?.line.count === undefined ? same?.begin : same.line.previous;
     return repeated ?? writtenBegin(records.schedule, line);
@@ -74,7 +74,7 @@ function beginsByNeighbors(
   lines: readonly PastRun[],
 ): (line: PastRun) => number | undefined {
   const ends = lines
-    .filter((line) => isScheduled(owner, line) && line.reason !== Reason.ScheduleChanged)
+    .filter((line) => isScheduled(line) && line.reason !== Reason.ScheduleChanged)
     .toSorted((a, b) => a.tick - b.tick);
   const claimed = ends.filter(({ token }) => token !== undefined);
   const tokens = [...new Set(past.flatMap(({ token }) => token ?? []))].toSorted((a, b) => a - b);
@@ -119,9 +119,7 @@ const lastBefore = (sorted: readonly PastRun[], time: number): PastRun | undefin
 export function beginOfOldLine(records: PeriodRecords, tick: number): number | undefined {
   const { owner, ledger, schedule } = records;
   const { line, begin } =
-    spannedLines(records).findLast(
-      (one) => one.line.tick === tick && isScheduled(owner, one.line),
-    ) ?? {};
+    spannedLines(records).findLast((one) => one.line.tick === tick && isScheduled(one.line)) ?? {};
   if (begin === undefined || line?.count !== undefined) return undefined;
   const written = schedule?.previous(tick) ?? begin;
   // The lines between may be lost, or be in another cluster.
@@ -134,11 +132,11 @@ export function beginOfOldLine(records: PeriodRecords, tick: number): number | u
  * of that day one hour.
  */
 export function hasLostPeriod(records: PeriodRecords, tick: number): boolean {
-  const { owner, ledger, past } = records;
+  const { ledger, past } = records;
   const lines = past.filter((line) => line.tick === tick);
   return (
     tick <= (ledger?.anchor ?? 0) &&
-    lines.some((line) => isScheduled(owner, line) && line.token !== undefined) &&
+    lines.some((line) => isScheduled(line) && line.token !== undefined) &&
     lines.every(({ previous }) => previous === undefined) &&
     beginOfOldLine(records, tick) === undefined
   );

@@ -262,3 +262,9 @@ export const isExternal = ({ replica }: RunRecord): boolean => replica === FROM_
 /** undefined for the run of a scheduled time. An external Job counts as a trigger. */
 export const kindOfRun = (name: string, run: RunRecord): Manual["kind"] | undefined =>
   isExternal(run) ? "trigger" : manualKindOf(name, run.job ?? "");
+
+/** The name of a Job ends with its kind, so this works without the LockedCronJob. */
+export function kindOfLine(line: RunRecord): Manual["kind"] | undefined {
+  const { job = "" } = line;
+  return kindOfRun(job.slice(0, job.lastIndexOf("-")), line);
+}

@@ -15,7 +15,7 @@ import {
 import type { Ledger } from "../ledger/ledger.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../periods/coverage.ts";
-import { kindOfLine } from "../periods/done-lines.ts";
+import { kindOfLine } from "../manual/manual.ts";
 import {
   spansAfter,
   spansBefore,

@@ -1,22 +1,13 @@
 /** What a line of the history does to the cursor of periods. Pure. */
 import { Reason } from "../../api/reasons.ts";
-import {
-  endsPeriod,
-  hasStarted,
-  isResolution,
-  passesPeriodOn,
-  type PastRun,
-} from "../history/past-run.ts";
+import { endsPeriod, hasStarted, passesPeriodOn, type PastRun } from "../history/past-run.ts";
 import { knownUpTo, movedTo, withSkip, type PeriodCursor } from "./cursor.ts";
-import { kindOfLine } from "./done-lines.ts";
-
-export const isOfScheduledTime = (line: PastRun): boolean =>
-  !isResolution(line) && kindOfLine(line) === undefined;
+import { isScheduled } from "../ledger/period.ts";
 
 export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
   // A restore knows only that Friday was decided. Whether it was skipped is in the cursor of the checkpoint.
   const isLost = line.reason === Reason.Restored && !hasStarted(line);
-  if (isLost || !isOfScheduledTime(line)) return cursor;
+  if (isLost || !isScheduled(line)) return cursor;
   if (passesPeriodOn(line)) return withSkip(cursor, line);
   return knownUpTo(movedTo(cursor, endsPeriod(line) ? line.tick : line.previous), line.tick);
 }

@@ -48,14 +48,17 @@ function pastUnrecorded(
 export const claimsOf = ({ runs }: Ledger): Run[] =>
   runs.filter(({ manual, ended }) => manual === undefined && ended !== true);
 
+/** The time of the newest one before this instant; 0 if there is none. */
+export const lastClaimBefore = (ledger: Ledger, before: number): number =>
+  Math.max(0, ...claimsOf(ledger).flatMap(({ tick }) => (tick < before ? tick : [])));
+
 /** The end of the newest period before this instant that a time has got; undefined before the first one. */
 export function endOfLastPeriod(
   ledger: Ledger,
   cursor = cursorOfPeriods(ledger),
   before = Infinity,
 ): number | undefined {
-  const claimed = claimsOf(ledger).flatMap(({ tick }) => (tick < before ? tick : []));
-  return Math.max(cursor.at ?? 0, ...claimed) || undefined;
+  return Math.max(cursor.at ?? 0, lastClaimBefore(ledger, before)) || undefined;
 }
 
 /** A backfill of a skipped time takes its period back from the next run. So does one that has only the first part of that period. */

@@ -32,6 +32,9 @@ export const skippedPeriod = ({
 }: PeriodCursor): { tick: number; previous: number } | undefined =>
   at !== undefined && skipped > at ? { tick: skipped, previous: at } : undefined;
 
+export const waitingPeriod = ({ waiting }: PeriodCursor, tick: number): RunPeriod | undefined =>
+  waiting?.find((period) => period.tick === tick);
+
 /** The newest time that has got its period, or was skipped; 0 if there is none. */
 export const newestTime = ({ at = 0, skipped = 0 }: PeriodCursor): number => Math.max(at, skipped);
 

@@ -1,7 +1,7 @@
 /** What a line of the history adds to the done spans. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
-import { kindOfRun } from "../manual/manual.ts";
+import { kindOfLine } from "../manual/manual.ts";
 import { stateOfLine } from "../open-times/outcome.ts";
 import {
   doneParts,
@@ -15,12 +15,6 @@ import {
   type DoneSpans,
 } from "./done.ts";
 import { without, type TimeSpan } from "./span.ts";
-
-/** The name of a Job ends with its kind, so this works without the LockedCronJob. */
-export function kindOfLine(line: PastRun): ReturnType<typeof kindOfRun> {
-  const { job = "" } = line;
-  return kindOfRun(job.slice(0, job.lastIndexOf("-")), line);
-}
 
 export function isDoubtful(line: PastRun): boolean {
   const state = stateOfLine(line);

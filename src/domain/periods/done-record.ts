@@ -6,10 +6,11 @@ import { isScheduled } from "../ledger/period.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
 import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines } from "../legacy/lines.ts";
+import { kindOfLine } from "../manual/manual.ts";
 import { needsEachTime, openAt, spanOfRange } from "../open-times/list.ts";
 import { findRequest } from "../requests/request.ts";
 import { coverage } from "./coverage.ts";
-import { isDoubtful, isNewResult, kindOfLine, withResult, type Intent } from "./done-lines.ts";
+import { isDoubtful, isNewResult, withResult, type Intent } from "./done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans, type DoneSpans } from "./done.ts";
 import type { PeriodRecords, TimesFacts } from "./records.ts";
 import { spanOf, within, type TimeSpan } from "./span.ts";
@@ -59,7 +60,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
   const from = Math.min(
     created,
     ledger.openTimes?.since ?? Infinity,
-    past.find((line) => isScheduled(owner, line))?.tick ?? Infinity,
+    past.find(isScheduled)?.tick ?? Infinity,
   );
   // Only its History may be left of a predecessor.
   const to = Math.min(ledger.lastLaunched ?? created, completeFrom(records, ledger, created));

@@ -5,7 +5,7 @@ import type { Ledger } from "../ledger/ledger.ts";
 import type { RunPeriod } from "../ledger/period-ranges.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
-import { isOfScheduledTime } from "./cursor-lines.ts";
+import { isScheduled } from "../ledger/period.ts";
 
 /** The first period that is this job's to do, until it has decided a time. */
 export function firstOwnPeriod(
@@ -26,7 +26,7 @@ function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): bo
   return (
     lastLaunched === undefined &&
     runs.every(({ manual }) => manual !== undefined) &&
-    !runsOfLines(past?.lines).some((line) => isOfScheduledTime(line) && endsPeriod(line))
+    !runsOfLines(past?.lines).some((line) => isScheduled(line) && endsPeriod(line))
   );
 }
 

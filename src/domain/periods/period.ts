@@ -10,15 +10,14 @@ import {
 import { backlogOf, isOnlyRequested } from "../ledger/backlog.ts";
 import type { Ledger, Run } from "../ledger/ledger.ts";
 import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
-import type { PeriodFacts } from "../ledger/period.ts";
+import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { beginOfOldLine } from "../legacy/lines.ts";
 import { isRepeatable, openAt } from "../open-times/list.ts";
 import { findRequest, type RunRequest } from "../requests/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { isOfScheduledTime } from "./cursor-lines.ts";
-import { claimsOf, cursorOfPeriods, endOfLastPeriod } from "./cursor-record.ts";
-import { newestTime, skippedPeriod, type PeriodCursor } from "./cursor.ts";
+import { claimsOf, cursorOfPeriods, endOfLastPeriod, lastClaimBefore } from "./cursor-record.ts";
+import { newestTime, skippedPeriod, waitingPeriod, type PeriodCursor } from "./cursor.ts";
 
 type Times = Omit<PeriodFacts, "owner">;
 
@@ -31,7 +30,7 @@ export function previousTime(facts: PeriodFacts, tick: number): number | undefin
   const { ms = 0 } = openAt(ledger.openTimes, tick) ?? {};
   if (ms > 0) return tick - ms;
   const cursor = cursorOfPeriods(ledger, schedule);
-  const reopened = cursor.waiting?.find((period) => period.tick === tick);
+  const reopened = waitingPeriod(cursor, tick);
   if (reopened !== undefined) return reopened.previous;
   if (tick > (cursor.at ?? 0) && isUndecided(facts, tick)) return fromCursor(facts, cursor, tick);
   const skipped = skippedPeriod(cursor);
@@ -87,8 +86,7 @@ function inheritedBegin(
   if (inherited > Math.max(end, newestTime(cursor), ledger.anchor)) return inherited;
   if (inherited >= end || end <= ledger.anchor) return end;
   // The follower has waited for Friday in vain. An edit then drops Friday in the other job, so only Saturday's run can do that work.
-  const started = claimsOf(ledger).flatMap((run) => (run.tick < tick ? run.tick : []));
-  return Math.max(inherited, ledger.lastLaunched ?? 0, ...started);
+  return Math.max(inherited, ledger.lastLaunched ?? 0, lastClaimBefore(ledger, tick));
 }
 
 /** A decided time keeps the period that it has got. Only a request has another past time, and that follows the present schedule. */
@@ -96,7 +94,7 @@ function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   const { ledger, schedule } = facts;
   const past = linesOf(facts);
   const lines = past.filter((line) => line.tick === tick);
-  const own = lines.filter((line) => isOfScheduledTime(line) && endsPeriod(line));
+  const own = lines.filter((line) => isScheduled(line) && endsPeriod(line));
   const fixed = (ledger.requests ?? []).flatMap(({ periods }) => periodAt(periods, tick) ?? []);
   const stored = [...lines, ...ledger.runs, ...fixed, ...own, ...claimsOf(ledger)].findLast(
     (run) => run.tick === tick && run.previous !== undefined,
@@ -107,9 +105,7 @@ function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   const isRequested = tick <= ledger.anchor || isOnlyRequested(schedule, tick);
   if (isRequested && written !== undefined) return written;
   // Its line is lost, or stands for several times. The first time after an edit must not reach back over the last one before it.
-  const last = past.findLast(
-    (line) => line.tick < tick && isOfScheduledTime(line) && endsPeriod(line),
-  );
+  const last = past.findLast((line) => line.tick < tick && isScheduled(line) && endsPeriod(line));
   return Math.max(written ?? 0, last?.tick ?? 0) || undefined;
 }
 
@@ -120,7 +116,7 @@ export function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod
   const tick = schedule.next(from);
   if (tick === null) return undefined;
   const cursor = cursorOfPeriods(ledger, own);
-  const reopened = cursor.waiting?.find((period) => period.tick === tick);
+  const reopened = waitingPeriod(cursor, tick);
   return reopened ?? { tick, previous: fromCursor({ ledger, schedule: own }, cursor, tick) };
 }
 

@@ -90,9 +90,7 @@ export function whyServed(
   const next =
     source !== "Upstream" && past.some((one) => one.tick === tick && passesPeriodOn(one))
       ? [
-          ...past.filter(
-            (one) => hasStarted(one) && (isScheduled(owner, one) || mayHaveSucceeded(one)),
-          ),
+          ...past.filter((one) => hasStarted(one) && (isScheduled(one) || mayHaveSucceeded(one))),
           ...runsAtWork(ledger).filter(({ manual }) => !manual),
         ].find((one) => (one.token ?? 0) > since && hasGot(one, tick))
       : undefined;
@@ -170,7 +168,7 @@ export function whyNotStarted(
     return { reason: Reason.RequestDone, message };
   }
   if (!isEditedAway(request, schedule, tick)) return undefined;
-  const line = past.find((run) => run.tick >= tick && isScheduled(owner, run));
+  const line = past.find((run) => run.tick >= tick && isScheduled(run));
   if (line !== undefined && endsPeriod(line) && (line.tick === tick || line.count !== undefined))
     return undefined;
   return editedAway(tick);

@@ -88,7 +88,7 @@ export function recordsFrom(records: Records, oldest: number | undefined): numbe
   const created = parseTime(object.metadata.creationTimestamp);
   // A deleted job of this name has left its lines, while a backfill says nothing of the times after it.
   const { line, begin } =
-    spannedLines(periodRecordsOf(records)).find((one) => isScheduled(object, one.line)) ?? {};
+    spannedLines(periodRecordsOf(records)).find((one) => isScheduled(one.line)) ?? {};
   const together = line?.count === undefined ? undefined : begin;
   const { since = created, done } = ledger.openTimes ?? {};
   return Math.min(

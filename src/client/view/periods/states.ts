@@ -91,7 +91,7 @@ const hasHadRun = (piece: Piece): boolean =>
 /** The next scheduled run gets all that was passed on since the last time that has kept its period. */
 function ofNextRun({ object, ledger, past }: Records): TimeSpan[] {
   if (writtenTimes(object)?.next(ticksFrom(ledger)) === null) return [];
-  const kept = past.filter((line) => isScheduled(object, line) && !isLeftToLaterRun({ line }));
+  const kept = past.filter((line) => isScheduled(line) && !isLeftToLaterRun({ line }));
   return [
     { from: Math.max(ledger.lastLaunched ?? 0, ...kept.map(({ tick }) => tick)), to: Infinity },
   ];
