@@ -137,7 +137,8 @@ function ofLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidenc
   }));
   const repairs = manualRepairs(records.past);
   const doubts = lines
-    .filter(({ line }) => repairs.has(line.tick) && looksUndone(stateOfLine(line)))
+    .filter(({ line }) => repairs.has(line.tick))
+    .filter(({ line }) => looksUndone(stateOfLine(line)) || isDoubtful(line))
     .map(({ line }): Evidence => ({
       ...spanOf(line),
       apply(tally) {

@@ -1,4 +1,5 @@
 /** The rows of the times that have a record of their own, or are due. */
+import type { LockedCronJob } from "../../../api/types.ts";
 import { present } from "../../../base/present.ts";
 import { parseTime } from "../../../base/text.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
@@ -18,13 +19,16 @@ import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 /** Oldest first, and also those outside of the span. Each has the state of its own runs. */
 export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
   const rows = recordedRows(records, span);
+  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
+  const mayBeBehind = !hasHiddenTimes(records.object) || toldTime(records.object) > 0;
   // Until the operator has seen an edit, the times of the old schedule wait too.
   for (const schedule of [writtenTimes(records.object), timesBeforeEdit(records)].filter(
     (one) => one !== undefined,
   ))
     for (const row of dueRows(records, schedule, span, now))
       // A follower that is behind may have a backfill here, and still has to run the times of an older schedule around it.
-      if (!rows.has(row.tick) || rows.get(row.tick)?.state === "Done") rows.set(row.tick, row);
+      if (!rows.has(row.tick) || (mayBeBehind && rows.get(row.tick)?.state === "Done"))
+        rows.set(row.tick, row);
   return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
 }
 
@@ -76,6 +80,12 @@ function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number 
   return written === null ? begin : Math.max(written, begin ?? written);
 }
 
+/** The first undecided time that the status names, ms; 0 if it has none. */
+function toldTime(object: LockedCronJob): number {
+  const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
+  return parseTime(waiting ?? nextScheduledTime(object));
+}
+
 /** The times that have come, and that the schedule has not decided. */
 function dueRows(
   { object, ledger }: Records,
@@ -84,8 +94,7 @@ function dueRows(
   now: number,
 ): PeriodRow[] {
   const { from, schedule } = backlogOf(ledger, written);
-  const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
-  const told = hasHiddenTimes(object) ? parseTime(waiting ?? nextScheduledTime(object)) : 0;
+  const told = hasHiddenTimes(object) ? toldTime(object) : 0;
   const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
   const first = told > after ? told : schedule.next(after);
   // The first one after the span may answer for times of it.
