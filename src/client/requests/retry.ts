@@ -22,6 +22,7 @@ import type { Records } from "../view/may-have-run.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../view/periods.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
 import { hasCalendar, openRuns, waitingTries, hasHiddenTimes, writtenTimes } from "../view/runs.ts";
+import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { Refusal, refusalOf } from "../../domain/manual/change.ts";
 import { isPassedOn } from "./backfill.ts";
 import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
@@ -140,7 +141,8 @@ export function retryRequested(
   const options: Partial<WantedRuns> = {
     ...(isRemoved && { recorded: true }),
     ...(hasDownstream && { downstream: true }),
-    ...(listed && { onlyOpen: true, ...(isChecked && { unfinished: true }) }),
+    ...(listed && { onlyOpen: true }),
+    ...((listed ? isChecked : manualRepairs(records.past).has(tick)) && { unfinished: true }),
   };
   const change = queueRequested(
     records,

@@ -98,7 +98,9 @@ export function whyServed(
     return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
   if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
   const repair = isRetry ? manualRepairs(past).get(tick) : undefined;
-  if (repair !== undefined && endOf(repair) > request.at && listed?.state !== "Outdated")
+  // While no replica runs, a Job from the CronJob has no record. So the command has refused nothing, and asked for no `--unfinished`.
+  const isUnchecked = repair !== undefined && (!unfinished || endOf(repair) > request.at);
+  if (isUnchecked && listed?.state !== "Outdated")
     return `Job ${repair.job}, a manual run, may have done the work of ${run} meanwhile`;
   const mayBeServed = `another run may have done the work of ${run} meanwhile`;
   if (onlyOpen && listed && !isRepeatable(listed) && !unfinished) return mayBeServed;
