@@ -5,6 +5,7 @@ import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/his
 import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
 import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
 import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { Refusal, type Change } from "../../domain/manual/change.ts";
 import {
   MAX_CONFIRMED_SPANS,
@@ -116,7 +117,8 @@ export function closeRequested(
     throw new Refusal(
       `${line?.job ? `the run of ${time} has succeeded, as Job ${line.job}` : `the whole period of ${time} is done`}, so it is not open. ${toListPeriods(object)}`,
     );
-  if (belongsToNextRun(row))
+  const hasNoRun = line === undefined && !workUnderWay(ledger).some((run) => run.tick === tick);
+  if (belongsToNextRun(row) || (state === "Waiting" && hasNoRun))
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );

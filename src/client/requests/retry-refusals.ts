@@ -152,11 +152,12 @@ export function refuseUnlisted(
   records: Records,
   newestRun: Run,
   same: readonly Run[],
-  isRemoved: boolean,
+  { isRemoved, isChecked }: { isRemoved: boolean; isChecked: boolean },
 ): void {
   const [{ object }, { tick }] = [records, newestRun];
   refuseRestored(records, tick);
-  refuseLost(records, newestRun);
+  // With `--unfinished`, a person has looked at the data, which also shows what a lost retry has done.
+  if (!isChecked) refuseLost(records, newestRun);
   if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
     throw new Refusal(
       `an edit removed ${shownJobTime(object, tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,

@@ -120,7 +120,8 @@ export function retryRequested(
   const isRemoved =
     timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
   if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
-  if (listed === undefined) refuseUnlisted(records, same.at(-1) ?? run, same, isRemoved);
+  if (listed === undefined)
+    refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
   if (!listed && !isUnfinished) refuseRepaired(records, tick, row);

@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { specText } from "../../domain/schedule/index.ts";
+import { continuesPredecessor } from "../../domain/takeover/guard.ts";
 import { endOfFinished } from "../../domain/takeover/external-record.ts";
 import type { Step, Writes } from "../context.ts";
 import { recordEvent } from "../events.ts";
@@ -15,10 +16,15 @@ import type { PastRun } from "../../domain/history/past-run.ts";
 
 /** The ledger continues after the last time of the CronJob controller. */
 export const follow: Step<"follow", Writes> = async (context, input, { tick, message }) => {
-  const { metadata, spec } = input.owner as LockedCronJob;
+  const owner = input.owner as LockedCronJob;
+  const { metadata, spec } = owner;
   // No earlier time is open. So the schedule counts from there, also if it is another one.
   const schedule = tick >= ticksFrom(input.ledger) ? specText(spec) : input.ledger.schedule;
-  const next = skipTo({ ...input.ledger, schedule }, tick, parseTime(metadata.creationTimestamp));
+  // A new reference goes back to the last time of its CronJob. A successor must not, because the times up to its anchor are decided.
+  const created = continuesPredecessor(owner, input.ledger)
+    ? 0
+    : parseTime(metadata.creationTimestamp);
+  const next = skipTo({ ...input.ledger, schedule }, tick, created);
   const { lost } = await writeLedger(context, input, next);
   if (lost === undefined) recordEvent(context, input, "Normal", EventReason.CronJobHeld, message);
   return lost ?? decideAgain("follows the CronJob");

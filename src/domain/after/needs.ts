@@ -56,7 +56,8 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   for (const [index, tick] of own.entries()) {
     const [before, line] = [own[index - 1], scheduled.get(tick)];
     // Between two single records from before an edit, the times of the present schedule never were times of the job.
-    const hasJoiningPeriod = (line?.previous ?? Infinity) <= (before ?? 0);
+    const previous = line === undefined ? times.previous(tick) : line.previous;
+    const hasJoiningPeriod = (previous ?? Infinity) <= (before ?? 0);
     const isComplete =
       before !== undefined &&
       (hasJoiningPeriod ||

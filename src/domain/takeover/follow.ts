@@ -6,7 +6,7 @@ import { Reason } from "../../api/reasons.ts";
 import { notHeldText, whyPassed } from "./gates.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { continuesPredecessor, hasInheritedHold, startedByController } from "./guard.ts";
+import { continuesPredecessor, startedByController } from "./guard.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
@@ -35,9 +35,7 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
   const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
   const last = startedByController(owner, ledger);
   const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
-  // A ledger that was made from a checkpoint may have its position only in the anchor, which `skipTo` would move back.
-  const followed = hasInheritedHold(owner, ledger) ? ticksFrom(ledger) : ledger.lastTick;
-  if (tick <= followed) return decideRecord(known);
+  if (tick <= ledger.lastTick) return decideRecord(known);
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
   if (!isOurTurn(input, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);

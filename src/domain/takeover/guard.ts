@@ -56,7 +56,7 @@ export function startedByController(owner: Resolved, ledger: Ledger): number {
  * Monday to Friday wait in a suspended reference, whose hold has written Friday into the CronJob. A deploy creates the reference
  * again, and its ledger goes on. So those days are still its own to start.
  */
-export function hasInheritedHold(owner: Resolved, ledger: Ledger): boolean {
+function hasInheritedHold(owner: Resolved, ledger: Ledger): boolean {
   const { cronJob } = referenceOf(owner) ?? {};
   const hold = cronJob && holdOf(owner, cronJob);
   return hold !== undefined && isInherited(hold) && continuesPredecessor(owner, ledger);

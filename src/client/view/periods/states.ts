@@ -21,7 +21,14 @@ export function withCoverage(
 ): PeriodRow[] {
   const { object, ledger } = records;
   const owned = rows.filter((row) => !isLeftToLaterRun(row));
-  const ofLaterRuns = merged([...owned.map(spanOf), ...ofNextRun(records)]);
+  const coming = ofNextRun(records);
+  const ofLaterRuns = merged([...owned.map(spanOf), ...coming]);
+
+  /** A monthly job becomes weekly, and its second week is backfilled. The first week has no record, and the next run will do it. */
+  const isStillToCome = (piece: Piece): boolean =>
+    piece.is === "notDone" &&
+    piece.line === undefined &&
+    coming.some((span) => contains(span, piece));
 
   /** Saturday is skipped, and Sunday's run, which has both days, has not come or has failed. Saturday waits for it. */
   function stateOfSkipped(row: PeriodRow, left: readonly Piece[]): PeriodState {
@@ -37,6 +44,8 @@ export function withCoverage(
     const { state, tick } = row;
     if (state === "Active" || state === "Waiting" || state === "Outdated" || state === "MayHaveRun")
       return state;
+    if (state === "Unknown" && row.line === undefined && parts.every(isStillToCome))
+      return "Waiting";
     const left = parts.filter((piece) => !isClosed(piece));
     const isOpen =
       openAt(ledger.openTimes, tick) !== undefined ||
