@@ -22,6 +22,8 @@ export interface LedgerRecord {
   /** It was created with its contents, as from a backup, and has not been written since. */
   isCopy: boolean;
   createdAt: number;
+  /** When the garbage collector has deleted it, ms. Infinity while it has an owner, and absent for an orphan. */
+  ownedUntil?: number | undefined;
   contents: LedgerState;
   /** Continues even when the contents are lost. */
   token: number;

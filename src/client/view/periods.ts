@@ -20,7 +20,7 @@ import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records, Span } from "./may-have-run.ts";
 import { withGaps } from "./periods/gaps.ts";
-import { knownRows } from "./periods/recorded.ts";
+import { knownRows, rowOfEarlierWait } from "./periods/recorded.ts";
 import {
   coverageOf,
   isLeftToLaterRun,
@@ -74,9 +74,12 @@ export function allRows(records: Records, span: Span, now: number): PeriodRow[] 
   );
   // A backfill that has done the last hours of the span must not hide the dropped times before them.
   const extra = answering.find((row) => !isAccountedFor(row)) ?? answering[0];
-  return rows.filter(
+  const shown = rows.filter(
     (row, index) => (index < end || row === extra || row.span) && span.from <= row.tick,
   );
+  const wouldPass = shown.length > 0 && shown.every(isAccountedFor);
+  const waiting = wouldPass ? rowOfEarlierWait(records, span) : undefined;
+  return waiting === undefined ? shown : [waiting, ...shown];
 }
 
 const isOfDropped = (line: PastRun): boolean => !endsPeriod(line) && !passesPeriodOn(line);

@@ -114,6 +114,7 @@ async function fill(
     {
       last: own,
       namesake: old,
+      namesakeUntil: old && current.ownedUntil,
       isCopy: current.isCopy,
       mark,
       pods,

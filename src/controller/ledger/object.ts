@@ -66,6 +66,12 @@ export const isCorrupt = (contents: LedgerState): boolean =>
 export const isCopy = ({ metadata, spec }: StoredRecord): boolean =>
   metadata.generation === 1 && (spec.contents ?? "") !== "";
 
+export function ownedUntil({ metadata }: StoredRecord): number | undefined {
+  const { deletionTimestamp, ownerReferences = [] } = metadata;
+  if (deletionTimestamp !== undefined) return Date.parse(deletionTimestamp);
+  return ownerReferences.length > 0 ? Infinity : undefined;
+}
+
 export function contentsOf(object: StoredRecord): LedgerState {
   const parsed = parseLedger(object.spec.contents);
   if (parsed.ok) {

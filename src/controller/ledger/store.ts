@@ -11,7 +11,15 @@ import type { CorrectedClock } from "../clocks.ts";
 import type { LedgerRecord, Ledgers } from "../interfaces.ts";
 import type { MarkBook, Version } from "../marks/book.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
-import { contentsOf, emptyObject, isCopy, isCorrupt, withLedger, withOriginal } from "./object.ts";
+import {
+  contentsOf,
+  emptyObject,
+  isCopy,
+  isCorrupt,
+  ownedUntil,
+  withLedger,
+  withOriginal,
+} from "./object.ts";
 import { createWriters, type Writers } from "./writers.ts";
 
 /** We wrote all of it: the server need not decode it again to find unknown fields, or send it back. */
@@ -136,6 +144,7 @@ function recordOf(object: StoredRecord): CachedLedger {
     generation,
     isCopy: isCopy(object),
     createdAt: Date.parse(creationTimestamp),
+    ownedUntil: ownedUntil(object),
     contents,
     token,
     object: rest,

@@ -27,6 +27,8 @@ import { withCursor } from "../periods/cursor-record.ts";
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
   /** What the Ledger object has, of a deleted LockedCronJob with the same name. */
   namesake: Ledger | undefined;
+  /** When that was deleted, ms. `kubectl replace --force` can be faster than the garbage collector, and then it is Infinity. */
+  namesakeUntil?: number | undefined;
   /** The Ledger object was created with its contents, so it comes from a backup. */
   isCopy: boolean;
   mark: Mark | undefined;
@@ -77,7 +79,8 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
   if (lost !== undefined || unknownUntil !== undefined) {
     ledger = moveForward(ledger, { mark: lost, unknownUntil }, scene);
   }
-  if (before !== undefined && !isRestored) ledger = afterGap(ledger, scene, mark?.endedAt);
+  if (before !== undefined && !isRestored)
+    ledger = afterGap(ledger, scene, o.namesakeUntil ?? mark?.endedAt);
   // Only the last version of a predecessor shows that its runs have no line yet.
   const isEndMark = before !== undefined && o.namesake === undefined && mark?.endedAt !== undefined;
   ledger = withTraces(ledger, [...o.pods, ...(isEndMark ? (mark.active ?? []) : [])], scene);

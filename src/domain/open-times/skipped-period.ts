@@ -2,8 +2,7 @@
 import { orNone } from "../../base/present.ts";
 import { runsOfLines } from "../history/past-run.ts";
 import type { Ledger } from "../ledger/ledger.ts";
-import { isSameWork } from "../ledger/retries.ts";
-import { cursorOfPeriods, endOfLastPeriod } from "../periods/cursor-record.ts";
+import { cursorOfPeriods, endOfLastPeriod, takesBack } from "../periods/cursor-record.ts";
 import { skippedPeriod } from "../periods/cursor.ts";
 import { withDoubts } from "../periods/open-times.ts";
 import type { TimesFacts } from "../periods/records.ts";
@@ -22,7 +21,7 @@ export function withRestOfSkipped(
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const end = runs.find((run) => run.jobUID !== undefined && isSameWork(run, skipped))?.previous;
+  const end = runs.find((run) => takesBack(run, skipped))?.previous;
   if (end === undefined || end <= skipped.previous) return list;
   // The next run has got the whole month already.
   if (endOfLastPeriod(before) !== skipped.previous) return list;

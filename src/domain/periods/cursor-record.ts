@@ -4,7 +4,7 @@ import { present } from "../../base/present.ts";
 import { newIn, runsOfLines, type PastRun } from "../history/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
-import { isSameWork } from "../ledger/retries.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
 import { storedCursor, withLearnedSkip, withStoredCursor } from "../legacy/cursor.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
@@ -61,12 +61,17 @@ export function endOfLastPeriod(
   return Math.max(cursor.at ?? 0, lastClaimBefore(ledger, before)) || undefined;
 }
 
-/** A backfill of a skipped time takes its period back from the next run. So does one that has only the first part of that period. */
+/** Friday to Sunday are skipped, and a backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again. */
+export const takesBack = (run: Run, skipped: { tick: number; previous: number }): boolean =>
+  run.manual !== undefined &&
+  !isOfTrigger(run.manual) &&
+  run.jobUID !== undefined &&
+  skipped.previous < run.tick &&
+  run.tick <= skipped.tick;
+
 function afterBackfill(cursor: PeriodCursor, run: Run): PeriodCursor {
   const skipped = skippedPeriod(cursor);
-  if (skipped === undefined || run.manual === undefined || run.jobUID === undefined) return cursor;
-  const hasItsBeginning = (run.previous ?? Infinity) <= skipped.previous && run.tick < skipped.tick;
-  return hasItsBeginning || isSameWork(run, skipped) ? movedTo(cursor, run.tick) : cursor;
+  return skipped !== undefined && takesBack(run, skipped) ? movedTo(cursor, run.tick) : cursor;
 }
 
 /** With Forbid, Monday waits for a mutex while Tuesday is left out. If a suspension then reopens Monday, it still needs its period. */

@@ -18,7 +18,7 @@ import {
 import { isOpenState, stateOfLine, type TimeOutcome } from "../open-times/outcome.ts";
 import { coverage, doneOf, isClosed, mayBeDone, type Piece } from "./coverage.ts";
 import type { PeriodRecords } from "./records.ts";
-import { ALL_TIME, merged, spanOf, within, type TimeSpan } from "./span.ts";
+import { ALL_TIME, merged, overlaps, spanOf, within, type TimeSpan } from "./span.ts";
 
 type Lines = Pick<PeriodRecords, "owner" | "past" | "done">;
 
@@ -80,9 +80,15 @@ export function withoutCovered<T extends SharedTimes>(
 ): T {
   // The lines do not show why these times are open, so only their own run or a person closes them.
   const ranges = overlapping(list.ranges, span).filter(
-    ({ state }) => state !== "Outdated" && state !== "MayHaveRun",
+    (range) =>
+      range.state !== "Outdated" &&
+      (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to) !== undefined),
   );
-  const gaps = piecesOf(earlier, ranges).filter((piece) => !isClosed(piece));
+  const gaps = [
+    ...piecesOf(earlier, ranges).filter((piece) => !isClosed(piece)),
+    // The annotation that confirms a Job has closed its pieces before this line.
+    ...(earlier.done?.inDoubt ?? []).filter((doubt) => overlaps(doubt, span)),
+  ];
   const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
   const done = piecesOf(lines, ranges).filter(isClosed);
   const confirmed = done.filter(({ is }) => is === "confirmed");

@@ -2,6 +2,8 @@
 import type { LockedCronJob } from "../../../api/types.ts";
 import { present } from "../../../base/present.ts";
 import { parseTime } from "../../../base/text.ts";
+import { timesFrom } from "../../../domain/after/graph.ts";
+import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/legacy/lines.ts";
@@ -84,6 +86,16 @@ function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number 
 function toldTime(object: LockedCronJob): number {
   const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
   return parseTime(waiting ?? nextScheduledTime(object));
+}
+
+/**
+ * A follower still waits for Monday, and Wednesday was backfilled. Its origin has been edited since, so nothing here names the times
+ * that it has to start after Monday. undefined unless it waits for a time before the span.
+ */
+export function rowOfEarlierWait({ object, ledger }: Records, span: Span): PeriodRow | undefined {
+  const tick = timesFrom(object.spec) === undefined ? 0 : toldTime(object);
+  if (tick <= ticksFrom(ledger) || tick >= span.from) return undefined;
+  return { tick, previous: endOfLastPeriod(ledger), state: "Waiting", successes: 0 };
 }
 
 /** The times that have come, and that the schedule has not decided. */
