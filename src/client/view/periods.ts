@@ -19,7 +19,7 @@ import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records, Span } from "./may-have-run.ts";
-import { withGaps } from "./periods/gaps.ts";
+import { recordsFrom, withGaps } from "./periods/gaps.ts";
 import { knownRows, rowOfEarlierWait } from "./periods/recorded.ts";
 import {
   coverageOf,
@@ -31,7 +31,6 @@ import {
 import { partIn, rowOfTime, timesWithin } from "./periods/spans.ts";
 import { withCoverage } from "./periods/states.ts";
 import { writtenTimes } from "./runs.ts";
-import { parseTime } from "../../base/text.ts";
 
 export type { PeriodRow, PeriodState };
 
@@ -103,8 +102,7 @@ function answersForSpan(
   // The line of a skipped or dropped time may be gone with those before it.
   if (rows[next - 1]?.span) return partIn(records, row, span) !== undefined;
   // No row names a time of the span, but the schedule from before an edit may have had one.
-  const created = parseTime(object.metadata.creationTimestamp);
-  const isBeforeEdit = created < span.to && span.to <= ledger.anchor;
+  const isBeforeEdit = span.to <= ledger.anchor && recordsFrom(records, undefined) < span.to;
   if (isBeforeEdit && (rows[next - 1]?.tick ?? -Infinity) < span.from) return true;
   const schedule = writtenTimes(object) ?? NO_TIMES;
   // A follower waits for Sunday, which its origin has missed together with Saturday. Only the origin knows that Saturday was no holiday.

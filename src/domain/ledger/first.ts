@@ -27,7 +27,7 @@ import { withCursor } from "../periods/cursor-record.ts";
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
   /** What the Ledger object has, of a deleted LockedCronJob with the same name. */
   namesake: Ledger | undefined;
-  /** When that was deleted, ms. `kubectl replace --force` can be faster than the garbage collector, and then it is Infinity. */
+  /** When that was deleted, ms. A deploy that deletes and creates can be faster than the garbage collector, and then it is Infinity. */
   namesakeUntil?: number | undefined;
   /** The Ledger object was created with its contents, so it comes from a backup. */
   isCopy: boolean;

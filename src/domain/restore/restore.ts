@@ -366,7 +366,7 @@ export function restoredText(ledger: Ledger, { owner, now }: Scene): string {
   const last = rfc3339(Math.max(0, ...ranges.map((range) => range.last)));
   const times = count === 1 ? `Run ${last}` : `${count} runs up to ${last}`;
   return [
-    "It was restored from a backup or created again. What has run since then does not start again",
+    "It was restored from a backup. What has run since then does not start again",
     ...(count === 0 ? [] : [`${times} may have run: ${commandFor(owner.metadata, "restored")}`]),
     ...(ledger.restore?.problem === undefined ? [] : [ledger.restore.problem]),
   ].join(". ");

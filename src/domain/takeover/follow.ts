@@ -72,7 +72,9 @@ function heldOrStarted(
   last: number,
 ): Decision | undefined {
   const isFromBefore = last <= parseTime(owner.metadata.creationTimestamp);
-  if (!isFromBefore || !continuesPredecessor(owner, ledger)) return undefined;
+  const succeeded = parseTime(referenceOf(owner)?.cronJob?.status?.lastSuccessfulTime);
+  const hasRun = succeeded >= last && succeeded > (ledger.lastSuccess ?? 0);
+  if (!isFromBefore || hasRun || !continuesPredecessor(owner, ledger)) return undefined;
   const { from, schedule: open } = backlogOf(ledger, schedule);
   const tick = open.lastFire(from, last);
   if (tick === null) return undefined;

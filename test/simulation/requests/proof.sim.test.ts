@@ -16,8 +16,9 @@ it("the proof shows the times between two takeovers of a CronJob as unknown", ()
     await w.until("12:02:20");
     await w.ask("migrate load --back");
     await w.until("12:03:20");
-    // The CronJob controller has started this time.
-    w.api.patch("cronjobs", w.keyOf("load"), { status: { lastScheduleTime: at(3) } });
+    // The CronJob controller has run this time, and its Job is gone.
+    const status = { lastScheduleTime: at(3), lastSuccessfulTime: "2027-01-14T12:03:05Z" };
+    w.api.patch("cronjobs", w.keyOf("load"), { status });
     w.create("load", reference);
     await w.until("12:04:30");
     expect(await statesOf(w, "load")).toEqual(["Done", "Done", "Unknown", "Done"]);
