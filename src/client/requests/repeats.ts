@@ -19,6 +19,7 @@ import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records } from "../view/may-have-run.ts";
+import { toldTime } from "../view/moved.ts";
 import { hasCalendar, timesBeforeEdit } from "../view/runs.ts";
 import { MANY_TIMES, scheduleOf } from "./manual-runs.ts";
 
@@ -128,9 +129,13 @@ function comingRuns(facts: PeriodFacts & PeriodRecords): ComingRuns {
   const skipped = new Set(facts.past.filter(passesPeriodOn).map(({ tick }) => tick));
   const { from, schedule } = backlogOf(facts.ledger, facts.schedule);
   const next = schedule.next(from);
+  // The origin was moved from 02:00 to 08:00 after today's run. Only the status shows that its follower has no time at 08:00 today.
+  const first = timesFrom(facts.owner.spec) === undefined ? 0 : toldTime(facts.owner) || Infinity;
+  const waits = (tick: number): boolean =>
+    tick > from && tick >= first && schedule.lastFire(from, tick) === tick;
   return {
     begin: (next === null ? undefined : previousTime(facts, next)) ?? Infinity,
-    leave: (tick) => skipped.has(tick) || (tick > from && schedule.lastFire(from, tick) === tick),
+    leave: (tick) => skipped.has(tick) || waits(tick),
   };
 }
 

@@ -31,6 +31,12 @@ export function nextScheduledTime({ status = {} }: LockedCronJob): string | unde
   );
 }
 
+/** The first undecided time that the status names, ms; 0 if it has none. */
+export function toldTime(object: LockedCronJob): number {
+  const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
+  return parseTime(waiting ?? nextScheduledTime(object));
+}
+
 /** The scheduled times up to this one have been due, so a backfill may have them. */
 export function dueUpTo(object: LockedCronJob, now: number): number {
   const schedule = isMoved(object) ? writtenTimes(object) : undefined;

@@ -1,7 +1,5 @@
 /** The rows of the times that have a record of their own, or are due. */
-import type { LockedCronJob } from "../../../api/types.ts";
 import { present } from "../../../base/present.ts";
-import { parseTime } from "../../../base/text.ts";
 import { timesFrom } from "../../../domain/after/graph.ts";
 import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
@@ -14,7 +12,7 @@ import { shownRanges } from "../../../domain/open-times/status.ts";
 import { withCoveredOutcomes } from "../../../domain/periods/open-times.ts";
 import { NO_TIMES, type Schedule } from "../../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../may-have-run.ts";
-import { dueUpTo, nextScheduledTime } from "../moved.ts";
+import { dueUpTo, toldTime } from "../moved.ts";
 import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../runs.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 
@@ -80,12 +78,6 @@ function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number 
   if (line.count === undefined || !hasTime(schedule, line.tick)) return begin;
   const written = schedule.previous(line.tick);
   return written === null ? begin : Math.max(written, begin ?? written);
-}
-
-/** The first undecided time that the status names, ms; 0 if it has none. */
-function toldTime(object: LockedCronJob): number {
-  const waiting = object.status?.waiting?.find(({ job }) => job === undefined)?.scheduledTime;
-  return parseTime(waiting ?? nextScheduledTime(object));
 }
 
 /**
