@@ -141,7 +141,7 @@ export const TROUBLE: Rows = {
     "Check its results, and [confirm or retry it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   MayHaveRun: [
-    "After a restore from a backup, or after a job was created again while no replica ran, no record shows whether this time has run. It does not start by itself.",
+    "After a restore or a re-creation, no record shows whether this time has run. It does not start by itself.",
     "Run `lockedcron restored`. See [Times that may have run](../backup-and-restore.md#times-that-may-have-run).",
   ],
   MutexNotAllowed: [

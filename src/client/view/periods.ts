@@ -10,12 +10,14 @@ import {
 } from "../../domain/history/past-run.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { isScheduled } from "../../domain/ledger/period.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/manual/change.ts";
 import { MAX_LISTED_TIMES } from "../../domain/open-times/list.ts";
 import { linesOfTimes, outcomeAt, type TimeOutcome } from "../../domain/open-times/outcome.ts";
 import { parseInstant } from "../../domain/schedule/rfc3339.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
 import { commandFor } from "../reader.ts";
 import { jobTime } from "../time/local.ts";
 import type { Records, Span } from "./may-have-run.ts";
@@ -30,7 +32,7 @@ import {
 } from "./periods/row.ts";
 import { partIn, rowOfTime, timesWithin } from "./periods/spans.ts";
 import { withCoverage } from "./periods/states.ts";
-import { writtenTimes } from "./runs.ts";
+import { scheduleSpecOf, writtenTimes } from "./runs.ts";
 
 export type { PeriodRow, PeriodState };
 
@@ -81,6 +83,15 @@ export function allRows(records: Records, span: Span, now: number): PeriodRow[] 
   return waiting === undefined ? shown : [waiting, ...shown];
 }
 
+/** An edit of its origin does not move the anchor of a follower. Only its times that the present schedule lacks show the edit. */
+function editedAfter({ object, ledger, past }: Records): number {
+  if (timesFrom(object.spec) === undefined || isManual(scheduleSpecOf(object)))
+    return ledger.anchor;
+  const schedule = writtenTimes(object) ?? NO_TIMES;
+  const old = past.findLast((line) => isScheduled(line) && !hasTime(schedule, line.tick));
+  return Math.max(ledger.anchor, old?.tick ?? 0);
+}
+
 const isOfDropped = (line: PastRun): boolean => !endsPeriod(line) && !passesPeriodOn(line);
 
 /**
@@ -102,7 +113,7 @@ function answersForSpan(
   // The line of a skipped or dropped time may be gone with those before it.
   if (rows[next - 1]?.span) return partIn(records, row, span) !== undefined;
   // No row names a time of the span, but the schedule from before an edit may have had one.
-  const isBeforeEdit = span.to <= ledger.anchor && recordsFrom(records, undefined) < span.to;
+  const isBeforeEdit = span.to <= editedAfter(records) && recordsFrom(records, undefined) < span.to;
   if (isBeforeEdit && (rows[next - 1]?.tick ?? -Infinity) < span.from) return true;
   const schedule = writtenTimes(object) ?? NO_TIMES;
   // A follower waits for Sunday, which its origin has missed together with Saturday. Only the origin knows that Saturday was no holiday.

@@ -89,10 +89,11 @@ function warningOf(
     : undefined;
 }
 
-/** undefined once a person has cured it, or the schedule has gone on. */
-export function standingWarning(ledger: Ledger): Ledger["editWarning"] {
+/** undefined once a person has cured it, the schedule has gone on, or a calendar has made its time a holiday. */
+export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["editWarning"] {
   const { editWarning: warning, lastTick, anchor, openTimes, requests = [] } = ledger;
   if (warning === undefined || lastTick > anchor) return undefined;
+  if (schedule !== undefined && !hasTime(schedule, warning.tick)) return undefined;
   const isCured =
     warning.reason === Reason.DateRepeated
       ? openTimes?.skips?.some(({ tick }) => tick === warning.tick)

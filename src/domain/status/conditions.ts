@@ -189,7 +189,7 @@ function clockChanges(schedule: Schedule, now: number): Verdict {
 function editVerdict(facts: StatusFacts): Verdict | undefined {
   const { owner, ledger } = facts;
   if (ledger === undefined) return undefined;
-  const warning = standingWarning(ledger);
+  const warning = standingWarning(ledger, currentOf(facts));
   const [skip] = ledger.openTimes?.skips ? voidSkips(ledger, currentOf(facts)) : [];
   const texts = [
     skip && voidSkipText(owner, skip),

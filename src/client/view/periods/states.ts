@@ -4,7 +4,13 @@ import { orNone, present } from "../../../base/present.ts";
 import { hasStarted, passesPeriodOn, type PastRun } from "../../../domain/history/past-run.ts";
 import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../../domain/ledger/period.ts";
-import { needsEachTime, openAt } from "../../../domain/open-times/list.ts";
+import {
+  currentList,
+  isCompleteAt,
+  needsEachTime,
+  openAt,
+  overlapping,
+} from "../../../domain/open-times/list.ts";
 import { isOpenState, stateOfLine } from "../../../domain/open-times/outcome.ts";
 import { isClosed, type Piece } from "../../../domain/periods/coverage.ts";
 import { wasDone } from "../../../domain/periods/repeats.ts";
@@ -40,6 +46,12 @@ export function withCoverage(
     return lacksCause ? "Unknown" : "Missed";
   }
 
+  /** After an edit, two backfills do the halves of a day in doubt. The day is no longer open, and either half may be a second run. */
+  function mayBeListed(row: PeriodRow): boolean {
+    const list = currentList(ledger);
+    return !isCompleteAt(list, row.tick) || overlapping(list?.ranges, spanOf(row)).length > 0;
+  }
+
   function stateOf(row: PeriodRow, parts: readonly Piece[]): PeriodState {
     const { state, tick } = row;
     if (state === "Active" || state === "Waiting" || state === "Outdated" || state === "MayHaveRun")
@@ -56,7 +68,7 @@ export function withCoverage(
     if (state === "Skipped" && left.length > 0 && left.every((piece) => isDoubtOfOther(row, piece)))
       return state;
     if (left.length > 0 && hasResult)
-      return left.some(({ is }) => is === "inDoubt") ? "InDoubt" : "Unknown";
+      return left.some(({ is }) => is === "inDoubt") && mayBeListed(row) ? "InDoubt" : "Unknown";
     if (left.length > 0 || isOpen)
       return state !== "Unknown" && parts.some(hasHadRun) ? "InDoubt" : state;
     if (parts.some(({ is }) => is === "doneAgain")) return "Repeated";
