@@ -1,8 +1,17 @@
 /** The Jobs of a reference belong to its CronJob, and nothing is taken over whose Jobs the API server refuses. */
 import { expect } from "vitest";
 import { CREATE_BEFORE_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
+import { MINUTE, scheduleOf } from "../../tools/lab/minutes.ts";
 import { until } from "../../tools/until.ts";
-import { answerToController, cronJob, LASTING, NEVER, reference, type Site } from "./site.ts";
+import {
+  answerToController,
+  cronJob,
+  LASTING,
+  NEVER,
+  reference,
+  SUCCEEDING,
+  type Site,
+} from "./site.ts";
 
 /** @returns the name of its Job, once the status of the CronJob has it */
 export async function triggered(site: Site, name: string): Promise<string> {
@@ -81,6 +90,25 @@ export const OWNERSHIP: Record<string, (site: Site) => Promise<void>> = {
     await site.kubectl("delete lcj collected");
     await isGone(site, "job", job);
     await isGivenBack(site, "collected");
+  },
+
+  async "a reference that is created again starts the time that has waited"(site) {
+    const due = MINUTE * (Math.ceil(Date.now() / MINUTE) + 1);
+    const spec = { concurrencyPolicy: "Queue" };
+    await site.create(
+      cronJob("replaced", { ...SUCCEEDING, schedule: scheduleOf(due), timeZone: "UTC" }),
+      reference("replaced", { ...spec, suspend: true }),
+    );
+    await until("the time waits", async () => (await site.get("replaced")).status?.waiting);
+    await site.kubectl("delete lcj replaced");
+    await isGivenBack(site, "replaced");
+    await site.create(reference("replaced", spec));
+    await until(
+      "its run has succeeded",
+      async () => (await site.get("replaced")).status?.lastSuccessfulTime,
+    );
+    await site.next("replaced", 0);
+    expect(site.jobsOf("replaced")).toMatchObject([{ by: "LockedCronJob", time: due }]);
   },
 
   async "with --cascade=orphan, the CronJob keeps the active run"(site) {
