@@ -431,12 +431,14 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"confirmed":[');
     },
   },
-  // A time waits for a mutex while later ones are left out, so the cursor keeps its period.
+  // A time waits for a mutex while later ones run without it, so the cursor keeps its period.
   "waiting-period": {
     needs: "manualJob",
     async play(s) {
       await s.ledgerHas(STARTED, "holder");
-      await s.create({ schedule: OFTEN, concurrencyPolicy: "Skip", lock: DB });
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Allow", lock: DB }, SHORT);
+      await s.ledgerHas('"on":');
+      await s.edit({ lock: null });
       await s.ledgerHas('"waiting":[{"tick"');
     },
   },
