@@ -435,9 +435,10 @@ export const SCENES: Readonly<Record<string, Scene>> = {
   "waiting-period": {
     needs: "manualJob",
     async play(s) {
-      await s.ledgerHas(STARTED, "holder");
-      await s.create({ schedule: OFTEN, concurrencyPolicy: "Allow", lock: DB }, SHORT);
-      await s.ledgerHas('"on":');
+      await s.holdInRedis("stock");
+      const lock = { mutexes: ["stock"], waitSeconds: 3_600 };
+      await s.create({ schedule: OFTEN, concurrencyPolicy: "Allow", lock }, SHORT);
+      await s.ledgerHas('"isExternal"');
       await s.edit({ lock: null });
       await s.ledgerHas('"waiting":[{"tick"');
     },
