@@ -129,15 +129,7 @@ export function retryRequested(
   const from = fromFor(object, tick);
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
   const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
-  const notes = [
-    ...waits,
-    ...notesOnRetry(records, [{ tick }]),
-    ...(waitingTries(records).some((one) => one.tick === tick)
-      ? ["It takes the place of the next try of spec.retry."]
-      : []),
-    ...repeatWarning(records, row ? [row] : []),
-    ...notesOn(object, run, now),
-  ];
+  const notes = [...waits, ...notesOnOtherRuns(records, tick, row), ...notesOn(object, run, now)];
   const text = [done, ...notes].join("\n");
   const options: Partial<WantedRuns> = {
     ...(isRemoved && { recorded: true }),
@@ -154,6 +146,15 @@ export function retryRequested(
   if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
   return { ...change, id, job, tick, text, notes };
 }
+
+/** What manual runs, tries and earlier successes mean for the new run. */
+const notesOnOtherRuns = (records: Records, tick: number, row: RunPeriod | undefined): string[] => [
+  ...notesOnRetry(records, [{ tick }]),
+  ...(waitingTries(records).some((one) => one.tick === tick)
+    ? ["It takes the place of the next try of spec.retry."]
+    : []),
+  ...repeatWarning(records, row ? [row] : []),
+];
 
 /**
  * With Allow, there may never be a moment without an active run, so a retry starts beside them. But one time never runs beside
