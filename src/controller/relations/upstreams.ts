@@ -1,4 +1,5 @@
 /** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
+import { askedBackfills } from "../../domain/requests/open.ts";
 import {
   BACKFILL_ANNOTATION,
   CONFIRMED_ANNOTATION,
@@ -117,12 +118,24 @@ export function createUpstreams(
   };
 }
 
-/** What the jobs further down need of a job: its times, its place in the graph, and the open times whose repair they advise. */
-const shapeOf = (
+/**
+ * What the jobs further down need of a job: its times, its place in the graph, the open times whose repair they advise, and the
+ * requests that they may wait for.
+ */
+function shapeOf(
   owner: LockedCronJob | undefined,
   { ledger, schedule }: Partial<Results> = {},
-): string =>
-  `${versionOf(owner)} ${ledger?.schedule} ${schedule === undefined} ${JSON.stringify(ledger?.openTimes?.ranges)}`;
+): string {
+  const asked = owner === undefined ? [] : askedBackfills(owner);
+  return JSON.stringify([
+    versionOf(owner),
+    ledger?.schedule,
+    schedule === undefined,
+    ledger?.openTimes?.ranges,
+    asked.map(({ id }) => id),
+    ledger?.requests?.map(({ id }) => id),
+  ]);
+}
 
 /** These read the History of a job from the API server. */
 function createReaders(

@@ -31,29 +31,36 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
   const repeat =
     offeredRequest(input, upstream) ??
     (source === "Retry" ? repeatOf(owner, ledger, tick) : undefined);
-  if (repeat === undefined) return comingRequest(upstream, input.now);
+  if (repeat === undefined) return comingRequest(upstream);
   const name = repeat.downstream?.origin ?? repeat.upstream?.[0]?.name ?? "";
   const message = `${requestName(repeat)} repeats times of LockedCronJob ${name}, and goes first`;
-  return {
-    is: "wait",
-    reason: Reason.UpstreamPending,
-    message,
-    on: { kind: "LockedCronJob", name },
-    endsWhen: "UpstreamSucceeds",
-  };
+  return waitForJob(name, message);
 }
 
 /**
- * After an outage, a run is due before the jobs in spec.after have passed a request on. It would work on results that are being
- * replaced, and the request would then repeat it, although its command has warned of no repetition.
+ * During an outage, a person asks for Monday with `--downstream`. When the operator is back, Monday is due in the last job before
+ * the request has reached it. That run would use results that are being replaced, and the request would then repeat it, although
+ * its command has warned of no repetition.
+ *
+ * The wait has no time limit, because only waiting prevents that double. overdue.ts does not excuse it, so a request that the
+ * earlier job cannot accept makes this job Degraded after 30 seconds.
  */
-function comingRequest(upstream: Upstreams, now: number): Answer {
-  const name = jobWithComingRequest(upstream);
-  if (name === undefined) return OPEN;
-  const message = `LockedCronJob ${name} has a new request with --downstream, which goes first`;
-  // A refusal two jobs earlier does not wake this one.
-  return waitOn({ kind: "LockedCronJob", name }, Reason.UpstreamPending, message, now + 1_000);
+function comingRequest(upstream: Upstreams): Answer {
+  const job = jobWithComingRequest(upstream);
+  if (job === undefined) return OPEN;
+  const { metadata } = job.owner;
+  const message = `LockedCronJob ${metadata.name} has a new request with --downstream, which goes first`;
+  const advice = `. If that job does not accept it, see why: ${commandFor(metadata, "status")}`;
+  return waitForJob(metadata.name, message + advice);
 }
+
+const waitForJob = (name: string, message: string): Answer => ({
+  is: "wait",
+  reason: Reason.UpstreamPending,
+  message,
+  on: { kind: "LockedCronJob", name },
+  endsWhen: "UpstreamSucceeds",
+});
 
 export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   const { upstream, owner } = input;

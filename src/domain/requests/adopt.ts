@@ -51,8 +51,8 @@ export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRe
     .toSorted((a, b) => a.at - b.at)[0];
 }
 
-/** The name of an earlier job that has still to accept or to adopt a request with `--downstream`, which then comes to this job. */
-export function jobWithComingRequest(upstream: Upstreams): string | undefined {
+/** An earlier job that has still to accept or to adopt a request with `--downstream`, which then comes to this job. */
+export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
   const earlier = earlierJobs(upstream.ok ? upstream.jobs : []);
   return [...earlier.values()].find((job) => {
     const { owner, ledger } = job;
@@ -61,7 +61,7 @@ export function jobWithComingRequest(upstream: Upstreams): string | undefined {
       (name) => earlier.get(name)?.ledger?.requests ?? [],
     );
     return asked.some(({ downstream }) => downstream) || before.some((one) => isOffered(job, one));
-  })?.owner.metadata.name;
+  });
 }
 
 /** Each job before it has its part, if it gets one. */

@@ -1,0 +1,57 @@
+/** A request with --downstream that has not reached a later job yet. */
+import { expect, it } from "vitest";
+import { resources } from "../../../src/kube/kinds.ts";
+import { withJobs, type World } from "./world.ts";
+
+const EACH_MINUTE = "* * * * *";
+const CALENDAR = { namespace: "lockedcron-system", name: "holidays" };
+const JOBS = {
+  bill: { schedule: EACH_MINUTE },
+  book: { schedule: EACH_MINUTE, after: [{ name: "bill" }] },
+  mail: { schedule: "3 * * * *", after: [{ name: "book" }] },
+};
+
+const degradedOf = (w: World) =>
+  w.get("mail").status!.conditions!.find(({ type }) => type === "Degraded");
+
+/** `book` has done 12:03, and `mail` is due. Two jobs before it, a request waits for a deleted calendar. */
+async function withStuckRequest(w: World) {
+  const calendar = { ...CALENDAR, labels: { "lockedcron.io/calendar": "true" } };
+  w.api.create(resources.configMaps, {
+    metadata: calendar,
+    data: { dates: "2027-12-25" },
+  } as never);
+  w.edit("bill", { excludes: [{ calendar: "holidays" }] });
+  await w.until("12:02:30");
+  await w.ask("suspend mail");
+  await w.until("12:03:20");
+  await w.withoutOperator(async () => {
+    await w.ask("backfill bill --from 2027-01-14T12:02Z --to 2027-01-14T12:02Z --downstream");
+    await w.client.delete(resources.configMaps, CALENDAR);
+  });
+  await w.wait(10);
+  await w.ask("resume mail");
+  await w.wait(60);
+}
+
+it("a request that cannot be accepted holds a later job, which is Degraded and writes no more status", () =>
+  withJobs(JOBS, async (w) => {
+    await withStuckRequest(w);
+    expect(w.times("mail")).toEqual([]);
+    expect(degradedOf(w)).toMatchObject({ status: "True", reason: "RunOverdue" });
+    const [wait] = w.get("mail").status!.waiting!;
+    expect(wait).toMatchObject({ reason: "UpstreamPending", on: { name: "bill" } });
+    expect(wait!.message).toContain("lockedcron status bill");
+    const { resourceVersion } = w.get("mail").metadata;
+    await w.wait(60);
+    expect(w.get("mail").metadata.resourceVersion).toBe(resourceVersion);
+  }));
+
+it("the later job starts at once when that request is cancelled", () =>
+  withJobs(JOBS, async (w) => {
+    await withStuckRequest(w);
+    await w.ask("cancel bill");
+    await w.wait(2);
+    expect(w.times("mail")).toEqual(["12:03"]);
+    expect(degradedOf(w)).toBeUndefined();
+  }));
