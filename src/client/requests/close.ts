@@ -159,12 +159,13 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const active = countOf(between(all, from, to)) - countOf(ranges);
   const coming =
     writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;
-  const unproven = action === "Confirm" ? unprovenSpans(records, { from, to }, now) : [];
+  const rows = action === "Confirm" ? allRows(records, { from, to }, now) : undefined;
+  const unproven = rows === undefined ? [] : unprovenSpans(records, { from, to }, rows);
   const wait = unproven.length > 0 && whyNoSpans(object);
   const rest = [
     wait,
     unproven.length > 0 &&
-      allRows(records, { from, to }, now).length >= MOST_ROWS &&
+      (rows?.length ?? 0) >= MOST_ROWS &&
       `Only the newest ${MAX_LISTED_TIMES} times of this span were looked at. Confirm again for the older ones.`,
     active > 0 && `Left out, because a run is active: ${active} of the open times.`,
     action === "GiveUp" &&

@@ -124,15 +124,20 @@ interface ComingRuns {
 export const countOfNextRun = ({ begin, leave }: ComingRuns, times: readonly number[]): number =>
   times.filter((tick) => begin < tick && !leave(tick)).length;
 
+/** The origin was moved from 02:00 to 08:00 after today's run. Only the status shows that its follower has no time at 08:00 today. */
+function isAnnounced(owner: LockedCronJob, tick: number): boolean {
+  if (timesFrom(owner.spec) === undefined) return true;
+  const first = toldTime(owner);
+  return first > 0 && tick >= first;
+}
+
 /** A backfill gets the times that wait, and takes skipped ones back. A new time between two of them lies in the period of the later one. */
 function comingRuns(facts: PeriodFacts & PeriodRecords): ComingRuns {
   const skipped = new Set(facts.past.filter(passesPeriodOn).map(({ tick }) => tick));
   const { from, schedule } = backlogOf(facts.ledger, facts.schedule);
   const next = schedule.next(from);
-  // The origin was moved from 02:00 to 08:00 after today's run. Only the status shows that its follower has no time at 08:00 today.
-  const first = timesFrom(facts.owner.spec) === undefined ? 0 : toldTime(facts.owner) || Infinity;
   const waits = (tick: number): boolean =>
-    tick > from && tick >= first && schedule.lastFire(from, tick) === tick;
+    tick > from && isAnnounced(facts.owner, tick) && schedule.lastFire(from, tick) === tick;
   return {
     begin: (next === null ? undefined : previousTime(facts, next)) ?? Infinity,
     leave: (tick) => skipped.has(tick) || waits(tick),

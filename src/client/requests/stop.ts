@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { isOfTrigger, jobBeforeTry, requestOf, workOfTry } from "../../domain/ledger/retries.ts";
+import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/manual/queued-request.ts";
 import { coverage } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
@@ -125,10 +125,8 @@ export function stopRequested(
 }
 
 /** A Job that has failed since the person has read its name stands for the try that waits. */
-function currentJobOf({ object: { metadata }, ledger }: Seen, job: string): string {
-  const retry = ledger?.retries?.find((one) => jobBeforeTry(metadata.name, one) === job);
-  return retry === undefined ? job : manualJobName(metadata.name, requestOf(retry), retry.tick);
-}
+const currentJobOf = (seen: Seen, job: string): string =>
+  waitingTries(seen).find(({ failedJob }) => failedJob === job)?.job ?? job;
 
 /** So many of the longest names fit into one request. */
 const JOBS_PER_STOPPER = 20;

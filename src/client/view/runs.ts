@@ -4,7 +4,7 @@ import { keyOf, PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job, LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import { timesFrom } from "../../domain/after/graph.ts";
 import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
-import { requestOf } from "../../domain/ledger/retries.ts";
+import { jobBeforeTry, requestOf } from "../../domain/ledger/retries.ts";
 import { activeRuns, type Ledger } from "../../domain/ledger/ledger.ts";
 import { aliasOf, manualJobName } from "../../domain/manual/manual.ts";
 import {
@@ -97,13 +97,19 @@ export const hasCalendar = ({ spec: { excludes = [], businessDays } }: LockedCro
 export const hasHiddenTimes = (object: LockedCronJob): boolean =>
   hasCalendar(object) || timesFrom(object.spec) !== undefined;
 
+export interface WaitingTry extends Required<Pick<OpenRun, "job" | "tick">> {
+  /** The Job that it repeats. Only the ledger has its name. */
+  failedJob?: string | undefined;
+}
+
 /** The tries that wait for their delay, or for other runs. Without the ledger, only the first one is known. */
-export function waitingTries({ object, ledger }: Seen): Required<Pick<OpenRun, "job" | "tick">>[] {
+export function waitingTries({ object, ledger }: Seen): WaitingTry[] {
   const { metadata, status } = object;
   if (ledger !== undefined) {
     return (ledger.retries ?? []).map((retry) => ({
       job: manualJobName(metadata.name, requestOf(retry), retry.tick),
       tick: retry.tick,
+      failedJob: jobBeforeTry(metadata.name, retry),
     }));
   }
   return (status?.waiting ?? []).flatMap(({ source, job = "", scheduledTime }) =>

@@ -50,26 +50,31 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
-  // The last lines of a predecessor are lost if only a checkpoint of 0.3.0 was left.
-  const created = schedule.unmovedAt(Date.parse(job.owner.metadata.creationTimestamp));
-  const recreated = Math.min(created, ledger.anchor);
   for (const [index, tick] of own.entries()) {
     const [before, line] = [own[index - 1], scheduled.get(tick)];
     // Between two single records from before an edit, the times of the present schedule never were times of the job.
-    const previous = line === undefined ? times.previous(tick) : line.previous;
-    const hasJoiningPeriod = (previous ?? Infinity) <= (before ?? 0);
-    const isComplete =
-      before !== undefined &&
-      (hasJoiningPeriod ||
-        recreated <= before ||
-        tick <= recreated ||
-        ledger.formerOwners === undefined) &&
-      (line?.count === undefined || isDropped(line));
+    const isSingle = line?.count === undefined || isDropped(line);
+    const isComplete = before !== undefined && isSingle && !mayLackLines(job, before, tick);
     const floor = Math.max(from, before ?? from, isComplete ? ledger.anchor : from);
     if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;
     for (const time of timesUpTo(schedule, tick, floor, to)) found.add(time);
   }
   return [...found].toSorted((a, b) => a - b);
+}
+
+/**
+ * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
+ * left of its predecessor, Tuesday's line may be lost, unless Thursday's period begins on Monday.
+ */
+function mayLackLines(job: Results, before: number, tick: number): boolean {
+  const { owner, ledger, schedule, scheduled, times } = job;
+  if (ledger?.formerOwners === undefined || schedule === undefined) return false;
+  const created = schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
+  const recreated = Math.min(created, ledger.anchor);
+  if (recreated <= before || tick <= recreated) return false;
+  const line = scheduled.get(tick);
+  const begin = line === undefined ? times.previous(tick) : line.previous;
+  return (begin ?? Infinity) > before;
 }
 
 /** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */

@@ -184,13 +184,18 @@ function repeatedPart(
   reruns: readonly Rerun[],
 ): PastRun | undefined {
   if (!upstream.hasSameTimes || upstream.outcomes.get(time)?.state !== "InDoubt") return undefined;
-  const lines = reruns.flatMap(({ periods = [], token }) => {
+  let first: PastRun | undefined;
+  for (const { periods = [], token } of reruns) {
     const asked = periodAt(periods, time);
-    const pieces = asked ? upstream.coverageOf(asked) : [undefined];
-    return pieces.map((piece) => ((piece?.line?.token ?? 0) > token ? piece?.line : undefined));
-  });
-  const isDone = (line?: PastRun): boolean => line?.tick === time && stateOfLine(line) === "Done";
-  return lines.every(isDone) ? lines[0] : undefined;
+    if (asked === undefined) return undefined;
+    for (const { line } of upstream.coverageOf(asked)) {
+      const isNewSuccess =
+        line?.tick === time && (line.token ?? 0) > token && stateOfLine(line) === "Done";
+      if (!isNewSuccess) return undefined;
+      first ??= line;
+    }
+  }
+  return first;
 }
 
 /** After an edit, a backfill may have a time whose period begins before the first run of this job. */

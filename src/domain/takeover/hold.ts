@@ -88,7 +88,11 @@ export function holdOf(owner: LockedCronJob, cronJob: CronJob): Hold | undefined
   return hold?.uid === owner.metadata.uid && hold.until === lastTimeOf(cronJob) ? hold : undefined;
 }
 
-/** A deleted LockedCronJob of the same name has held the times up to `after`, and the controller has started none since. */
+/**
+ * A deleted LockedCronJob of the same name has held the times up to `after`, and the controller has started none since. Its hold
+ * ended on Friday, which the new hold keeps in `lapsed`. `after` is the lastScheduleTime that the new hold has found: still Friday,
+ * or Saturday if the controller has started a run in between.
+ */
 export const isInherited = ({ after, lapsed }: Hold): boolean => after > 0 && after === lapsed;
 
 /** The last time that the CronJob has run itself. Its lastScheduleTime may be a later one that this holder has written. */

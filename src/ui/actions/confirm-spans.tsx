@@ -3,6 +3,7 @@ import { useState } from "preact/hooks";
 import { spansConfirmed, whyNoSpans } from "../../client/requests/close.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/view/manual-runs.ts";
 import type { Records, Span } from "../../client/view/may-have-run.ts";
+import { allRows } from "../../client/view/periods.ts";
 import { unprovenSpans } from "../../client/view/periods/unproven.ts";
 import { MAX_CONFIRMED_SPANS } from "../../domain/manual/queued-request.ts";
 import { merged } from "../../domain/periods/span.ts";
@@ -26,7 +27,7 @@ export function ConfirmSpans({ seen, chosen }: Props) {
   const { client, now } = useCluster();
   const [id] = useState(newId);
   const [spans] = useState(() =>
-    merged(chosen.flatMap((span) => unprovenSpans(seen, span, now.peek()))),
+    merged(chosen.flatMap((span) => unprovenSpans(seen, span, allRows(seen, span, now.peek())))),
   );
   const [note, setNote] = useNote(`Confirm ${objectKey(object)}`);
   const word = { id, note: note.trim() || undefined };

@@ -1,7 +1,5 @@
 /** The rows of the times that have a record of their own, or are due. */
 import { present } from "../../../base/present.ts";
-import { timesFrom } from "../../../domain/after/graph.ts";
-import { ticksFrom } from "../../../domain/ledger/ledger.ts";
 import { backlogOf, hasTime, listTimes } from "../../../domain/ledger/backlog.ts";
 import { isOfTrigger, requestOf, runsAtWork } from "../../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../../domain/legacy/lines.ts";
@@ -78,16 +76,6 @@ function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number 
   if (line.count === undefined || !hasTime(schedule, line.tick)) return begin;
   const written = schedule.previous(line.tick);
   return written === null ? begin : Math.max(written, begin ?? written);
-}
-
-/**
- * A follower still waits for Monday, and Wednesday was backfilled. Its origin has been edited since, so nothing here names the times
- * that it has to start after Monday. undefined unless it waits for a time before the span.
- */
-export function rowOfEarlierWait({ object, ledger }: Records, span: Span): PeriodRow | undefined {
-  const tick = timesFrom(object.spec) === undefined ? 0 : toldTime(object);
-  if (tick <= ticksFrom(ledger) || tick >= span.from) return undefined;
-  return { tick, previous: endOfLastPeriod(ledger), state: "Waiting", successes: 0 };
 }
 
 /** The times that have come, and that the schedule has not decided. */

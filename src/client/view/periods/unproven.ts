@@ -9,16 +9,19 @@ import {
   type TimeSpan,
 } from "../../../domain/periods/span.ts";
 import type { Records, Span } from "../may-have-run.ts";
-import { allRows } from "../periods.ts";
 import { recordsFrom } from "./gaps.ts";
 import { coverageOf, isUnderWay, type PeriodRow } from "./row.ts";
 import { partIn } from "./spans.ts";
 
-/** The parts of the proof of this span that are unknown, or were done more than once. Oldest first. */
-export function unprovenSpans(records: Records, span: Span, now: number): TimeSpan[] {
-  const [pieces, first] = [coverageOf(records), recordsFrom(records, undefined)];
+/**
+ * The parts of the proof of this span that are unknown, or were done more than once. Oldest first.
+ * @param all the rows of the span
+ */
+export function unprovenSpans(records: Records, span: Span, all: readonly PeriodRow[]): TimeSpan[] {
+  const pieces = coverageOf(records);
+  const first = recordsFrom(records, undefined);
   // "From 2020 to now" does not mean the years before the job existed. Those need a span of their own.
-  const rows = allRows(records, span, now).filter(
+  const rows = all.filter(
     (row) => span.to < first || row.tick >= first || (row.line ?? row.span) !== undefined,
   );
   const asked = { from: span.from - 1000, to: span.to };
