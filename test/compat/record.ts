@@ -50,6 +50,7 @@ const KINDS = [
 ].join();
 /** The status and the history follow the ledger within a few seconds, ms. */
 const REPORTS_MS = 10_000;
+const MINUTE_MS = 60_000;
 
 await using cluster = await startCluster({ mode: "control-plane" });
 await using client = clientOf(cluster.adminKubeconfig);
@@ -127,6 +128,9 @@ function stageOf(name: string): Stage {
   const patch = async (body: object): Promise<void> =>
     void (await client.patch(lockedCronJobs, key, { type: "merge", body }));
   async function createCronJob(schedule: string, labels: Record<string, string>): Promise<void> {
+    // Shortly before a minute, the CronJob controller would start the first run. Its pod never ends here, so no other would follow.
+    const leftMs = MINUTE_MS - (Date.now() % MINUTE_MS);
+    if (leftMs < MINUTE_MS / 2) await sleep(leftMs + 1_000);
     const { jobTemplate } = manifestOf(name).spec;
     const spec = { schedule, concurrencyPolicy: "Forbid", jobTemplate };
     await client.create(resources.cronJobs, { metadata: { ...key, labels }, spec } as CronJob);
