@@ -12,8 +12,9 @@
 import { parseArgs } from "node:util";
 import { keyOf } from "../src/api/names.ts";
 import type { StoredRecord } from "../src/api/types.ts";
-import { addRuns, EMPTY } from "../src/domain/history/history.ts";
-import type { Ledger } from "../src/domain/ledger/ledger.ts";
+import { addRuns } from "../src/domain/history/history.ts";
+import { EMPTY } from "../src/domain/formats/history.ts";
+import type { Ledger } from "../src/domain/formats/ledger.ts";
 import { objectWith } from "../src/kube/history.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { usualRuns } from "../tools/samples/past-runs.ts";

@@ -9,7 +9,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { TAKEOVER_LABEL } from "../src/api/names.ts";
-import { conditionOf } from "../src/domain/status/condition-of.ts";
+import { conditionOf } from "../src/domain/objects/conditions.ts";
 import { resources } from "../src/kube/kinds.ts";
 import { run } from "../tools/cluster/run.ts";
 import { WAITING } from "../tools/lab/minutes.ts";

@@ -2,7 +2,7 @@ import type { Job, LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { createLedgerStore } from "../../src/controller/ledger/store.ts";
-import { newLedger } from "../../src/domain/ledger/ledger.ts";
+import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { specText } from "../../src/domain/schedule/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { resourceType, type KubeClient, type KubeObject } from "../../src/kube/index.ts";

@@ -1,4 +1,4 @@
-/** The commands that the operator's messages suggest. It knows no kubeconfig, so the command line and the page use client/reader.ts. */
+/** The commands that the operator's messages suggest. It knows no kubeconfig, so the command line and the page use client/text/reader.ts. */
 import { shellWord } from "../base/text.ts";
 import { PERSON_MANAGERS } from "./managers.ts";
 

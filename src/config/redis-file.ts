@@ -4,7 +4,7 @@ import * as v from "valibot";
 import { parse, YAMLParseError } from "yaml";
 import { isRecord } from "../base/is-record.ts";
 import { present } from "../base/present.ts";
-import { pathOf } from "../domain/stored.ts";
+import { pathOf } from "../domain/formats/schema.ts";
 import type { ConfigProblem } from "./command-line.ts";
 import { problemWith, type ReadFile } from "./files.ts";
 import { mayShow, type Parsed } from "./option-kinds.ts";

@@ -2,10 +2,13 @@
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import type { Upstreams } from "../domain/after/upstream.ts";
-import type { AttemptFate, Decision, LedgerState, Snapshot } from "../domain/decide/index.ts";
-import type { Attempt, Ledger, Run } from "../domain/ledger/ledger.ts";
+import type { AttemptFate, LedgerState, DecisionExtensions } from "../domain/decide/types.ts";
+import type { Decision, ExtensionAction } from "../domain/decide/steps.ts";
+import type { Snapshot } from "../domain/wiring/decide.ts";
+import type { Attempt, Run, Manual } from "../domain/formats/run.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
 import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
-import type { Mark } from "../domain/restore/mark.ts";
+import type { Mark } from "../domain/formats/mark.ts";
 import type { Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspend/suspension.ts";
 import type { Metrics } from "../telemetry/index.ts";
@@ -26,12 +29,9 @@ import type {
   StepHook,
 } from "./interfaces.ts";
 import type { Exit } from "./runs/pods.ts";
-import type { DecisionExtensions } from "../domain/decide/types.ts";
-import type { ExtensionAction } from "../domain/decide/steps.ts";
 import type { Busy } from "../domain/ledger/lock-terms.ts";
 import type { ReconcileInput, StepInput, DecisionTo, StepResult } from "./step.ts";
-import type { PastRun } from "../domain/history/past-run.ts";
-import type { Manual } from "../domain/manual/manual.ts";
+import type { PastRun } from "../domain/formats/past-run.ts";
 
 /** What each step has: which process this is, the time, and where to report. */
 export interface Basics {

@@ -1,8 +1,8 @@
-/** Keeps deploys from failing on what people have written (domain/manual/managers.ts), and tells when one ends a suspension. */
+/** Keeps deploys from failing on what people have written (domain/requests/managers.ts), and tells when one ends a suspension. */
 import { splitKey, type Key } from "../api/names.ts";
 import { EventReason } from "../api/reasons.ts";
-import { deploysOf } from "../domain/manual/deploys.ts";
-import { releasePatch } from "../domain/manual/managers.ts";
+import { deploysOf } from "../domain/requests/deploys.ts";
+import { releasePatch } from "../domain/requests/managers.ts";
 import { rankOf } from "../domain/replicas/election.ts";
 import { suspensionOf } from "../domain/suspend/suspension.ts";
 import { hasReason, resources } from "../kube/index.ts";

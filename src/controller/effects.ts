@@ -2,11 +2,13 @@
 import {
   hasTrait,
   isOfExtension,
-  ledgerOf,
   type Decision,
-  type Snapshot,
-} from "../domain/decide/index.ts";
-import { withClaims, type Ledger } from "../domain/ledger/ledger.ts";
+  type ExtensionAction,
+} from "../domain/decide/steps.ts";
+import { ledgerOf } from "../domain/decide/types.ts";
+import type { Snapshot } from "../domain/wiring/decide.ts";
+import { withClaims } from "../domain/ledger/ledger.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
 import { localStamp } from "./clocks.ts";
 import type { Context } from "./context.ts";
 import {
@@ -46,7 +48,6 @@ import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.t
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
 import { adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
-import type { ExtensionAction } from "../domain/decide/steps.ts";
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {

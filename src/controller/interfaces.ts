@@ -5,12 +5,12 @@
 import type { EventReason, Reason } from "../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
 import type { NewJob } from "../domain/job/build.ts";
-import type { LedgerState } from "../domain/decide/index.ts";
+import type { LedgerState } from "../domain/decide/types.ts";
 import type { PodReport, WorkOfRun } from "../domain/job/pod-end.ts";
 import type { JobView } from "../domain/job/job.ts";
-import type { Ledger } from "../domain/ledger/ledger.ts";
-import type { PastRun } from "../domain/history/past-run.ts";
-import type { Trace } from "../domain/restore/mark.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
+import type { PastRun } from "../domain/formats/past-run.ts";
+import type { Trace } from "../domain/formats/mark.ts";
 import type { Exit } from "./runs/pods.ts";
 
 /** One version of a ledger. A write needs the version that it is based on, so it never overwrites an unread change. */

@@ -3,9 +3,11 @@
  * The decision is pure (domain/decide). All I/O is in the effects.
  */
 import type { Key } from "../api/names.ts";
-import { decide, hasTrait, ledgerOf, type Decision } from "../domain/decide/index.ts";
+import { decide } from "../domain/wiring/decide.ts";
+import { hasTrait, type Decision } from "../domain/decide/steps.ts";
+import { ledgerOf } from "../domain/decide/types.ts";
 import { standByMs } from "../domain/replicas/election.ts";
-import type { Run } from "../domain/ledger/ledger.ts";
+import type { Run } from "../domain/formats/run.ts";
 import { mutexesOf } from "../domain/ledger/lock-terms.ts";
 import type { Context } from "./context.ts";
 import { recordEvent } from "./events.ts";

@@ -2,8 +2,9 @@
 import type { Stamp } from "../base/clock.ts";
 import type { Key } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
-import type { Decision, Snapshot } from "../domain/decide/index.ts";
-import type { Ledger } from "../domain/ledger/ledger.ts";
+import type { Decision } from "../domain/decide/steps.ts";
+import type { Snapshot } from "../domain/wiring/decide.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
 import type { Wait } from "../domain/gates/types.ts";
 import type { ParseScheduleResult, Schedule } from "../domain/schedule/index.ts";
 import type { CorrectedClock } from "./clocks.ts";

@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import { API_VERSION, KIND, splitKey, type Key } from "../api/names.ts";
 import type { HistoryObject, ObjectMeta } from "../api/types.ts";
-import { readHistory, type Kept } from "../domain/history/object.ts";
+import { readHistory, type Kept } from "../domain/formats/history.ts";
 import { resources } from "./kinds.ts";
 
 const [zip, unzip] = [promisify(gzip), promisify(gunzip)];

@@ -1,6 +1,6 @@
 /** Compares the clock of this replica with those of the API servers, and reports what differs (docs/design/scheduling.md#clocks). */
 import { Reason } from "../api/reasons.ts";
-import { clockSkewMessage, isClockWrong } from "../domain/decide/index.ts";
+import { clockSkewMessage, isClockWrong } from "../domain/replicas/clock.ts";
 import type { KubeClient } from "../kube/index.ts";
 import type { SkewMeter } from "../kube/transport/clock-skew.ts";
 import type { Health, Logger, Metrics } from "../telemetry/index.ts";

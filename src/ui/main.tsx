@@ -11,8 +11,8 @@ import { showSignedIn } from "./login/signed-in.tsx";
 import { signIn } from "./login/sign-in.tsx";
 import { followToken, storedToken, takeToken } from "./login/token.ts";
 import { zonedTimeText } from "./parts/time.tsx";
-import { LOGIN_REQUIRED } from "../client/about.ts";
-import { setReader } from "../client/reader.ts";
+import { LOGIN_REQUIRED } from "../client/text/about.ts";
+import { setReader } from "../client/text/reader.ts";
 import { hasReason } from "../kube/errors.ts";
 
 async function start(root: Element): Promise<void> {

@@ -2,8 +2,9 @@
 import { isHeld, otherFinalizers } from "../api/finalizer.ts";
 import { API_VERSION, KIND, LAUNCH_FINALIZER } from "../api/names.ts";
 import type { Lease, StoredRecord } from "../api/types.ts";
-import { parseLedger, serializeLedger } from "../domain/ledger/json.ts";
-import { mustStay, type Ledger } from "../domain/ledger/ledger.ts";
+import { parseLedger, serializeLedger } from "../domain/formats/ledger-json.ts";
+import { mustStay } from "../domain/ledger/ledger.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
 import { present } from "../base/present.ts";
 import { parseTime } from "../base/text.ts";
 import type { RecordName } from "./leases.ts";

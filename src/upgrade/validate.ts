@@ -4,9 +4,11 @@
  * SECURITY: the built-in role `edit` may write Leases. So a copy gets only what a run of that namespace can have.
  */
 import { DNS_LABEL, keyOf, runIdOf, splitKey } from "../api/names.ts";
-import { parseLedger } from "../domain/ledger/json.ts";
-import { isLockKeyOf, isLockValue } from "../domain/ledger/rebuild.ts";
-import { MAX_RUNS, type Ledger, type Run } from "../domain/ledger/ledger.ts";
+import { parseLedger } from "../domain/formats/ledger-json.ts";
+import { isLockKeyOf, isLockValue } from "../domain/restore/rebuild.ts";
+import { MAX_RUNS } from "../domain/ledger/ledger.ts";
+import type { Ledger } from "../domain/formats/ledger.ts";
+import type { Run } from "../domain/formats/run.ts";
 import { mayUse, parseHolder } from "../domain/ledger/lock-terms.ts";
 import type { RecordName } from "./leases.ts";
 

@@ -1,7 +1,7 @@
 /** The headers of each answer of the UI's server, and the form of its errors. */
 import type { ServerResponse } from "node:http";
 import { isKubeError, KubeError } from "../kube/index.ts";
-import { explain } from "../client/explain.ts";
+import { explain } from "../client/text/explain.ts";
 
 export const HEADERS = {
   "cache-control": "no-store",

@@ -4,7 +4,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { isIP, type AddressInfo } from "node:net";
 import type { Duplex } from "node:stream";
 import { WebSocketServer } from "ws";
-import type { About } from "../client/about.ts";
+import type { About } from "../client/text/about.ts";
 import type { Transport } from "../kube/index.ts";
 import { isAllowed } from "./allowed.ts";
 import { redirect, refusal, say, statusOf } from "./answers.ts";

@@ -4,7 +4,7 @@ import type { Context, Elections, Marks } from "../../src/controller/context.ts"
 import type { LaunchInput } from "../../src/controller/step.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
 import type { LedgerRecord, Ledgers, Locks, PodEnds } from "../../src/controller/interfaces.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { parseSchedule } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 import { ignoring } from "./ignored.ts";

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import type { Decision } from "../../src/domain/decide/index.ts";
+import type { Decision } from "../../src/domain/decide/steps.ts";
 import { aSnapshot } from "./snapshot.ts";
 import { decideAccepted } from "./queue.ts";
 

@@ -8,7 +8,7 @@ import type {
 } from "../../src/api/types.ts";
 import { standingOf } from "../../src/domain/fleet/standing.ts";
 import type { FleetState } from "../../src/domain/fleet/state.ts";
-import type { Turn } from "../../src/domain/ledger/turn.ts";
+import type { Turn } from "../../src/domain/formats/turn.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { AS, aSight, aState, EU, US } from "./fleet.ts";
 import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";

@@ -1,9 +1,11 @@
 /** Accepted requests. Decisions about the runs of a backfill come after the step that accepts it. */
-import { decide, ledgerOf, type Decision, type Snapshot } from "../../src/domain/decide/index.ts";
+import { decide, type Snapshot } from "../../src/domain/wiring/decide.ts";
+import { ledgerOf } from "../../src/domain/decide/types.ts";
+import type { Decision } from "../../src/domain/decide/steps.ts";
 import { withAccepted } from "../../src/domain/requests/accept.ts";
 import { present } from "./snapshot.ts";
 import { HOUR, NOON } from "../../tools/samples/objects.ts";
-import type { RunRequest } from "../../src/domain/requests/request.ts";
+import type { RunRequest } from "../../src/domain/formats/request.ts";
 
 /** The snapshot after the operator has accepted what its annotations ask for. */
 export function accepted(snapshot: Snapshot): Snapshot {

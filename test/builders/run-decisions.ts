@@ -1,12 +1,9 @@
 /** What is decided about one run, a second past noon. */
 import { expect, it } from "vitest";
-import {
-  decide,
-  type AttemptFate,
-  type Decision,
-  type Snapshot,
-} from "../../src/domain/decide/index.ts";
-import type { Run } from "../../src/domain/ledger/ledger.ts";
+import { decide, type Snapshot } from "../../src/domain/wiring/decide.ts";
+import type { AttemptFate } from "../../src/domain/decide/types.ts";
+import type { Decision } from "../../src/domain/decide/steps.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import { aLedger, anAttempt, aRun, NOON } from "../../tools/samples/objects.ts";
 import { aSnapshot, present } from "./snapshot.ts";
 

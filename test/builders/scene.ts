@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../src/api/types.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import { runOfLine } from "../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import { runOfLine } from "../../src/domain/formats/past-run.ts";
 import type { Scene } from "../../src/domain/restore/restore.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";

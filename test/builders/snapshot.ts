@@ -1,7 +1,8 @@
 import { keyOf } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import type { AttemptFate, LedgerState, Snapshot } from "../../src/domain/decide/index.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { AttemptFate, LedgerState } from "../../src/domain/decide/types.ts";
+import type { Snapshot } from "../../src/domain/wiring/decide.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 

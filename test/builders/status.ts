@@ -4,9 +4,9 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts"
 import type { TemplateVerdict } from "../../src/domain/status/conditions.ts";
 import type { Standing } from "../../src/domain/fleet/standing.ts";
 import type { JobView } from "../../src/domain/job/job.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
-import { buildStatus } from "../../src/domain/status/status.ts";
+import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 
 const UP = { quorum: true, message: "a majority is reachable" };

@@ -1,7 +1,7 @@
 import { jobName } from "../../src/api/names.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { nextTry, requestOf } from "../../src/domain/ledger/retries.ts";
-import { manualJobName } from "../../src/domain/manual/manual.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { aLockedCronJob, aRun, NOON } from "../../tools/samples/objects.ts";
 
 /** The tries of one run of `report`, a minute apart, with the names that the operator gives them. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse, stringify } from "yaml";
 import { Reason } from "../../src/api/reasons.ts";
-import { healthOf } from "../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../src/domain/objects/conditions.ts";
 import { call } from "../../tools/lab/call.ts";
 import {
   startCluster,

@@ -9,7 +9,7 @@ import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { RECEIVER_LABEL, SEVERITY_LABEL, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { triggeredJob } from "../../src/domain/manual/manual.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { ensureProgram } from "../../tools/cluster/packages.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";

@@ -1,6 +1,6 @@
 /** The checker of the chaos tests finds what is wrong, and accuses nobody of what it has not seen. */
 import { expect, it } from "vitest";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { aJob, aLedger, aRun, aStartedRun, HOUR, NOON } from "../../tools/samples/objects.ts";
 import { violationsOf, type Seen } from "../../tools/lab/rules.ts";
 import type { Gap } from "../../tools/lab/stream.ts";

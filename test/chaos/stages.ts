@@ -4,7 +4,7 @@
  */
 import { readFileSync } from "node:fs";
 import { afterAll, beforeAll, expect } from "vitest";
-import type { Run } from "../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import type { Faults } from "../../tools/lab/faults.ts";
 import type { Replica } from "../../tools/lab/replica.ts";
 import { until } from "../../tools/until.ts";

@@ -3,9 +3,9 @@ import { describe, expect, it } from "vitest";
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../src/api/names.ts";
 import { confirmRequested } from "../../src/client/requests/confirm.ts";
 import { retryRequested } from "../../src/client/requests/retry.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import { manualJobName, triggeredJob } from "../../src/domain/manual/manual.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import { manualJobName, triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import {
   aLedger,
   aLockedCronJob,

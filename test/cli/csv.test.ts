@@ -1,6 +1,6 @@
 import { parse } from "csv-parse/sync";
 import { expect, it } from "vitest";
-import { csvText } from "../../src/client/view/csv.ts";
+import { csvText } from "../../src/client/text/csv.ts";
 
 const NOTES = ["", "a;", "a\t", "a\n", "a\r", "a\r\n", 'a,"b";', ";=1;"].flatMap((before) =>
   ["=1+1", " @SUM(A1)", "+1", "-1", '"=1+1"', "\u00a0=1", "\t=1"].map((rest) => before + rest),

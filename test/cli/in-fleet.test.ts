@@ -6,10 +6,10 @@ import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { NO_FLEET_TEXT } from "../../src/domain/fleet/status.ts";
-import { serializeLedger } from "../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import { triggeredJob } from "../../src/domain/manual/manual.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
+import { serializeLedger } from "../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { aCondition, AHEAD, BEHIND, BESIDE, BUSY, inFleet, OUTSIDE } from "../builders/in-fleet.ts";
 import {
   aLedger,

@@ -11,11 +11,11 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../src/api/names.ts";
 import type { Job, KubeObject, LockedCronJob, Pod } from "../../src/api/types.ts";
-import { addPast } from "../../src/domain/history/past-run.ts";
+import { addPast } from "../../src/domain/ledger/lines.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
-import { serializeLedger } from "../../src/domain/ledger/json.ts";
+import { serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { requestOf } from "../../src/domain/ledger/retries.ts";
-import { manualJobName, triggeredJob } from "../../src/domain/manual/manual.ts";
+import { manualJobName, triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { objectWith } from "../../src/kube/history.ts";
 import {
   aJob,

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { overlapText } from "../../src/client/view/overlap.ts";
+import { overlapText } from "../../src/client/text/overlap.ts";
 import { aLockedCronJob } from "../../tools/samples/objects.ts";
 
 const ALLOWED: LockedCronJobSpec = { cronJobRef: { name: "bill" }, concurrencyPolicy: "Allow" };

@@ -2,11 +2,11 @@
 import { expect, it } from "vitest";
 import { confirmRequested } from "../../src/client/requests/confirm.ts";
 import { skipRequested, unskipRequested } from "../../src/client/requests/skip.ts";
-import type { Records } from "../../src/client/view/may-have-run.ts";
-import { runsOfLines } from "../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import type { Resolution } from "../../src/domain/manual/queued-request.ts";
-import { withResolution } from "../../src/domain/open-times/resolve.ts";
+import type { Records } from "../../src/client/facts/records.ts";
+import { runsOfLines } from "../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import type { Resolution } from "../../src/domain/requests/queued-request.ts";
+import { withResolution } from "../../src/domain/requests/resolve.ts";
 import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";
 
 const NOW = NOON + 1_000;

@@ -3,10 +3,10 @@ import { BACKFILL_ANNOTATION, REVIEWED_ANNOTATION } from "../../src/api/names.ts
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { entryOf, reportText } from "../../src/cli/commands/restored/report.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
-import { manualJobName, triggeredJob } from "../../src/domain/manual/manual.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
-import type { Change } from "../../src/domain/manual/change.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import { manualJobName, triggeredJob } from "../../src/domain/ledger/run-kind.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
+import type { Change } from "../../src/domain/requests/change.ts";
 import { dismissed, startRequested } from "../../src/client/requests/restored.ts";
 import { retryRequested } from "../../src/client/requests/retry.ts";
 import { idFor, stretchesOf } from "../../src/client/view/may-have-run.ts";

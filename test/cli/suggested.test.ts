@@ -9,7 +9,7 @@ import {
   fleetCommand,
   kubectlIn,
   setReader,
-} from "../../src/client/reader.ts";
+} from "../../src/client/text/reader.ts";
 import { ROOT } from "../../tools/ci/command.ts";
 
 const JOB = { namespace: "team-a", name: "report.v2" };

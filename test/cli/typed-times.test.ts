@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { expect, it } from "vitest";
 import { looksLikeTime, readTypedTime } from "../../src/client/time/read.ts";
-import { runNamed } from "../../src/client/time/run.ts";
+import { runNamed } from "../../src/client/periods/named-run.ts";
 import { aLockedCronJob } from "../../tools/samples/objects.ts";
 import { call, lockedCronJob } from "../../tools/lab/call.ts";
 

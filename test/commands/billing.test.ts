@@ -4,13 +4,13 @@ import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
-import { isOpenRequest } from "../../src/domain/requests/request.ts";
+import { isOpenRequest } from "../../src/domain/ledger/request-queue.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING } from "../takeover/site.ts";
-import { readSeen } from "../../src/client/cluster.ts";
+import { readSeen } from "../../src/client/cluster/ask.ts";
 import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
 
 const site = siteIn("billing");

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { NAME_LABEL, PLACEHOLDER_ANNOTATION } from "../../src/api/names.ts";
 import { stopRequested } from "../../src/client/requests/stop.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { readSeen, writeChange } from "../../src/client/cluster.ts";
+import { readSeen, writeChange } from "../../src/client/cluster/ask.ts";
 import { until } from "../../tools/until.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { siteIn } from "./site.ts";

@@ -1,7 +1,7 @@
 /** `--wait` as a step of a CI system. The Jobs end without a pod. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { NAME_LABEL } from "../../src/api/names.ts";
-import { triggeredJob } from "../../src/domain/manual/manual.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { IS_SIMULATED, variants } from "../../tools/ci/scope.ts";
 import { call } from "../../tools/lab/call.ts";

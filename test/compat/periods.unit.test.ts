@@ -1,7 +1,7 @@
 /** The requests, open times, skips and history cells that releases since 0.3.0 have stored mean the same today. */
 import { describe, expect, it } from "vitest";
-import { lineOf, runsOfLines, type PastRun } from "../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import { lineOf, runsOfLines, type PastRun } from "../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { previousTime } from "../../src/domain/periods/period.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { namesIn, open } from "./open.ts";

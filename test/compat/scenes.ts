@@ -1,6 +1,6 @@
 /** The LockedCronJobs that record.ts gives to a release. Each one leaves other fields in the stored objects. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { triggeredJob } from "../../src/domain/manual/manual.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { manifest, type Manifest } from "../../tools/lab/fixture.ts";
 
 export const NAMESPACE = "stored";

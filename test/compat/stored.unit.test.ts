@@ -8,37 +8,29 @@ import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
-import { decide } from "../../src/domain/decide/index.ts";
+import { decide } from "../../src/domain/wiring/decide.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
-import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
+import { addRuns } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { parseSpec, specOfText, specText } from "../../src/domain/schedule/index.ts";
-import { digestOf, withEnd } from "../../src/domain/ledger/requests-done.ts";
-import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
-import {
-  activeRuns,
-  LEDGER_VERSION,
-  mustStay,
-  type Ledger,
-  type Run,
-} from "../../src/domain/ledger/ledger.ts";
+import { digestOf, withEnd } from "../../src/domain/requests/taken.ts";
+import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
+import { activeRuns, mustStay } from "../../src/domain/ledger/ledger.ts";
+import { LEDGER_VERSION, type Ledger } from "../../src/domain/formats/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import { holderOf, parseHolder } from "../../src/domain/ledger/lock-terms.ts";
-import { manualJobName } from "../../src/domain/manual/manual.ts";
-import { lineOf, runOfLine } from "../../src/domain/history/past-run.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
+import { lineOf, runOfLine } from "../../src/domain/formats/past-run.ts";
 import { processOf } from "../../src/domain/replicas/replica.ts";
-import { buildStatus } from "../../src/domain/status/status.ts";
+import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
 import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
-import {
-  descendsFrom,
-  isAhead,
-  markText,
-  parseMark,
-  parseToken,
-} from "../../src/domain/restore/mark.ts";
+import { descendsFrom, isAhead } from "../../src/domain/restore/mark.ts";
+import { markText, parseMark, parseToken } from "../../src/domain/formats/mark.ts";
 import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
 import { clustersIn } from "../../src/fleet/membership/roster.ts";
 import { storedIn } from "../../src/fleet/paxos/vote.ts";

@@ -9,7 +9,7 @@ import type { Job, LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
 import { createLedgerStore } from "../../src/controller/ledger/store.ts";
 import { specText } from "../../src/domain/schedule/index.ts";
-import { newLedger } from "../../src/domain/ledger/ledger.ts";
+import { newLedger } from "../../src/domain/formats/ledger.ts";
 import {
   createReflector,
   namespaces,

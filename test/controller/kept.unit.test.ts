@@ -13,7 +13,7 @@ import {
 import { keptOfCronJob } from "../../src/controller/takeover/kept.ts";
 import { specHash, withTemplate } from "../../src/controller/caches/templates.ts";
 import { hash32 } from "../../src/base/hash.ts";
-import { queuedTriggers } from "../../src/domain/manual/manual.ts";
+import { queuedTriggers } from "../../src/domain/requests/annotations.ts";
 import { GROUP, NAME_LABEL, RUN_ID_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { Job } from "../../src/api/types.ts";
 import { viewOf } from "../../src/domain/job/job.ts";

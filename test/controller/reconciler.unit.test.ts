@@ -7,7 +7,7 @@ import { PRIORITY } from "../../src/controller/queue/sweeper.ts";
 import { createScheduleCache } from "../../src/controller/caches/schedules.ts";
 import { createSetbacks } from "../../src/controller/health/setbacks.ts";
 import type { JobView } from "../../src/domain/job/job.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { specText, type CalendarOf, type CalendarResult } from "../../src/domain/schedule/index.ts";
 import { aContext, aRecord } from "../builders/context.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createSetbacks } from "../../src/controller/health/setbacks.ts";
-import { stepId, type Decision } from "../../src/domain/decide/index.ts";
+import { stepId, type Decision } from "../../src/domain/decide/steps.ts";
 import { noAnswer } from "../../src/kube/errors.ts";
 import { aJobView, aRun, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { manualTime } from "./manual-time.ts";

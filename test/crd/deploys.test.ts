@@ -3,15 +3,15 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { PERSON_MANAGERS } from "../../src/api/managers.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
-import { hasFieldsToRelease } from "../../src/domain/manual/managers.ts";
-import { requestedOf } from "../../src/domain/manual/requested.ts";
+import { hasFieldsToRelease } from "../../src/domain/requests/managers.ts";
+import { requestedOf } from "../../src/domain/requests/requested.ts";
 import { changing } from "../../src/ui/actions/steps.ts";
 import { variants } from "../../tools/ci/scope.ts";
 import { until } from "../../tools/until.ts";
 import { byApply, byHelm, jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";
 import { operatorIn } from "./operated.ts";
 import { describeInAll } from "../harness/long.ts";
-import { digestOf } from "../../src/domain/ledger/requests-done.ts";
+import { digestOf } from "../../src/domain/requests/taken.ts";
 
 const OPERATED = "deploys";
 /** No operator works here, so the command must do all by itself. */

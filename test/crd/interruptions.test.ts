@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 import { decisionsOf } from "../../src/api/deprecated.ts";
 import { NAME_LABEL, TICK_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
-import { conditionOf } from "../../src/domain/status/condition-of.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";

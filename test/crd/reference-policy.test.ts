@@ -1,7 +1,7 @@
 /** A reference with Forbid, whose CronJob has Allow. What the operator can know of that depends on the tool that has written it. */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { managersOf } from "../../src/domain/manual/managers.ts";
-import { conditionOf } from "../../src/domain/status/condition-of.ts";
+import { managersOf } from "../../src/domain/objects/managed-fields.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import type { Manifest } from "../../tools/lab/fixture.ts";
 import { until } from "../../tools/until.ts";
 import { cronJob, NEVER, openSite, reference, type Site } from "../takeover/site.ts";

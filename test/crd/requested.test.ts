@@ -1,7 +1,7 @@
 /** The history says who asked for a manual run, and what it changed. */
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { NAME_LABEL, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { COLUMNS, type Requested } from "../../src/domain/history/past-run.ts";
+import { COLUMNS, type Requested } from "../../src/domain/formats/past-run.ts";
 import { call } from "../../tools/lab/call.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { until } from "../../tools/until.ts";

@@ -1,10 +1,10 @@
 /** `lockedcron restored`, with an operator at work. The test writes into the Ledger what a restore leaves there. */
 import { describe, expect, test } from "vitest";
 import { COMPONENT_LABEL, RESTORE_LEASE } from "../../src/api/names.ts";
-import { conditionOf } from "../../src/domain/status/condition-of.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { retryConflicts } from "../../src/client/cluster.ts";
+import { retryConflicts } from "../../src/client/cluster/ask.ts";
 import { until } from "../../tools/until.ts";
 import { lockedCronJobs, manifest, objectOf } from "../../tools/lab/fixture.ts";
 import { operatorIn } from "./operated.ts";

@@ -1,8 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
-import { claim } from "../../src/domain/ledger/claim.ts";
-import { endRun } from "../../src/domain/ledger/end.ts";
-import { miss, newLedger, settle, type Ledger } from "../../src/domain/ledger/ledger.ts";
+import { claim } from "../../src/domain/runs/claim.ts";
+import { endRun } from "../../src/domain/runs/end.ts";
+import { miss, settle } from "../../src/domain/ledger/ledger.ts";
+import { newLedger, type Ledger } from "../../src/domain/formats/ledger.ts";
 import { parseSchedule, type Schedule } from "../../src/domain/schedule/index.ts";
 import { accountOf, type Evidence } from "../../tools/demo/account.ts";
 

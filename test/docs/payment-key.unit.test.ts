@@ -1,10 +1,9 @@
 /** The unique key of the payment examples is the same for each repeat of a scheduled time. */
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
-import type { PodTemplate } from "../../src/api/types.ts";
+import type { PodTemplate, LockedCronJobSpec } from "../../src/api/types.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { beginFor, scheduleOf } from "../../src/client/requests/manual-runs.ts";
+import { beginFor, scheduleOf } from "../../src/client/facts/schedule.ts";
 import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
 import { specText } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, aRun, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";

@@ -1,6 +1,12 @@
 import * as v from "valibot";
 import { expect, it } from "vitest";
-import { closedObject, number, openObject, problemIn, text } from "../../src/domain/stored.ts";
+import {
+  closedObject,
+  number,
+  openObject,
+  problemIn,
+  text,
+} from "../../src/domain/formats/schema.ts";
 
 interface Sample {
   kind: "a" | "b";

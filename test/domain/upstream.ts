@@ -1,7 +1,7 @@
 /** The hourly job `load`, for a job that comes after it. */
 import { resultsOf } from "../../src/domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../src/domain/after/upstream.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";
 

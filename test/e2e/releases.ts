@@ -23,8 +23,8 @@ export interface Release extends AsyncDisposable {
 
 /** What the next version knows more: where it says so, and what comes behind. */
 export const NEXT: readonly (readonly [file: string, after: string, more: string])[] = [
-  ["src/domain/ledger/claim.ts", ": [...ledger.runs, run],\n", `    outlook: names.tick,\n`],
-  ["src/domain/ledger/claim.ts", "const run: Run = { ...names,", ` outlook: "fair",`],
+  ["src/domain/runs/claim.ts", ": [...ledger.runs, run],\n", `    outlook: names.tick,\n`],
+  ["src/domain/runs/claim.ts", "const run: Run = { ...names,", ` outlook: "fair",`],
   [
     "src/domain/status/status.ts",
     "    tzdata: facts.tzdata ?? tzdataVersion,\n",

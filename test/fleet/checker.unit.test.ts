@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { Reason } from "../../src/api/reasons.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import {
   aDecision,
   aJob,

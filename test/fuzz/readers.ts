@@ -5,7 +5,7 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { loadConfig } from "../../src/config.ts";
-import { parseLedger, parseTerms } from "../../src/domain/ledger/json.ts";
+import { parseLedger, parseTerms } from "../../src/domain/formats/ledger-json.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { createRedactor } from "../../src/telemetry/redact.ts";
 import { cpuMsOf, MOST_CPU_MS } from "./cpu-time.ts";

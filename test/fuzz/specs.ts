@@ -2,9 +2,9 @@
 import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { decide } from "../../src/domain/decide/index.ts";
+import { decide } from "../../src/domain/wiring/decide.ts";
 import { parseSpec, specText } from "../../src/domain/schedule/index.ts";
-import { buildStatus } from "../../src/domain/status/status.ts";
+import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
 import { randomCron } from "../domain/schedule/random-cron.ts";

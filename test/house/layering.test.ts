@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  FOLDERS,
   importsOf,
   layeringViolations,
   LAYERS,
@@ -17,6 +18,19 @@ describe("the project", () => {
   it("has its imports going one way", () => {
     expect(files.length).toBeGreaterThan(10);
     expect(layeringViolations(files)).toEqual([]);
+  });
+
+  it.each(Object.entries(FOLDERS))("draws the folders of %s in their order", (layer, order) => {
+    const page = committedFiles().find(({ path }) => path === "ARCHITECTURE.md")?.text ?? "";
+    const drawing = page.split(`\nsrc/${layer}/\n`)[1]?.split(/\n\n|```/)[0] ?? "";
+    expect(drawing.match(/(?<=^\W+)[a-z]+(?=\/)/gm)?.toReversed()).toEqual(order);
+  });
+
+  it("takes the begin of a period from a schedule only in periods/ and legacy/", () => {
+    const isComputed = ({ path, text }: (typeof files)[number]) =>
+      /^src\/(domain|client|controller|cli)\/(?!periods\/|legacy\/)/.test(path) &&
+      /\bprevious(:| =)\s[^;,]*\.previous\(/.test(text);
+    expect(files.filter(isComputed).map(({ path }) => path)).toEqual([]);
   });
 
   it("has no file as wiring that connects no extension", () => {
@@ -135,6 +149,32 @@ describe("the check refuses", () => {
       'import { x } from "../marks/book.ts";',
       "and not src/controller/marks/book.ts",
     ],
+    [
+      "a rule in a stored format, even as a type",
+      "src/domain/formats/x.ts",
+      'import type { Due } from "../ledger/backlog.ts";',
+      "formats/ lies below src/domain/ledger/backlog.ts",
+    ],
+    [
+      "an import upwards from a subfolder",
+      "src/domain/periods/open-times/x.ts",
+      'import { x } from "../../requests/open.ts";',
+      "periods/ lies below",
+    ],
+    [
+      "a request in a view",
+      "src/client/view/x.ts",
+      'import { x } from "../requests/retry.ts";',
+      "view/ lies below",
+    ],
+    [
+      "a re-export of a lower folder",
+      "src/domain/wiring/x.ts",
+      'export type {\n  Ledger,\n} from "../formats/ledger.ts";',
+      "re-exports src/domain/formats/ledger.ts",
+    ],
+    ["a folder without a place in the order", "src/domain/misc/x.ts", "", "FOLDERS"],
+    ["a file beside the folders", "src/client/x.ts", "", "FOLDERS"],
     ["a folder that is no layer", "src/utils/x.ts", "", 'no layer "utils"'],
   ])("%s", (_, path, text, says) => {
     expect(layeringViolations(source(path, text))).toEqual([expect.stringContaining(says)]);
@@ -147,14 +187,14 @@ describe("the check allows", () => {
     ["an import within the layer", "src/lock/node/x.ts", 'import { x } from "../quorum.ts";'],
     [
       "the clock for everybody",
-      "src/domain/x.ts",
-      'import type { Clock } from "../base/clock.ts";',
+      "src/domain/job/x.ts",
+      'import type { Clock } from "../../base/clock.ts";',
     ],
     ["files that are not in src", "test/domain/x.ts", 'import { x } from "../../src/kube/x.ts";'],
     ["a fleet in the wiring", "src/controller/extensions.ts", 'import "./fleet/index.ts";'],
     ["the core in an extension", "src/domain/fleet/x.ts", 'import "../decide/types.ts";'],
     ["the interface of restores", "src/controller/runs/x.ts", 'import "../restore/index.ts";'],
-    ["words in a comment", "src/domain/x.ts", '// ported from "kube": import nothing'],
+    ["words in a comment", "src/domain/job/x.ts", '// ported from "kube": import nothing'],
   ])("%s", (_, path, text) => {
     expect(layeringViolations(source(path, text))).toEqual([]);
   });

@@ -1,7 +1,8 @@
 import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { endOfLog } from "../../src/domain/history/failed-log.ts";
-import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
+import { addRuns } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
 import { historyIn, objectWith } from "../../src/kube/history.ts";
 import { variedRuns } from "../../tools/samples/past-runs.ts";
 

@@ -5,7 +5,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { inspect, promisify } from "node:util";
 import { afterEach, expect, it } from "vitest";
 import type { Condition, LockedCronJob } from "../../src/api/types.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { createNotifier } from "../../src/operator/notifier/index.ts";
 import { heartbeatOf } from "../../src/operator/notifier/messages.ts";
 import type { Logger } from "../../src/telemetry/index.ts";

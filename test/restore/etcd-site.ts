@@ -1,6 +1,6 @@
 /** A namespace with replicas of its own and one LockedCronJob for each thing that a restore of etcd can break. */
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { runOfLine, type PastRun } from "../../src/domain/history/past-run.ts";
+import { runOfLine, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import type { Lab, SpecChange, World } from "../../tools/lab/lab.ts";
 import { openWitness, type CreatedJob, type Witness } from "../../tools/lab/ticks.ts";

@@ -1,7 +1,7 @@
 /** etcd goes back to a snapshot, by the real `etcdutl snapshot restore`. One restore serves several namespaces. */
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { openWorld, type World } from "../../tools/lab/lab.ts";
 import type { CreatedJob } from "../../tools/lab/ticks.ts";
 import { startCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";

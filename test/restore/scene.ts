@@ -9,7 +9,7 @@ import {
 } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { historyOf } from "../../src/cli/commands/history.ts";
-import { runOfLine, type PastRun } from "../../src/domain/history/past-run.ts";
+import { runOfLine, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { manifest, type Lab } from "../../tools/lab/lab.ts";

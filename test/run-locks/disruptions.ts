@@ -1,7 +1,7 @@
 /** What the cluster itself does to pods, and what becomes of locks when every replica is away. */
 import { describe, expect, it } from "vitest";
 import { EventReason } from "../../src/api/reasons.ts";
-import type { Run } from "../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import { until } from "../../tools/until.ts";
 import { held, LAST, openScene, violations, type Scene } from "./scene.ts";
 

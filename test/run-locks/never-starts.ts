@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
-import { healthOf } from "../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../src/domain/objects/conditions.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { FINISHES_AT_ONCE, NEVER } from "../../tools/lab/lab.ts";
 import type { RecordedEvent } from "../../tools/lab/ticks.ts";

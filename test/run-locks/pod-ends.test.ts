@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
 import type { Pod } from "../../src/api/types.ts";
 import { problemOf } from "../../src/client/view/problem.ts";
 import { containersOf } from "../../src/domain/job/pods.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";

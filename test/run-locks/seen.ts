@@ -2,8 +2,9 @@
 import { NAME_LABEL } from "../../src/api/names.ts";
 import type { KubeObject } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { parseLedger } from "../../src/domain/ledger/json.ts";
-import { isOver, type Run } from "../../src/domain/ledger/ledger.ts";
+import { parseLedger } from "../../src/domain/formats/ledger-json.ts";
+import { isOver } from "../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import type { KubeClient, ResourceType } from "../../src/kube/index.ts";
 import { openStream, type Gap } from "../../tools/lab/stream.ts";
 

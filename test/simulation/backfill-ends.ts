@@ -4,7 +4,7 @@ import { BACKFILL_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
 import type { Job, LockedCronJob, StoredRecord } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
-import { digestOf } from "../../src/domain/ledger/requests-done.ts";
+import { digestOf } from "../../src/domain/requests/taken.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import type { JobPlan } from "./plan.ts";
 import { createCluster } from "./world/cluster.ts";

@@ -1,6 +1,6 @@
 /** What keeps the two controllers apart, and what shows when nothing does. */
 import { expect } from "vitest";
-import { conditionOf } from "../../src/domain/status/condition-of.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import { until } from "../../tools/until.ts";
 import {
   answerToController,

@@ -6,7 +6,7 @@ import {
   SCHEDULED_TIMESTAMP_ANNOTATION,
 } from "../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../src/api/types.ts";
-import { conditionOf } from "../../src/domain/status/condition-of.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import { createReflector, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { clientOf } from "../../tools/lab/lab.ts";

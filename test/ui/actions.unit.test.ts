@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { backfillRequested } from "../../src/client/requests/backfill.ts";
-import { timesIn } from "../../src/client/requests/manual-runs.ts";
+import { timesIn } from "../../src/client/facts/schedule.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { carryOut, changing, type Progress } from "../../src/ui/actions/steps.ts";
 import { fieldTime } from "../../src/ui/actions/times.ts";

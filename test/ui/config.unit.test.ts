@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { expect, it, onTestFinished } from "vitest";
 import { openSecrets, parseConfig } from "../../src/web/team/config.ts";
-import { logLink } from "../../src/client/view/log-link.ts";
+import { logLink } from "../../src/client/facts/log-link.ts";
 
 const oidc = { issuer: "https://id.example.com", clientId: "a" };
 const parse = (more: object) =>

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec, Pod } from "../../src/api/types.ts";
-import { foldTries, tryText } from "../../src/client/view/tries.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
+import { foldTries, tryText } from "../../src/client/facts/tries.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
-import { triggeredJob } from "../../src/domain/manual/manual.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { failuresOf, type JobRuns } from "../../src/ui/job/failures.ts";
 import { isPending } from "../../src/ui/run/pods.ts";
 import { addressInLogSystem } from "../../src/ui/run/sources.ts";

@@ -3,7 +3,7 @@ import { beforeAll, expect, inject, it } from "vitest";
 import type { Page } from "playwright-core";
 import { BACKFILL_ANNOTATION } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { until } from "../../tools/until.ts";

@@ -2,9 +2,9 @@
 import { expect, it } from "vitest";
 import { stateOf } from "../../src/client/view/state.ts";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { EMPTY } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
 import { isShown, rowOf } from "../../src/ui/grid/rows.ts";
-import { troublesOf } from "../../src/client/view/troubles.ts";
+import { troublesOf } from "../../src/client/facts/troubles.ts";
 import { planOf } from "../../src/ui/next/plan.ts";
 import { notesOf } from "../../src/ui/next/words.ts";
 import { runsOf } from "../../src/ui/runs/runs.ts";

@@ -1,7 +1,7 @@
 /** What the page of one LockedCronJob says. */
 import { describe, expect, it } from "vitest";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
-import { lineOf } from "../../src/domain/history/past-run.ts";
+import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { durationsOf } from "../../src/ui/job/durations.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";

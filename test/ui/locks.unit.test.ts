@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { HEALTH_ANNOTATION, PROCESS_ANNOTATION } from "../../src/api/names.ts";
 import type { Lease, LockedCronJobStatus, StoredRecord } from "../../src/api/types.ts";
-import type { Run } from "../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import { healthText, type ReplicaHealth } from "../../src/domain/replicas/replica.ts";
 import { stuckText } from "../../src/ui/locks/answer.ts";
 import { installationsIn, verdictOf } from "../../src/ui/locks/operator.ts";

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 import type { LockedCronJobSpec, LockedCronJobStatus } from "../../src/api/types.ts";
-import { lineOf } from "../../src/domain/history/past-run.ts";
+import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { changesOf, hoursOf, rangeOf } from "../../src/ui/next/clock.ts";
 import { loadOf, quietest } from "../../src/ui/next/load.ts";

@@ -1,8 +1,8 @@
 /** A LockedCronJob may have neither a schedule nor a Job template in its spec. */
 import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { EMPTY } from "../../src/domain/history/history.ts";
-import { newLedger } from "../../src/domain/ledger/ledger.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
+import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";

@@ -1,8 +1,9 @@
 /** The calendar of a job's periods, and the requests for the times that are chosen in it. */
 import { describe, expect, it } from "vitest";
-import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
-import { lineOf } from "../../src/domain/history/past-run.ts";
-import { newLedger } from "../../src/domain/ledger/ledger.ts";
+import { addRuns } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
+import { lineOf } from "../../src/domain/formats/past-run.ts";
+import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { localTime } from "../../src/domain/schedule/at-advice.ts";
 import { batchesOf, batchFlags, retryBatches } from "../../src/ui/actions/batches.ts";
 import { dailyCounts } from "../../src/ui/periods/daily-counts.ts";

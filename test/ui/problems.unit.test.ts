@@ -6,8 +6,8 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts"
 import { commandIn } from "../../src/cli/commands/index.ts";
 import { describe as statusText } from "../../src/cli/commands/status.ts";
 import { readCall } from "../../src/cli/framework/call.ts";
-import { setReader } from "../../src/client/reader.ts";
-import { commandOf } from "../../src/client/view/actions.ts";
+import { setReader } from "../../src/client/text/reader.ts";
+import { commandOf } from "../../src/client/advice/actions.ts";
 import type { Presence } from "../../src/client/view/presence.ts";
 import { stateOf } from "../../src/client/view/state.ts";
 import { waitCause } from "../../src/client/view/wait-text.ts";

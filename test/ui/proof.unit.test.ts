@@ -1,11 +1,11 @@
 /** What the page says of periods: their hours, the verdict on a sheet, and the headline above it. */
 import { describe, expect, it } from "vitest";
 import { headlineOf } from "../../src/client/view/headline.ts";
-import type { Records } from "../../src/client/view/may-have-run.ts";
+import type { Records } from "../../src/client/facts/records.ts";
 import { stateOf } from "../../src/client/view/state.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
-import { newLedger, type Ledger } from "../../src/domain/ledger/ledger.ts";
-import { manualJobName } from "../../src/domain/manual/manual.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
+import { newLedger, type Ledger } from "../../src/domain/formats/ledger.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { specText } from "../../src/domain/schedule/spec.ts";
 import { voidSkipTimes } from "../../src/ui/periods/coming.ts";
 import { offersBackfill, offersRetry } from "../../src/ui/periods/offered.ts";

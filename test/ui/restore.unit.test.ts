@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
-import { troublesOf } from "../../src/client/view/troubles.ts";
+import { troublesOf } from "../../src/client/facts/troubles.ts";
 import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { labelOf, type Run } from "../../src/ui/runs/run.ts";
-import { commandOf } from "../../src/client/view/actions.ts";
+import { commandOf } from "../../src/client/advice/actions.ts";
 import { adviceFor } from "../../src/ui/why/advice.ts";
 import { sentenceOf } from "../../src/ui/why/explain.ts";
 import { aDecision, aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { EMPTY } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
 import type { Standing } from "../../src/domain/fleet/standing.ts";
-import { manualJobName } from "../../src/domain/manual/manual.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { runIn, runsOf } from "../../src/ui/runs/runs.ts";
 import { aStanding } from "../builders/fleet.ts";

@@ -1,8 +1,8 @@
 /** The calendar of a job whose History has long forgotten the span that a person looks at. */
 import { beforeAll, expect, inject, it } from "vitest";
-import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
+import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { hashOfNewest } from "../../src/domain/legacy/done.ts";
-import { asRanges } from "../../src/domain/open-times/list.ts";
+import { asRanges } from "../../src/domain/ledger/open-times.ts";
 import { hasReason } from "../../src/kube/errors.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { createSamples, type Sample } from "../../tools/samples/jobs.ts";

@@ -4,7 +4,7 @@ import type { Browser, Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, inject, it, onTestFinished } from "vitest";
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../src/api/names.ts";
 import { requestAnnotation } from "../../src/client/requests/queue.ts";
-import { userAnnotations } from "../../src/domain/manual/requested.ts";
+import { userAnnotations } from "../../src/domain/requests/requested.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { MAX_OF_PERSON } from "../../src/web/team/impersonate.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";

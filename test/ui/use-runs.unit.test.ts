@@ -1,7 +1,7 @@
 import { signal } from "@preact/signals";
 import { expect, it } from "vitest";
-import { EMPTY } from "../../src/domain/history/history.ts";
-import { lineOf } from "../../src/domain/history/past-run.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
+import { lineOf } from "../../src/domain/formats/past-run.ts";
 import type { Cluster } from "../../src/ui/cluster/cluster.ts";
 import { runsIn } from "../../src/ui/runs/use-runs.ts";
 import { aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";

@@ -2,7 +2,7 @@
 import { readFileSync } from "node:fs";
 import { expect, inject, onTestFinished, test } from "vitest";
 import { parseAllDocuments } from "yaml";
-import { conditionOf, healthOf } from "../../src/domain/status/condition-of.ts";
+import { conditionOf, healthOf } from "../../src/domain/objects/conditions.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { isAllowed } from "../../src/kube/auth/rights.ts";

@@ -2,7 +2,7 @@
  * The verdict: what became of each due tick. Due ticks come from the calendar, Jobs from a watch that began before the
  * first tick (every Job that was ever created counts, also one that was deleted since), reasons from the ledger.
  */
-import type { Entry } from "../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../src/domain/formats/ledger.ts";
 import type { Schedule } from "../../src/domain/schedule/index.ts";
 import type { CreatedJob, LedgerVersion } from "../lab/ticks.ts";
 

@@ -1,5 +1,6 @@
 /** What is known of each tick, gathered from the ledger, the replicas' logs, the pods and the Redis nodes. */
-import type { Entry, Run } from "../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../src/domain/formats/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import type { Pod } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import type { Holder } from "../../src/lock/index.ts";

@@ -46,12 +46,25 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
   ui: /^(node:|undici\b|ws\b|@kubernetes\/)/,
 };
 
+/**
+ * The folders of a layer from the bottom up. A folder imports only those before it. ARCHITECTURE.md says what each is for, and a test
+ * compares its drawing with these lists.
+ */
+// oxfmt-ignore
+export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
+  domain: [
+    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "legacy", "periods", "requests",
+    "after", "runs", "restore", "gates", "decide", "status", "conflicts", "fleet", "takeover", "wiring",
+  ],
+  client: ["yaml", "text", "facts", "time", "advice", "periods", "forecast", "view", "requests", "cluster"],
+};
+
 /** In domain and controller, only these files and the extensions themselves import fleets and takeovers. They hold no rule. */
 export const WIRING: readonly string[] = [
-  "src/domain/decide/index.ts",
-  "src/domain/gates/chain.ts",
-  "src/domain/conflicts/index.ts",
-  "src/domain/status/extensions.ts",
+  "src/domain/wiring/decide.ts",
+  "src/domain/wiring/gates.ts",
+  "src/domain/wiring/conflicts.ts",
+  "src/domain/wiring/status.ts",
   "src/controller/extensions.ts",
   "src/controller/options.ts",
   "src/controller/instance.ts",
@@ -121,6 +134,41 @@ function coreViolations({ path, text }: SourceFile): string[] {
   ];
 }
 
+/** `src/domain/periods/open-times/record.ts` → `periods`; undefined for a file directly in its layer. */
+const folderOf = (path: string): string | undefined => /^src\/[^/]+\/([^/]+)\//.exec(path)?.[1];
+
+const RE_EXPORT = /^export (?:type )?(?:\*|\{)[^;]*?\bfrom "([^"]+)"/gm;
+
+/** The imports that point up within a layer of FOLDERS, and the re-exports that would hide where a name lies. */
+function folderViolations({ path, text }: SourceFile, layer: string): string[] {
+  const order = FOLDERS[layer];
+  if (order === undefined) return [];
+  const folder = folderOf(path) ?? "";
+  if (!order.includes(folder))
+    return [
+      `${path}: move it into a folder that FOLDERS of tools/house/layering.ts has for ${layer}`,
+    ];
+  const otherFolders = (specifiers: readonly string[]): string[] =>
+    specifiers
+      .filter((specifier) => specifier.startsWith("."))
+      .map((specifier) => resolve(path, specifier))
+      .filter((target) => layerOf(target) === layer && folderOf(target) !== folder);
+  const isAbove = (target: string): boolean =>
+    order.indexOf(folderOf(target) ?? "") > order.indexOf(folder);
+  const reExported = [...text.matchAll(RE_EXPORT)].map((match) => match[1] ?? "");
+  return [
+    ...otherFolders(importsOf(text))
+      .filter(isAbove)
+      .map(
+        (target) =>
+          `${path}: ${folder}/ lies below ${target}; move what it needs down, or take it as a parameter`,
+      ),
+    ...otherFolders(reExported).map(
+      (target) => `${path}: re-exports ${target}; let its users import that file`,
+    ),
+  ];
+}
+
 /** Every import of src that goes against the layers, and every file that belongs to none. */
 export function layeringViolations(files: readonly SourceFile[]): string[] {
   return files.flatMap(({ path, text }) => {
@@ -130,6 +178,7 @@ export function layeringViolations(files: readonly SourceFile[]): string[] {
       return [`${path}: no layer "${layer}"; name it in LAYERS of tools/house/layering.ts`];
     }
     const against = importsOf(text).flatMap((specifier) => judge(path, layer, specifier) ?? []);
-    return [...against, ...coreViolations({ path, text })];
+    const violations = [...against, ...coreViolations({ path, text })];
+    return violations.length > 0 ? violations : folderViolations({ path, text }, layer);
   });
 }

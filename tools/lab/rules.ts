@@ -4,13 +4,9 @@
  */
 import { Reason } from "../../src/api/reasons.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
-import {
-  activeRuns,
-  ticksFrom,
-  type Ledger,
-  type Run,
-  withClaims,
-} from "../../src/domain/ledger/ledger.ts";
+import { activeRuns, ticksFrom, withClaims } from "../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
+import type { Run } from "../../src/domain/formats/run.ts";
 import type { Gap } from "./stream.ts";
 import type { CreatedJob, LedgerVersion } from "./ticks.ts";
 

@@ -14,8 +14,8 @@ import {
 } from "../../src/api/names.ts";
 import type { Job, KubeObject, LockedCronJob, StoredRecord } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { parseLedger } from "../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../src/domain/ledger/ledger.ts";
+import { parseLedger } from "../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import type { KubeClient, ResourceType } from "../../src/kube/index.ts";
 import { violationsOf } from "./rules.ts";
 import { PATIENCE_MS } from "../until.ts";

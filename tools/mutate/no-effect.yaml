@@ -25,14 +25,14 @@
       - ["0", "1", "(job.deletedAt ?? 0"]
     src/domain/ledger/backlog.ts:
       - ["0", "1", "lastLaunched = 0"]
-    src/domain/ledger/end.ts:
+    src/domain/runs/end.ts:
       - ["0", "1", "lastFailure = 0"]
     src/domain/ledger/ledger.ts:
       - ["0", "1", "ledger.lastLaunched ?? 0"]
-    src/domain/ledger/rebuild.ts:
+    src/domain/restore/rebuild.ts:
       - ["0", "1", "undefined ? 0"]
       - ["0", "1", "inMark.until : 0"]
-    src/domain/requests/outdated.ts:
+    src/domain/after/outdated.ts:
       - ["0", "1", "lastFire(0"]
     src/domain/status/overdue.ts:
       - ["0", "1", "isBeside ? 0"]
@@ -86,7 +86,7 @@
 
 - reason: A later time was found before, so the schedule has a next one.
   mutants:
-    src/domain/decide/missed.ts:
+    src/domain/ledger/missed-text.ts:
       - ["schedule.next(from) ?? latest", "(schedule.next(from))"]
     src/domain/ledger/backlog.ts:
       - ["schedule.next(from) ?? last", "(schedule.next(from))"]
@@ -134,7 +134,7 @@
       - ["lastUntil(ledger) ?? 0", "(lastUntil(ledger))"]
       - ["refusal?.count ?? 0", "(refusal?.count)"]
       - ["attempts.at(-1)?.n ?? 0", "(attempts.at(-1)?.n)"]
-    src/domain/ledger/claim.ts:
+    src/domain/runs/claim.ts:
       - ["cursorOf(ledger, id) ?? -Infinity", "(cursorOf(ledger, id))"]
 
 - reason: The check is for the compiler. The field that is read next is absent in each other case.
@@ -179,24 +179,24 @@
       - ["stopped.length === 0", "false"]
     src/domain/decide/upkeep.ts:
       - ["finished.length <= limit", "((finished.length) < (limit))"]
-    src/domain/ledger/json.ts:
+    src/domain/formats/ledger-json.ts:
       - ["run.formerOwner === undefined", "false"]
       - ["json === undefined", "false"]
 
 - reason: Another term of the maximum is at least 1.
   mutants:
-    src/domain/ledger/json.ts:
+    src/domain/formats/ledger-json.ts:
       - ["1", "0", "undefined ? 1"]
 
 - reason: The message is only for a clock that is off by more than 30 seconds.
   mutants:
-    src/domain/decide/clock.ts:
+    src/domain/replicas/clock.ts:
       - ["skewMs > 0", "((skewMs) >= (0))"]
       - ["0", "1", "${skewMs > 0"]
 
 - reason: The type needs the value, and the function that gets it does not read it in this case.
   mutants:
-    src/domain/open-times/resolve.ts:
+    src/domain/requests/resolve.ts:
       - ['state: "Missed"', "...{}"]
-    src/domain/requests/cancel.ts:
+    src/domain/runs/cancel.ts:
       - ["unserved ?? []", "(unserved)"]

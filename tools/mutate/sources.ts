@@ -4,10 +4,12 @@ import path from "node:path";
 import { mutantsOf, type Mutant } from "./mutants.ts";
 
 export const SOURCES = [
-  "src/domain/{decide,after,gates,manual,requests,open-times,periods,legacy}/*.ts",
+  "src/domain/{decide,after,gates,requests,runs,periods,periods/open-times,legacy}/*.ts",
   "src/domain/fleet/{decide,decide-news,hand-over}.ts",
-  "src/domain/ledger/{ledger,end,rebuild,json,claim,backlog,ahead,period,period-ranges,moved-periods,edit-warning}.ts",
-  "src/domain/{status/overdue,job/pending,takeover/follow}.ts",
+  "src/domain/formats/{ledger-json,open-times-json,period-ranges,span}.ts",
+  "src/domain/ledger/{ledger,backlog,cursor,done-spans,open-times,request-queue,run-kind,missed-text}.ts",
+  "src/domain/history/{outcome,cursor-lines,done-lines,last-success}.ts",
+  "src/domain/{restore/rebuild,restore/requests,replicas/clock,status/overdue,job/pending,takeover/follow}.ts",
 ];
 
 export const sourceOf = (root: string, file: string): string =>

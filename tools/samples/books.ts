@@ -2,8 +2,8 @@
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/spec/index.ts";
 import { rfc3339 } from "../../src/base/text.ts";
-import type { PastRun } from "../../src/domain/history/past-run.ts";
-import { manualJobName } from "../../src/domain/manual/manual.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { localTime } from "../../src/domain/schedule/at-advice.ts";
 import { pastRuns, type Sample } from "./jobs.ts";
 

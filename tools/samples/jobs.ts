@@ -9,16 +9,13 @@ import { keyOf } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
 import { present } from "../../src/base/present.ts";
-import { addRuns, EMPTY } from "../../src/domain/history/history.ts";
-import type { Entry } from "../../src/domain/ledger/ledger.ts";
-import { parseLedger, serializeLedger } from "../../src/domain/ledger/json.ts";
-import { lineOf, type PastRun } from "../../src/domain/history/past-run.ts";
-import {
-  asRanges,
-  needsEachTime,
-  opened,
-  type OpenTimes,
-} from "../../src/domain/open-times/list.ts";
+import { addRuns } from "../../src/domain/history/history.ts";
+import { EMPTY } from "../../src/domain/formats/history.ts";
+import type { Entry } from "../../src/domain/formats/ledger.ts";
+import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
+import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
+import { asRanges, needsEachTime, opened } from "../../src/domain/ledger/open-times.ts";
+import type { OpenTimes } from "../../src/domain/formats/open-times.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { objectWith } from "../../src/kube/history.ts";
 import { hasReason, type KubeClient } from "../../src/kube/index.ts";

@@ -14,13 +14,8 @@ import {
 import type { Job, LockedCronJob, LockedCronJobSpec, ObjectMeta } from "../../src/api/types.ts";
 import { specText } from "../../src/domain/schedule/index.ts";
 import type { JobView } from "../../src/domain/job/job.ts";
-import {
-  newLedger,
-  type Attempt,
-  type Entry,
-  type Ledger,
-  type Run,
-} from "../../src/domain/ledger/ledger.ts";
+import { newLedger, type Entry, type Ledger } from "../../src/domain/formats/ledger.ts";
+import type { Attempt, Run } from "../../src/domain/formats/run.ts";
 
 /** Noon of a Thursday. The tick of every builder here; LockedCronJobs were made half an hour before. */
 export const NOON = Date.UTC(2026, 0, 1, 12);

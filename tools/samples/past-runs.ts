@@ -1,4 +1,4 @@
-import { lineOf } from "../../src/domain/history/past-run.ts";
+import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { HOUR, NOON } from "./objects.ts";
 
 const chaos = (n: number, size: number): number => Math.floor(Math.abs(Math.sin(n) * 1e6)) % size;

@@ -1,8 +1,8 @@
 /** The JSON that commands print and the operator sends. `status --output json` prints the status of the CRD. */
-import { PERIOD_COLUMNS } from "../../src/client/view/proof.ts";
-import { DAY_COLUMNS } from "../../src/domain/history/history.ts";
+import { PERIOD_COLUMNS } from "../../src/client/periods/proof.ts";
+import { DAY_COLUMNS } from "../../src/domain/formats/history.ts";
 import { isRecord } from "../../src/base/is-record.ts";
-import { COLUMNS, OUTCOMES } from "../../src/domain/history/past-run.ts";
+import { COLUMNS, OUTCOMES } from "../../src/domain/formats/past-run.ts";
 import { cloudEventOf, type Notice } from "../../src/operator/notifier/messages.ts";
 import { aLockedCronJob, NOON } from "../samples/objects.ts";
 import { call } from "../lab/call.ts";
@@ -22,10 +22,10 @@ export async function jsonEntries(types: Types): Promise<string[]> {
       "ReplicaHealth",
     ),
     ...COLUMNS.map((name, i) => entry(`history: ${name}`, `column ${i + 1}`)),
-    ...types.ofType("history: requested", "src/domain/history/past-run.ts", "Requested"),
-    ...types.ofType("history: stoppedBy", "src/domain/history/past-run.ts", "Requested"),
+    ...types.ofType("history: requested", "src/domain/formats/past-run.ts", "Requested"),
+    ...types.ofType("history: stoppedBy", "src/domain/formats/past-run.ts", "Requested"),
     ...PERIOD_COLUMNS.map((name, i) => entry(`history --periods: ${name}`, `column ${i + 1}`)),
-    ...types.ofType("history --periods: entry", "src/client/view/proof.ts", "PeriodEntry"),
+    ...types.ofType("history --periods: entry", "src/client/periods/proof.ts", "PeriodEntry"),
     ...DAY_COLUMNS.map((name, i) => entry(`history --days: ${name}`, `column ${i + 1}`)),
     ...foundIn("src/cli/**/*.ts", /= take\("(\w+)"/g).map((field) => `next: question.${field}`),
     ...foundIn("src/cli/commands/next/fields.ts", /given\.(\w+)/g).map(

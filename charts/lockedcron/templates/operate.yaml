@@ -2,7 +2,7 @@
 {{- $o := dict "root" . "component" "operator" "cluster" true "name" (printf "%s-operate" $full) -}}
 {{- if include "lockedcron.hasPolicies" . }}
 {{- $requester := merge (dict "name" (printf "%s-requester" $full)) $o }}
-# Checks the user's name in each request that is bound to its LockedCronJob: see src/domain/manual/bound-request.ts.
+# Checks the user's name in each request that is bound to its LockedCronJob: see src/domain/requests/bound-request.ts.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:

@@ -1,13 +1,13 @@
 /** After an uninstall, the CronJob controller continues each CronJob that was taken over. This writes what it has to know. */
 import type { CronJob } from "../../api/cron-job.ts";
 import { NAME_LABEL } from "../../api/names.ts";
-import { retryConflicts } from "../../client/cluster.ts";
+import { retryConflicts } from "../../client/cluster/ask.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { holdIn, lastTimeOf, openAfter, timeUpTo } from "../../domain/takeover/hold.ts";
 import { statusNews, statusPatch } from "../../domain/takeover/true-status.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { cronJobs, jobs } from "../cluster/cluster.ts";
-import { find } from "../../client/find.ts";
+import { find } from "../../client/facts/find.ts";
 
 export const isTakenOver = (cronJob: CronJob): boolean => holdIn(cronJob) !== undefined;
 

@@ -22,7 +22,7 @@ import { hasReason, undefinedIfGone } from "../../kube/errors.ts";
 import { objectKey } from "../../kube/resources.ts";
 import type { KubeClient, KubeObject, ResourceType, Selection } from "../../kube/index.ts";
 import { holderIn, OLD_LEASES } from "../../upgrade/leases.ts";
-import { retryConflicts } from "../../client/cluster.ts";
+import { retryConflicts } from "../../client/cluster/ask.ts";
 import {
   withCluster,
   cronJobs,
@@ -36,7 +36,7 @@ import {
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CREDENTIALS, ofOperator } from "../framework/flags.ts";
 import { continueCronJob, isTakenOver } from "./continue-cronjobs.ts";
-import { find } from "../../client/find.ts";
+import { find } from "../../client/facts/find.ts";
 
 /** How often to look whether the last replica has ended, ms. */
 const LOOK_MS = 1_000;

@@ -1,7 +1,8 @@
 /** What the commands for a cluster share: the client, lists, writes that may meet others, and tables. */
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import type { Scopes } from "../../api/names.ts";
-import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
 import type { KubeClient, KubeObject, ResourceType, Selection } from "../../kube/index.ts";

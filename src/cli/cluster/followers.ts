@@ -1,7 +1,7 @@
 /** The jobs that come after the one that a command names. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { openText, openTimesCommand } from "../../client/view/open-times.ts";
-import { jobsAfter } from "../../client/view/requests.ts";
+import { openText, openTimesCommand } from "../../client/advice/open-times.ts";
+import { jobsAfter } from "../../client/facts/requests.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Io } from "../framework/command.ts";
 import type { Named } from "./cluster.ts";

@@ -1,9 +1,9 @@
 /** Reads the Jobs of a LockedCronJob's runs. */
 import { NAME_LABEL } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { find } from "../../client/find.ts";
-import { externalJobsOf } from "../../client/view/external.ts";
-import { isRun } from "../../client/view/runs.ts";
+import { find } from "../../client/facts/find.ts";
+import { externalJobsOf } from "../../client/facts/external.ts";
+import { isRun } from "../../client/facts/runs.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 

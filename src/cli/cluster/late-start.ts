@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
-import { readTemplate } from "../../client/template.ts";
-import { lateStartWarning } from "../../client/view/late-start.ts";
+import { readTemplate } from "../../client/facts/template.ts";
+import { lateStartWarning } from "../../client/facts/late-start.ts";
 import type { Cluster, Io } from "../framework/command.ts";
 
 /** The result warns once for each job, although a conflict of the write repeats the decision. */

@@ -1,7 +1,7 @@
 /** What to do about a name that the cluster does not have. */
 import { valueAt } from "../../base/is-record.ts";
 import { messageOf } from "../../base/text.ts";
-import { commandFor } from "../../client/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { PLURAL } from "../../api/names.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { Cluster } from "../framework/command.ts";

@@ -1,7 +1,7 @@
 /** Reads the pods of runs, and the events about them. */
 import { LIVE_PODS, NAME_LABEL } from "../../api/names.ts";
 import type { Event, Job, LockedCronJob, Pod } from "../../api/types.ts";
-import { externalPodsOf } from "../../client/view/external.ts";
+import { externalPodsOf } from "../../client/facts/external.ts";
 import { JOB_LABEL, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";

@@ -12,10 +12,10 @@ import {
   presenceOf,
   type Presence,
 } from "../../client/view/presence.ts";
-import type { Seen } from "../../client/view/runs.ts";
-import { managersOf } from "../../domain/manual/managers.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { managersOf } from "../../domain/objects/managed-fields.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import { readReplicas, readSeen } from "../../client/cluster.ts";
+import { readReplicas, readSeen } from "../../client/cluster/ask.ts";
 import type { Cluster } from "./cluster.ts";
 import type { Io } from "../framework/command.ts";
 

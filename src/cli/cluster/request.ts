@@ -3,11 +3,11 @@ import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
-import type { Seen } from "../../client/view/runs.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { waitOf, whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
-import { readSeen, withUser } from "../../client/cluster.ts";
+import { readSeen, withUser } from "../../client/cluster/ask.ts";
 import { change, lockedCronJobs, type Cluster } from "./cluster.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 

@@ -1,7 +1,7 @@
 /** Secrets that the chart creates empty, and that a command fills. */
 import { resourceType } from "../../kube/resources.ts";
 import type { KubeObject } from "../../kube/index.ts";
-import { retryConflicts } from "../../client/cluster.ts";
+import { retryConflicts } from "../../client/cluster/ask.ts";
 import type { Named } from "./cluster.ts";
 
 export interface Secret extends KubeObject {

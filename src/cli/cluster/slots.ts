@@ -1,9 +1,9 @@
 /** The slots of semaphores as a table, for `status` and `locks`. */
 import { keyOf, type Key } from "../../api/names.ts";
 import type { LockedCronJob, StoredRecord } from "../../api/types.ts";
-import { MOST_WAITERS, placeText, slotsIn, type SlotsView } from "../../client/view/slots.ts";
-import { parseLedger } from "../../domain/ledger/json.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { MOST_WAITERS, placeText, slotsIn, type SlotsView } from "../../client/facts/slots.ts";
+import { parseLedger } from "../../domain/formats/ledger-json.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { hasReason } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/verbs.ts";

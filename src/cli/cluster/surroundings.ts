@@ -1,8 +1,8 @@
 /** Reads what a forecast needs beside the job. A read that fails makes the forecast less exact, and stops no command. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { readLedger } from "../../client/cluster.ts";
-import type { Surroundings } from "../../client/view/forecast.ts";
-import type { Seen } from "../../client/view/runs.ts";
+import { readLedger } from "../../client/cluster/ask.ts";
+import type { Surroundings } from "../../client/forecast/forecast.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { MAX_UPSTREAM, namesAfter } from "../../domain/after/graph.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";

@@ -1,11 +1,11 @@
 /** Writes what a person asks of a LockedCronJob, so that the next deploy neither fails nor undoes it without notice. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { retryConflicts, writeChange } from "../../client/cluster.ts";
+import { retryConflicts, writeChange } from "../../client/cluster/ask.ts";
 import { deployWarning } from "../../client/requests/next-deploy.ts";
-import type { Seen } from "../../client/view/runs.ts";
-import type { Change } from "../../domain/manual/change.ts";
-import { releasePatch } from "../../domain/manual/managers.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import type { Change } from "../../domain/requests/change.ts";
+import { releasePatch } from "../../domain/requests/managers.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import type { Io } from "../framework/command.ts";

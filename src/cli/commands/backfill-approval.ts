@@ -1,14 +1,14 @@
 /** The question of `backfill` on a terminal. */
-import { commandFor } from "../../client/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { LARGE_BACKFILL, WITHOUT_HISTORY } from "../../client/requests/backfill.ts";
-import type { BackfillRepeats } from "../../client/requests/repeats.ts";
+import type { BackfillRepeats } from "../../client/periods/repeats.ts";
 import { jobTime } from "../../client/time/local.ts";
-import { repeatText, repeatWarnings } from "../../client/view/repeats.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { repeatText, repeatWarnings } from "../../client/requests/repeat-warnings.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import type { Stage } from "../../client/requests/downstream.ts";
-import type { Readable } from "../../client/records.ts";
-import { nameOf, repeatNotes } from "../../client/view/stage.ts";
-import { timesText } from "../../domain/restore/review.ts";
+import type { Readable } from "../../client/facts/records.ts";
+import { nameOf, repeatNotes } from "../../client/requests/stage.ts";
+import { timesText } from "../../domain/ledger/missed-text.ts";
 import { objectKey } from "../../kube/resources.ts";
 import type { Io } from "../framework/command.ts";
 

@@ -1,10 +1,11 @@
 /** `lockedcron backfill`: writes an annotation, and the operator starts the runs of past times. */
 import { present } from "../../base/present.ts";
-import { readAllowed, type Readable } from "../../client/records.ts";
+import { readAllowed } from "../../client/cluster/records.ts";
+import type { Readable } from "../../client/facts/records.ts";
 import { backfillRequested, backfillSpan, LARGE_BACKFILL } from "../../client/requests/backfill.ts";
 import { backfillAnnotations, type RunsChange } from "../../client/requests/queue.ts";
 import { instantIn } from "../../client/time/read.ts";
-import type { Backfill } from "../../domain/manual/manual.ts";
+import type { Backfill } from "../../domain/formats/request.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import {
@@ -16,7 +17,7 @@ import {
 } from "../framework/command.ts";
 import { ID, idOf, read, readOrRequest } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { dueUpTo } from "../../client/view/moved.ts";
+import { dueUpTo } from "../../client/facts/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { createApproval } from "./backfill-approval.ts";
 import { recordsOf } from "./history.ts";

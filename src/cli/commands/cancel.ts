@@ -1,13 +1,15 @@
 /** `lockedcron cancel`: writes an annotation, and the operator ends a backfill or a retry. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { readLedger, readSeen } from "../../client/cluster.ts";
-import { commandFor } from "../../client/reader.ts";
+import { readLedger, readSeen } from "../../client/cluster/ask.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
-import { knownLedger, shownRequests } from "../../client/view/requests.ts";
-import { openRuns, type Seen } from "../../client/view/runs.ts";
-import { kindOfRun } from "../../domain/manual/manual.ts";
-import { isOpenIn } from "../../domain/requests/adopt.ts";
-import { isCancellable, isOpenRequest, type RunRequest } from "../../domain/requests/request.ts";
+import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
+import { openRuns } from "../../client/facts/runs.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { kindOfRun } from "../../domain/ledger/run-kind.ts";
+import { isOpenIn } from "../../domain/after/adopt.ts";
+import { isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import type { RunRequest } from "../../domain/formats/request.ts";
 import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
 import { readFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
@@ -56,7 +58,7 @@ The history records the remaining times as missed, unless they have succeeded or
     );
     for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
       await tellEnds(cluster, follower, ids, io, shared);
-    for (const { job } of openRuns(seen).filter((run) => kindOfRun(name, run) === "backfill"))
+    for (const { job } of openRuns(seen).filter((run) => kindOfRun(run, name) === "backfill"))
       await io.out(`Job ${job} goes on. To end it: ${commandFor(named, "stop", "--run", job)}\n`);
     return 0;
   }),

@@ -16,7 +16,7 @@ import {
 } from "../framework/command.ts";
 import { withSettings, type View } from "../framework/settings-command.ts";
 import { readSettings } from "../../kube/auth/files.ts";
-import { kubectlIn } from "../../client/reader.ts";
+import { kubectlIn } from "../../client/text/reader.ts";
 
 export const check: CommandSpec = {
   example: "lockedcron check --redis redis://a:6379,redis://b:6379,redis://c:6379",

@@ -10,17 +10,22 @@ import {
   choicesAfterManual,
   toConfirmSpan,
   type Action,
-} from "../../client/view/actions.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { nextScheduledTime } from "../../client/view/moved.ts";
-import { unknownTimesText } from "../../client/view/open-times.ts";
-import { isAccountedFor, periodRows, type PeriodRow } from "../../client/view/periods.ts";
-import { recordsFrom } from "../../client/view/periods/gaps.ts";
-import { periodEntry, periodsCsv, periodsSummary, spanRunsText } from "../../client/view/proof.ts";
-import { writtenTimes } from "../../client/view/runs.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { currentList, isRepeatable, openAt } from "../../domain/open-times/list.ts";
-import { spanOf } from "../../domain/periods/span.ts";
+} from "../../client/advice/actions.ts";
+import type { Records } from "../../client/facts/records.ts";
+import { nextScheduledTime } from "../../client/facts/moved.ts";
+import { unknownTimesText } from "../../client/advice/open-times.ts";
+import { isAccountedFor, periodRows, type PeriodRow } from "../../client/periods/rows.ts";
+import { recordsFrom } from "../../client/periods/gaps.ts";
+import {
+  periodEntry,
+  periodsCsv,
+  periodsSummary,
+  spanRunsText,
+} from "../../client/periods/proof.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { spanOf } from "../../domain/formats/span.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 

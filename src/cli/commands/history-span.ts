@@ -1,10 +1,10 @@
 /** `--from` and `--to` of `lockedcron history` without `--periods`, where a date has been a day in UTC since the first release. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { commandFor } from "../../client/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { jobTime, readSpan, timeZoneOf } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { readDates } from "../../domain/schedule/dates.ts";
 import { loadZone } from "../../domain/schedule/zone.ts";
 import type { Call } from "../framework/command.ts";

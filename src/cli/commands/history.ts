@@ -3,35 +3,34 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { jobTime, differsFromUtc, spanIn } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
-import { movedInNote } from "../../client/time/run.ts";
-import { csvText } from "../../client/view/csv.ts";
+import { movedInNote } from "../../client/periods/named-run.ts";
+import { csvText } from "../../client/text/csv.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
-import type { Kept } from "../../domain/history/object.ts";
-import { DAY_COLUMNS, MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { type Kept, DAY_COLUMNS } from "../../domain/formats/history.ts";
+import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import {
   COLUMNS,
-  endOf,
   OUTCOMES,
   runOfLine,
   runsOfLines,
   type PastRun,
-} from "../../domain/history/past-run.ts";
-import { isScheduled } from "../../domain/ledger/period.ts";
+} from "../../domain/formats/past-run.ts";
+import { endOf, isScheduled } from "../../domain/ledger/lines.ts";
 import { parseTime, rfc3339, span } from "../../base/text.ts";
 import { triesOf, type Try } from "../../domain/history/tries.ts";
-import { openRuns, waitingTries, type Seen } from "../../client/view/runs.ts";
-import { foldTries, tryText, type Folded } from "../../client/view/tries.ts";
-import { here, otherRuns } from "../../client/view/fleet.ts";
-import { changesText, requesterText } from "../../client/view/requested.ts";
+import { openRuns, waitingTries } from "../../client/facts/runs.ts";
+import type { Seen, Records } from "../../client/facts/records.ts";
+import { foldTries, tryText, type Folded } from "../../client/facts/tries.ts";
+import { here, otherRuns } from "../../client/advice/fleet.ts";
+import { changesText, requesterText } from "../../client/text/requested.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { historyIn } from "../../kube/history.ts";
 import { withCluster, lockedCronJobs, table, type Named } from "../cluster/cluster.ts";
 import { lookFor } from "../cluster/request.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { flagsNote } from "../../client/reader.ts";
-import { readKept, requireRecords } from "../../client/records.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
+import { flagsNote } from "../../client/text/reader.ts";
+import { readKept, requireRecords } from "../../client/cluster/records.ts";
 import { showPeriods } from "./history-periods.ts";
 import { DAY_MS, historySpan, isWithin, utcNote } from "./history-span.ts";
 import { notATime, spanProblems, TIME_DETAILS } from "./span-flags.ts";

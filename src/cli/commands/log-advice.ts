@@ -1,10 +1,10 @@
 /** Keeps `status` from recommending `logs` for a run whose end has deleted its log. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { readRuns } from "../../client/records.ts";
-import { readTemplate } from "../../client/template.ts";
-import type { Action } from "../../client/view/actions.ts";
+import { readRuns } from "../../client/cluster/records.ts";
+import { readTemplate } from "../../client/facts/template.ts";
+import type { Action } from "../../client/advice/actions.ts";
 import { whyDeletedAtEnd, whyNotKept } from "../../domain/history/container-log.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { podsOfJob, type Found } from "../../domain/job/pods.ts";
 import { historyIn } from "../../kube/history.ts";
 import type { Cluster } from "../cluster/cluster.ts";

@@ -1,11 +1,11 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
 import { randomUUID } from "node:crypto";
 import { awaitsResolution, type Word, type WordChange } from "../../client/requests/close.ts";
-import { pastTimes, runNamed } from "../../client/time/run.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { toListPeriods } from "../../client/view/periods.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
+import { pastTimes, runNamed } from "../../client/periods/named-run.ts";
+import type { Records } from "../../client/facts/records.ts";
+import { toListPeriods } from "../../client/periods/rows.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { MAX_NOTE } from "../../domain/requests/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";

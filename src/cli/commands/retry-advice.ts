@@ -1,12 +1,12 @@
 /** A command recommends `retry` only if the history allows it. The status alone does not show an earlier or a later success. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { refuseStuck } from "../../client/requests/manual-runs.ts";
-import { whyPartlyDone } from "../../client/view/partly-done.ts";
+import { whyPartlyDone } from "../../client/periods/partly-done.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
 import type { Named } from "../cluster/cluster.ts";
-import type { Action } from "../../client/view/actions.ts";
+import type { Action } from "../../client/advice/actions.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { Refusal, refusalOf } from "../../domain/manual/change.ts";
+import { Refusal, refusalOf } from "../../domain/requests/change.ts";
 import { recordsOf } from "./history.ts";
 
 /** Why `retry` would refuse the action, or repeat work; undefined if it would not, or if the history cannot be read. */

@@ -2,17 +2,17 @@
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { commandFor } from "../../client/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
-import { MANY_TIMES } from "../../client/requests/manual-runs.ts";
+import { MANY_TIMES, hasCalendar } from "../../client/facts/schedule.ts";
 import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
 import { jobTime, differsFromUtc } from "../../client/time/local.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { knownLedger, lacksQueue, openBackfills } from "../../client/view/requests.ts";
-import { hasCalendar, type Seen } from "../../client/view/runs.ts";
-import { cursorOf } from "../../domain/ledger/requests-done.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { findRequest, type RunRequest } from "../../domain/requests/request.ts";
+import type { Records, Seen } from "../../client/facts/records.ts";
+import { knownLedger, lacksQueue, openBackfills } from "../../client/facts/requests.ts";
+import { cursorOf } from "../../domain/requests/taken.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { findRequest } from "../../domain/ledger/request-queue.ts";
+import type { RunRequest } from "../../domain/formats/request.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/cluster.ts";
 import { lateStartWarner } from "../cluster/late-start.ts";
@@ -22,7 +22,7 @@ import { carryOut } from "../cluster/write.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import type { Approval } from "./backfill-approval.ts";
 import { recordsOf } from "./history.ts";
-import { isChosenWithoutCalendar, nameOf, repeatNotes } from "../../client/view/stage.ts";
+import { isChosenWithoutCalendar, nameOf, repeatNotes } from "../../client/requests/stage.ts";
 
 export const PLAN_FLAGS: readonly Flag[] = [
   {

@@ -2,8 +2,8 @@
 import { rfc3339 } from "../../base/text.ts";
 import type { Word, WordChange } from "../../client/requests/close.ts";
 import { comingTime, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
-import { pastAndComingTimes } from "../../client/time/run.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
+import { pastAndComingTimes } from "../../client/periods/named-run.ts";
+import type { Records } from "../../client/facts/records.ts";
 import { withCluster } from "../cluster/cluster.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";

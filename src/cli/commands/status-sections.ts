@@ -7,13 +7,14 @@ import {
   commandOf,
   manualJobAt,
   type Action,
-} from "../../client/view/actions.ts";
-import { forecastOf, forecastText } from "../../client/view/forecast.ts";
-import { unknownTimesText } from "../../client/view/open-times.ts";
-import { recentRuns } from "../../client/view/recent.ts";
-import { progressText, rangeText, shownRequests } from "../../client/view/requests.ts";
+} from "../../client/advice/actions.ts";
+import { forecastOf, forecastText } from "../../client/forecast/forecast.ts";
+import { unknownTimesText } from "../../client/advice/open-times.ts";
+import { recentRuns } from "../../client/facts/recent.ts";
+import { progressText, rangeText } from "../../client/advice/requests.ts";
+import { shownRequests } from "../../client/facts/requests.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
-import { isOpenRequest } from "../../domain/requests/request.ts";
+import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { parseTime } from "../../base/text.ts";
 import { table } from "../cluster/cluster.ts";
 import { whyStuck } from "./retry-advice.ts";

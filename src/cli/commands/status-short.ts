@@ -2,26 +2,28 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
-import { commandFor, flagsNote } from "../../client/reader.ts";
+import { commandFor, flagsNote } from "../../client/text/reader.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { offsetsOf, readableTime } from "../../client/time/readable.ts";
-import { commandOf } from "../../client/view/actions.ts";
-import { membersText } from "../../client/view/fleet.ts";
+import { commandOf } from "../../client/advice/actions.ts";
+import { membersText } from "../../client/advice/fleet.ts";
 import { headlineOf } from "../../client/view/headline.ts";
-import { overlapText } from "../../client/view/overlap.ts";
-import { recentRuns } from "../../client/view/recent.ts";
-import { progressText, shownRequests } from "../../client/view/requests.ts";
+import { overlapText } from "../../client/text/overlap.ts";
+import { recentRuns } from "../../client/facts/recent.ts";
+import { progressText } from "../../client/advice/requests.ts";
+import { shownRequests } from "../../client/facts/requests.ts";
 import { endCause } from "../../client/view/run-text.ts";
-import { parseWritten } from "../../client/view/runs.ts";
-import { inWords, movesInWords } from "../../client/view/schedule.ts";
+import { parseWritten } from "../../client/facts/schedule.ts";
+import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import type { JobFacts, Statement } from "../../client/view/statement.ts";
-import { troublesOf } from "../../client/view/troubles.ts";
+import { troublesOf } from "../../client/facts/troubles.ts";
 import { skipsText, spansText } from "../../client/view/wait-text.ts";
-import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
-import { isExternal, manualKindOf } from "../../domain/manual/manual.ts";
-import { isOpenRequest } from "../../domain/requests/request.ts";
-import { isLostInRestore } from "../../domain/restore/review.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
+import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import { isLostInRestore } from "../../domain/ledger/lines.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { scheduleText, table } from "../cluster/cluster.ts";
 import { withReader } from "../framework/reader.ts";
@@ -151,7 +153,7 @@ function runsText(facts: JobFacts): string {
       shownJobTime(object, tick) +
       (isExternal({ replica })
         ? ` (Job ${job})`
-        : (KINDS[manualKindOf(object.metadata.name, job) ?? ""] ?? "")),
+        : (KINDS[kindOfRun({ job }, object.metadata.name) ?? ""] ?? "")),
     isLostInRestore(reason) ? "Result unknown" : reason === Reason.Confirmed ? reason : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);

@@ -2,27 +2,29 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { readAllowed } from "../../client/records.ts";
+import { readAllowed } from "../../client/cluster/records.ts";
 import { jobTime } from "../../client/time/local.ts";
-import { wasEvicted } from "../../client/view/exit.ts";
-import type { Surroundings } from "../../client/view/forecast.ts";
-import { overlapText } from "../../client/view/overlap.ts";
-import { recentRuns } from "../../client/view/recent.ts";
-import { openBackfills } from "../../client/view/requests.ts";
+import { wasEvicted } from "../../client/text/exit.ts";
+import type { Surroundings } from "../../client/forecast/forecast.ts";
+import { overlapText } from "../../client/text/overlap.ts";
+import { recentRuns } from "../../client/facts/recent.ts";
+import { openBackfills } from "../../client/facts/requests.ts";
 import { endSentence } from "../../client/view/run-text.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
-import { triggeredJob } from "../../domain/manual/manual.ts";
+import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { parseWritten, waitingTries, type Seen } from "../../client/view/runs.ts";
+import { parseWritten } from "../../client/facts/schedule.ts";
+import { waitingTries } from "../../client/facts/runs.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
-import { inWords, movesInWords } from "../../client/view/schedule.ts";
+import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
@@ -35,7 +37,7 @@ import {
   otherRuns,
   passedTo,
   standsBack,
-} from "../../client/view/fleet.ts";
+} from "../../client/advice/fleet.ts";
 import { historyIn } from "../../kube/history.ts";
 import {
   withCluster,
@@ -53,14 +55,14 @@ import { podsOf, warningsIn } from "../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { commandFor, kubectlIn, flagsNote } from "../../client/reader.ts";
-import { commandOf, upstreamChoices, type Action } from "../../client/view/actions.ts";
+import { commandFor, kubectlIn, flagsNote } from "../../client/text/reader.ts";
+import { commandOf, upstreamChoices, type Action } from "../../client/advice/actions.ts";
 import { toldBy } from "../../client/view/problem.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { headlineOf } from "../../client/view/headline.ts";
-import { lastDueTime } from "../../client/view/moved.ts";
-import { find } from "../../client/find.ts";
+import { lastDueTime } from "../../client/facts/moved.ts";
+import { find } from "../../client/facts/find.ts";
 import { whyLogIsLost } from "./log-advice.ts";
 import { refusalOfRetry, whyStuck } from "./retry-advice.ts";
 import { describeShort } from "./status-short.ts";

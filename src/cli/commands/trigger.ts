@@ -2,13 +2,13 @@
 import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { readCurrent, readLedger } from "../../client/cluster.ts";
-import type { Seen } from "../../client/view/runs.ts";
+import { readCurrent, readLedger } from "../../client/cluster/ask.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { waitingTriggers } from "../../client/view/waiting.ts";
-import { triggeredJob } from "../../domain/manual/manual.ts";
+import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
 import { runRequested, triggerAnnotations } from "../../client/requests/manual-runs.ts";
-import { noFleet, passedTo } from "../../client/view/fleet.ts";
+import { noFleet, passedTo } from "../../client/advice/fleet.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { carryOut } from "../cluster/write.ts";

@@ -83,4 +83,4 @@ export interface CommandSpec {
 }
 
 export { quote } from "../../base/text.ts";
-export { applyCrds, explain, isMissingObject } from "../../client/explain.ts";
+export { applyCrds, explain, isMissingObject } from "../../client/text/explain.ts";

@@ -1,5 +1,5 @@
 import { AsyncLocalStorage } from "node:async_hooks";
-import { setReader, type Reader } from "../../client/reader.ts";
+import { setReader, type Reader } from "../../client/text/reader.ts";
 
 /** Tests make several calls at once in one process. */
 const calls = new AsyncLocalStorage<Reader>();

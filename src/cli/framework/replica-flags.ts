@@ -1,7 +1,7 @@
 /** Commands that run in the container of a replica take its settings. */
 import { readFile } from "node:fs/promises";
 import type { Io } from "./command.ts";
-import { command } from "../../client/reader.ts";
+import { command } from "../../client/text/reader.ts";
 
 /** How to run a command there, in the default installation. */
 export const inReplica = (): string =>

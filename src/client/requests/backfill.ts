@@ -1,31 +1,33 @@
 /** Asks for the runs of a past range again. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
-import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { isScheduled } from "../../domain/ledger/period.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { kindOfRun } from "../../domain/manual/manual.ts";
-import type { Readable } from "../records.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { kindOfRun } from "../../domain/ledger/run-kind.ts";
+import type { Readable } from "../facts/records.ts";
 import { jobTime, spanIn } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
-import { waitsForTurn } from "../view/fleet.ts";
-import { isMoved } from "../view/moved.ts";
-import { repeatText } from "../view/repeats.ts";
-import { knownLedger, outcomeText, lacksQueue } from "../view/requests.ts";
-import { hasCalendar, writtenTimes } from "../view/runs.ts";
+import { waitsForTurn } from "../advice/fleet.ts";
+import { isMoved } from "../facts/moved.ts";
+import { repeatText } from "./repeat-warnings.ts";
+import { knownLedger, lacksQueue } from "../facts/requests.ts";
+import { outcomeText } from "../advice/requests.ts";
 import {
+  hasCalendar,
+  writtenTimes,
   beginFor,
   fromFor,
   MANY_TIMES,
-  refuseStuck,
   scheduleOf,
   timesIn,
-  usedIdText,
-} from "./manual-runs.ts";
+} from "../facts/schedule.ts";
+import { refuseStuck, usedIdText } from "./manual-runs.ts";
 import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { repeatsOf } from "./repeats.ts";
+import { repeatsOf } from "../periods/repeats.ts";
 
 /** A backfill with more runs may have a mistyped date. */
 export const LARGE_BACKFILL = 100;
@@ -94,7 +96,7 @@ export const isPassedOn = (runs: readonly RunOfTime[]): boolean =>
 
 /** The time of these runs is none of the present schedule, and neither an exclusion nor a later run has taken its period. */
 export function keepsTime(object: LockedCronJob, runs: readonly RunOfTime[]): boolean {
-  const { tick } = runs.find((run) => kindOfRun(object.metadata.name, run) !== "trigger") ?? {};
+  const { tick } = runs.find((run) => kindOfRun(run, object.metadata.name) !== "trigger") ?? {};
   if (tick === undefined || isPassedOn(runs)) return false;
   const { excludes: _, notBefore: __, notAfter: ___, ...spec } = object.spec;
   return timesIn({ ...object, spec }, tick, tick) === undefined;

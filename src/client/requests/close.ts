@@ -1,37 +1,39 @@
 /** Closes past times without a run: a person has done their work, or gives them up. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { passesPeriodOn, type Requested, type TimeRange } from "../../domain/history/past-run.ts";
-import { ticksFrom, type Ledger } from "../../domain/ledger/ledger.ts";
-import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
-import { isResolved } from "../../domain/ledger/requests-done.ts";
+import { passesPeriodOn } from "../../domain/ledger/lines.ts";
+import type { Requested, TimeRange } from "../../domain/formats/past-run.ts";
+import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { isResolved } from "../../domain/requests/taken.ts";
 import { workUnderWay } from "../../domain/ledger/retries.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
 import {
   MAX_CONFIRMED_SPANS,
   MAX_QUEUED_REQUESTS,
   queuedRequests,
   queuedResolutions,
   type Resolution,
-} from "../../domain/manual/queued-request.ts";
+} from "../../domain/requests/queued-request.ts";
 import {
   between,
   countOf,
   isRepeatable,
   lastOf,
-  MAX_LISTED_TIMES,
   openAt,
   spanOfRange,
-} from "../../domain/open-times/list.ts";
-import { closableIn, closableUnknown, isUndecided } from "../../domain/open-times/resolve.ts";
-import { merged, spanOf, within, type TimeSpan } from "../../domain/periods/span.ts";
-import { timesText } from "../../domain/restore/review.ts";
-import { commandFor } from "../reader.ts";
+} from "../../domain/ledger/open-times.ts";
+import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
+import { closableIn, closableUnknown, isUndecided } from "../../domain/requests/resolve.ts";
+import { merged, spanOf, within, type TimeSpan } from "../../domain/formats/span.ts";
+import { timesText } from "../../domain/ledger/missed-text.ts";
+import { commandFor } from "../text/reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
-import { movedInNote } from "../time/run.ts";
-import { activeIn } from "../view/fleet.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { rangesText, requireList } from "../view/open-times.ts";
+import { movedInNote } from "../periods/named-run.ts";
+import { activeIn } from "../advice/fleet.ts";
+import type { Records, Seen } from "../facts/records.ts";
+import { rangesText, requireList } from "../advice/open-times.ts";
 import {
   allRows,
   belongsToNextRun,
@@ -39,14 +41,14 @@ import {
   periodRowAt,
   timeNamed,
   toListPeriods,
-} from "../view/periods.ts";
-import { coverageOf, MOST_ROWS } from "../view/periods/row.ts";
-import { unprovenSpans } from "../view/periods/unproven.ts";
-import { spansText } from "../view/proof.ts";
-import { knownLedger, lacksQueue } from "../view/requests.ts";
-import { writtenTimes, type Seen } from "../view/runs.ts";
+} from "../periods/rows.ts";
+import { coverageOf, MOST_ROWS } from "../periods/row.ts";
+import { unprovenSpans } from "../periods/unproven.ts";
+import { spansText } from "../periods/proof.ts";
+import { knownLedger, lacksQueue } from "../facts/requests.ts";
+import { writtenTimes } from "../facts/schedule.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
-import { recordsFrom } from "../view/periods/gaps.ts";
+import { recordsFrom } from "../periods/gaps.ts";
 
 export interface Word extends SpanTexts {
   id: string;

@@ -2,19 +2,20 @@
 import { CONFIRMED_ANNOTATION, RESUME_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { confirmedJobs, isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasStarted, type PastRun } from "../../domain/history/past-run.ts";
+import { hasStarted } from "../../domain/ledger/lines.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { triggeredJob } from "../../domain/manual/manual.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
-import { notesOnConfirm } from "../view/manual-runs.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { outcomeIn, toListPeriods } from "../view/periods.ts";
-import { lacksQueue, openBackfills } from "../view/requests.ts";
-import { openRuns } from "../view/runs.ts";
+import { notesOnConfirm } from "../periods/manual-runs.ts";
+import type { Records } from "../facts/records.ts";
+import { outcomeIn, toListPeriods } from "../periods/rows.ts";
+import { lacksQueue, openBackfills } from "../facts/requests.ts";
+import { openRuns } from "../facts/runs.ts";
 import { waitingTriggers } from "../view/waiting.ts";
-import { commandFor } from "../reader.ts";
+import { commandFor } from "../text/reader.ts";
 import { closeRequested, oneTime, resolutionBody, type Word, type WordChange } from "./close.ts";
 
 /** The operator reads no more of the longest names. */

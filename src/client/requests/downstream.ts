@@ -3,24 +3,24 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor } from "../../domain/after/upstream.ts";
-import { lineOf } from "../../domain/history/past-run.ts";
+import { lineOf } from "../../domain/formats/past-run.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { periodsOfAsked, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
-import { partOfFollower, type FollowerPart } from "../../domain/requests/downstream.ts";
+import { partOfFollower, type FollowerPart } from "../../domain/after/downstream.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
-import { MAX_FIXED_TIMES } from "../../domain/requests/request.ts";
+import { MAX_FIXED_TIMES } from "../../domain/ledger/request-queue.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
-import { commandFor } from "../reader.ts";
+import { commandFor } from "../text/reader.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { dueUpTo } from "../view/moved.ts";
-import { periodRecordsOf } from "../view/periods/row.ts";
-import { outcomeText } from "../view/requests.ts";
-import { hasCalendar } from "../view/runs.ts";
-import { MANY_TIMES, refuseStuck, scheduleOf } from "./manual-runs.ts";
+import type { Records } from "../facts/records.ts";
+import { dueUpTo } from "../facts/moved.ts";
+import { periodRecordsOf } from "../periods/row.ts";
+import { outcomeText } from "../advice/requests.ts";
+import { hasCalendar, MANY_TIMES, scheduleOf } from "../facts/schedule.ts";
+import { refuseStuck } from "./manual-runs.ts";
 import { refuseFull } from "./queue.ts";
-import { comingRunsOfFollower, countOfNextRun, type RepeatRisks } from "./repeats.ts";
+import { comingRunsOfFollower, countOfNextRun, type RepeatRisks } from "../periods/repeats.ts";
 
 /** What one job of the pipeline runs again. A calendar may take some periods away. */
 export interface Stage extends FollowerPart, RepeatRisks {

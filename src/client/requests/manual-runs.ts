@@ -7,29 +7,25 @@ import {
 } from "../../api/names.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { refusalOf, type Changes } from "../../domain/job/container-changes.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
-import {
-  triggeredJob,
-  MAX_QUEUED,
-  parseTrigger,
-  queuedTriggers,
-} from "../../domain/manual/manual.ts";
+import { refusalOf } from "../../domain/job/container-changes.ts";
+import type { Changes } from "../../domain/formats/changes.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
+import { triggeredJob } from "../../domain/ledger/run-kind.ts";
+import { MAX_QUEUED, parseTrigger, queuedTriggers } from "../../domain/requests/annotations.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { activeLimit, isUnlimited, type Ledger } from "../../domain/ledger/ledger.ts";
+import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { runsAtWork, tryOf } from "../../domain/ledger/retries.ts";
 import { shownJobTime } from "../time/local.ts";
-import { manualJobAt, manualWorkText } from "../view/actions.ts";
-import { openText, openTimesCommand } from "../view/open-times.ts";
-import { parseWritten, waitingTries } from "../view/runs.ts";
-import type { Schedule } from "../../domain/schedule/index.ts";
+import { manualJobAt, manualWorkText } from "../advice/actions.ts";
+import { openText, openTimesCommand } from "../advice/open-times.ts";
+import { waitingTries } from "../facts/runs.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
-import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../view/fleet.ts";
-import { commandFor } from "../reader.ts";
-import { underWay } from "../view/move.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../advice/fleet.ts";
+import { commandFor } from "../text/reader.ts";
+import { underWay } from "../advice/move.ts";
 
 export interface RunNow {
   id: string;
@@ -191,38 +187,4 @@ export function refuseStuck(object: LockedCronJob): void {
   if (schedule?.status === "False" && schedule.observedGeneration === generation) {
     throw new Refusal(`${name}: no run can start. ${schedule.message}`);
   }
-}
-
-/** More are not counted. */
-export const MANY_TIMES = 10_000;
-
-export interface Times {
-  first: number;
-  last: number;
-  count: number;
-}
-
-/** The scheduled times that a backfill starts again; undefined when there is none. */
-export function timesIn(object: LockedCronJob, from: number, to: number): Times | undefined {
-  const schedule = scheduleOf(object);
-  const begin = beginFor(schedule, from) - 1;
-  const [first, last] = [schedule.next(begin), schedule.lastFire(begin, to)];
-  if (first === null || last === null) return undefined;
-  return { first, last, count: schedule.countFires(begin, to, MANY_TIMES) };
-}
-
-/** `@every` counts from where a backfill begins. So it begins earlier, and its first run is at `first`. */
-export function beginFor({ intervalSeconds }: Schedule, first: number): number {
-  return intervalSeconds === null ? first : first - (intervalSeconds - 1) * 1_000;
-}
-
-/** `from` of the annotation. A job that has its times from another one knows their rhythm. */
-export const fromFor = (object: LockedCronJob, first: number): number =>
-  timesFrom(object.spec) === undefined ? beginFor(scheduleOf(object), first) : first;
-
-/** Also with the times that a calendar excludes: only administrators can read calendars. */
-export function scheduleOf(object: LockedCronJob): Schedule {
-  const parsed = parseWritten(object);
-  if (!parsed.ok) throw new Refusal(parsed.message);
-  return parsed.schedule;
 }

@@ -10,16 +10,15 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt, isRecord } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
 import { present } from "../../base/present.ts";
-import type { Change } from "../../domain/manual/change.ts";
+import type { Change } from "../../domain/requests/change.ts";
 import {
   annotationPath,
-  isApplier,
-  LAST_APPLIED,
   managersOf,
   owns,
   type Path,
-} from "../../domain/manual/managers.ts";
-import { fieldsOf } from "../../domain/manual/manual.ts";
+} from "../../domain/objects/managed-fields.ts";
+import { isApplier, LAST_APPLIED } from "../../domain/requests/managers.ts";
+import { fieldsOf } from "../../domain/requests/annotations.ts";
 import { shownNote, suspensionOf } from "../../domain/suspend/suspension.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 

@@ -4,13 +4,13 @@ import type { RequestStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { present } from "../../base/present.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
-import { backfillOf, backfillOfFields } from "../../domain/manual/manual.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { backfillOf, backfillOfFields } from "../../domain/requests/annotations.ts";
 import {
   MAX_QUEUED_REQUESTS,
   queuedRequests,
   type QueuedBackfill,
-} from "../../domain/manual/queued-request.ts";
+} from "../../domain/requests/queued-request.ts";
 import { isOfList } from "../../domain/requests/accept.ts";
 import { namedBackfill, unacceptedBackfills } from "../../domain/requests/open.ts";
 import {
@@ -18,21 +18,16 @@ import {
   isOpenRequest,
   MAX_OPEN_REQUESTS,
   requestName,
-} from "../../domain/requests/request.ts";
+} from "../../domain/ledger/request-queue.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 import { specText } from "../../domain/schedule/spec.ts";
-import { commandFor } from "../reader.ts";
-import { here } from "../view/fleet.ts";
-import {
-  knownLedger,
-  lacksQueue,
-  outcomeText,
-  rangeText,
-  shownRequests,
-} from "../view/requests.ts";
-import type { Seen } from "../view/runs.ts";
+import { commandFor } from "../text/reader.ts";
+import { here } from "../advice/fleet.ts";
+import { knownLedger, lacksQueue, shownRequests } from "../facts/requests.ts";
+import { outcomeText, rangeText } from "../advice/requests.ts";
+import type { Seen } from "../facts/records.ts";
 import type { Annotations } from "./manual-runs.ts";
-import type { BackfillRepeats } from "./repeats.ts";
+import type { BackfillRepeats } from "../periods/repeats.ts";
 
 export type WantedRuns = Omit<QueuedBackfill, "uid" | "schedule" | "token" | "upstream">;
 

@@ -1,27 +1,22 @@
 /** After a restore from a backup: starts times that may have run, or leaves them as they are. */
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
-import type { MayHaveRun } from "../../domain/history/past-run.ts";
-import type { Backfill } from "../../domain/manual/manual.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { MayHaveRun } from "../../domain/formats/past-run.ts";
+import type { Backfill } from "../../domain/formats/request.ts";
 import { jobTime } from "../time/local.ts";
-import {
-  idFor,
-  stretchesOf,
-  within,
-  type Records,
-  type Span,
-  type Stretch,
-  type TimeState,
-} from "../view/may-have-run.ts";
-import { needsReview, restoredAt, restoreStatus, timesText } from "../../domain/restore/review.ts";
-import { toListPeriods } from "../view/periods.ts";
-import { outcomeText } from "../view/requests.ts";
-import { hasCalendar } from "../view/runs.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
-import { beginFor, refuseStuck, scheduleOf } from "./manual-runs.ts";
-import { isInFleet } from "../view/fleet.ts";
-import { commandFor } from "../reader.ts";
+import { idFor, stretchesOf, within, type Stretch, type TimeState } from "../view/may-have-run.ts";
+import type { Records, Span } from "../facts/records.ts";
+import { needsReview, restoreStatus } from "../../domain/restore/review.ts";
+import { restoredAt } from "../../domain/ledger/ledger.ts";
+import { timesText } from "../../domain/ledger/missed-text.ts";
+import { toListPeriods } from "../periods/rows.ts";
+import { outcomeText } from "../advice/requests.ts";
+import { hasCalendar, beginFor, scheduleOf } from "../facts/schedule.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { refuseStuck } from "./manual-runs.ts";
+import { isInFleet } from "../advice/fleet.ts";
+import { commandFor } from "../text/reader.ts";
 import { queueRequested } from "./queue.ts";
 
 export type Choice = Span & Pick<Backfill, "policy">;

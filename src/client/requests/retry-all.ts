@@ -1,30 +1,25 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
-import type { TimeRange } from "../../domain/history/past-run.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import {
-  countOf,
-  isRepeatable,
-  lastOf,
-  MAX_LISTED_TIMES,
-  openAt,
-} from "../../domain/open-times/list.ts";
-import { isOpenState } from "../../domain/open-times/outcome.ts";
+import type { TimeRange } from "../../domain/formats/past-run.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { countOf, isRepeatable, lastOf, openAt } from "../../domain/ledger/open-times.ts";
+import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
+import { isOpenState } from "../../domain/history/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
-import { timesText } from "../../domain/restore/review.ts";
-import { commandFor } from "../reader.ts";
+import { timesText } from "../../domain/ledger/missed-text.ts";
+import { commandFor } from "../text/reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
-import { movedInNote } from "../time/run.ts";
-import { actionsText } from "../view/actions.ts";
-import { waitsForTurn } from "../view/fleet.ts";
-import { notesOnRetry } from "../view/manual-runs.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { choicesAt, rangesText, requireList, unknownTimesText } from "../view/open-times.ts";
-import { findPeriodRow, periodRowAt, timeNamed } from "../view/periods.ts";
-import { missingText } from "../view/proof.ts";
+import { movedInNote } from "../periods/named-run.ts";
+import { actionsText } from "../advice/actions.ts";
+import { waitsForTurn } from "../advice/fleet.ts";
+import { notesOnRetry } from "../periods/manual-runs.ts";
+import type { Records } from "../facts/records.ts";
+import { choicesAt, rangesText, requireList, unknownTimesText } from "../advice/open-times.ts";
+import { findPeriodRow, periodRowAt, timeNamed } from "../periods/rows.ts";
+import { missingText } from "../periods/proof.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
 import { notKnownText, repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";

@@ -1,23 +1,22 @@
 /** What `retry` and `retry --all` learn from the coverage of their periods. */
 import { parseTime } from "../../base/text.ts";
-import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { isCompleteAt, spanOfRange } from "../../domain/open-times/list.ts";
-import { isOpenState, stateOfLine } from "../../domain/open-times/outcome.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { isCompleteAt, spanOfRange } from "../../domain/ledger/open-times.ts";
+import { isOpenState, stateOfLine } from "../../domain/history/outcome.ts";
 import { isClosed, type Piece } from "../../domain/periods/coverage.ts";
-import { withCheckedList } from "../../domain/periods/open-times.ts";
+import { withCheckedList } from "../../domain/periods/open-times/covered.ts";
 import { countDone, wasDone } from "../../domain/periods/repeats.ts";
-import { merged, spanOf, within, without } from "../../domain/periods/span.ts";
+import { merged, spanOf, within, without } from "../../domain/formats/span.ts";
 import { periodsOfAsked, unknownPeriodText } from "../../domain/requests/accept.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
-import { actionsText } from "../view/actions.ts";
-import type { Records, Span } from "../view/may-have-run.ts";
-import { toListPeriods } from "../view/periods.ts";
-import { recordsFrom } from "../view/periods/gaps.ts";
-import { coverageOf } from "../view/periods/row.ts";
-import { spansText } from "../view/proof.ts";
-import { hasHiddenTimes } from "../view/runs.ts";
-import { scheduleOf } from "./manual-runs.ts";
+import { actionsText } from "../advice/actions.ts";
+import type { Records, Span } from "../facts/records.ts";
+import { toListPeriods } from "../periods/rows.ts";
+import { recordsFrom } from "../periods/gaps.ts";
+import { coverageOf } from "../periods/row.ts";
+import { spansText } from "../periods/proof.ts";
+import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
 import { hasLostPeriod } from "../../domain/legacy/lines.ts";
 import { shownJobTime } from "../time/local.ts";
 

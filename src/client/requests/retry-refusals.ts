@@ -4,30 +4,35 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { timeOfManualWork } from "../../domain/ledger/manual-work.ts";
-import { isExternal, jobsToStop } from "../../domain/manual/manual.ts";
+import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
+import { isExternal } from "../../domain/ledger/run-kind.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import { isResolution, type PastRun } from "../../domain/history/past-run.ts";
-import { isRepeatable, type OpenRange } from "../../domain/open-times/list.ts";
+import { isResolution, isLostInRestore } from "../../domain/ledger/lines.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import { isRepeatable } from "../../domain/ledger/open-times.ts";
+import type { OpenRange } from "../../domain/formats/open-times.ts";
 import {
   isDone,
   isOpenState,
   stateOfLine,
   type TimeOutcome,
-} from "../../domain/open-times/outcome.ts";
+} from "../../domain/history/outcome.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
-import { startedSince, type Records } from "../view/may-have-run.ts";
-import { isLostInRestore, restoredAt, reviewedAt } from "../../domain/restore/review.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { choicesAt } from "../view/open-times.ts";
-import { belongsToNextRun, findPeriodRow, toListPeriods } from "../view/periods.ts";
-import type { PeriodRow } from "../view/periods/row.ts";
-import { missingText } from "../view/proof.ts";
-import { writtenTimes } from "../view/runs.ts";
+import { startedSince } from "../view/may-have-run.ts";
+import type { Records } from "../facts/records.ts";
+import { restoredAt } from "../../domain/ledger/ledger.ts";
+import { reviewedAt } from "../../domain/restore/review.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { choicesAt } from "../advice/open-times.ts";
+import { belongsToNextRun, findPeriodRow, toListPeriods } from "../periods/rows.ts";
+import type { PeriodRow } from "../periods/row.ts";
+import { missingText } from "../periods/proof.ts";
+import { writtenTimes } from "../facts/schedule.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
-import { here } from "../view/fleet.ts";
-import { commandFor } from "../reader.ts";
-import { actionsText, choicesFor, manualWorkText } from "../view/actions.ts";
+import { here } from "../advice/fleet.ts";
+import { commandFor } from "../text/reader.ts";
+import { actionsText, choicesFor, manualWorkText } from "../advice/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 
 /** A run that is over, or active. */

@@ -3,31 +3,37 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
+import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { currentList, isRepeatable, lastOf, needsEachTime } from "../../domain/open-times/list.ts";
-import { isDone, isOpenState, linesOfTimes } from "../../domain/open-times/outcome.ts";
+import {
+  currentList,
+  isRepeatable,
+  lastOf,
+  needsEachTime,
+} from "../../domain/ledger/open-times.ts";
+import { isDone, isOpenState, linesOfTimes } from "../../domain/history/outcome.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
-import { asManual } from "../../domain/requests/request.ts";
+import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
-import { notesOnRetry } from "../view/manual-runs.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { findPeriodRow, outcomeIn, timeOfDoubt } from "../view/periods.ts";
-import { lacksQueue, openBackfills, type OpenBackfill } from "../view/requests.ts";
-import { hasCalendar, openRuns, waitingTries, hasHiddenTimes, writtenTimes } from "../view/runs.ts";
+import { notesOnRetry } from "../periods/manual-runs.ts";
+import type { Records } from "../facts/records.ts";
+import { findPeriodRow, outcomeIn, timeOfDoubt } from "../periods/rows.ts";
+import { lacksQueue, openBackfills, type OpenBackfill } from "../facts/requests.ts";
+import { hasCalendar, hasHiddenTimes, writtenTimes, fromFor, timesIn } from "../facts/schedule.ts";
+import { openRuns, waitingTries } from "../facts/runs.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { Refusal, refusalOf } from "../../domain/manual/change.ts";
+import { Refusal, refusalOf } from "../../domain/requests/change.ts";
 import { isPassedOn } from "./backfill.ts";
-import { AFTER_OTHERS, fromFor, refuseStuck, timesIn } from "./manual-runs.ts";
-import { here, isInFleet, otherRuns, waitsForTurn } from "../view/fleet.ts";
-import { commandFor } from "../reader.ts";
+import { AFTER_OTHERS, refuseStuck } from "./manual-runs.ts";
+import { here, isInFleet, otherRuns, waitsForTurn } from "../advice/fleet.ts";
+import { commandFor } from "../text/reader.ts";
 import { queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
 import {
   refuseLostPeriod,
@@ -49,8 +55,8 @@ import {
   refuseUnlisted,
   type Run,
 } from "./retry-refusals.ts";
-import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
-import { overlaps, spanOf } from "../../domain/periods/span.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { overlaps, spanOf } from "../../domain/formats/span.ts";
 
 export interface Retry {
   id: string;
@@ -188,8 +194,7 @@ function tokenBefore({ ledger }: Records, period: RunPeriod): number {
 /** The operator may refuse a backfill whose times a client cannot know. */
 const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): boolean =>
   (request !== undefined || !hasHiddenTimes(object) || lacksQueue(object)) &&
-  whyCancelled(object, request ?? { id, source: "Command", state: "Open" }, undefined) ===
-    undefined;
+  whyCancelled(object, request ?? { id, source: "Command", state: "Open" }) === undefined;
 
 /** Oldest first. The named time and the newest open one are among them, also if they have no line of their own. */
 function runsIn(records: Records, time: number | null, now: number): Run[] {

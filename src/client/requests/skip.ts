@@ -1,22 +1,21 @@
 /** Leaves out a time that the schedule has still to start, takes that back, or gives up past times. */
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
-import { isSkippedByPerson } from "../../domain/history/past-run.ts";
+import { isSkippedByPerson } from "../../domain/ledger/lines.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
-import { isResolved } from "../../domain/ledger/requests-done.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { queuedResolutions } from "../../domain/manual/queued-request.ts";
-import { isUndecided, MAX_SKIPS } from "../../domain/open-times/resolve.ts";
-import { skipAt, voidSkips } from "../../domain/open-times/skips.ts";
-import { commandFor } from "../reader.ts";
+import { isResolved } from "../../domain/requests/taken.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { queuedResolutions } from "../../domain/requests/queued-request.ts";
+import { isUndecided, MAX_SKIPS } from "../../domain/requests/resolve.ts";
+import { skipAt, voidSkips } from "../../domain/periods/open-times/skips.ts";
+import { commandFor } from "../text/reader.ts";
 import { jobTime } from "../time/local.ts";
-import type { Records } from "../view/may-have-run.ts";
-import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../view/moved.ts";
-import { outcomeIn, periodRowAt, timeNamed } from "../view/periods.ts";
-import { openBackfills } from "../view/requests.ts";
-import { hasHiddenTimes, writtenTimes } from "../view/runs.ts";
+import type { Records } from "../facts/records.ts";
+import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../facts/moved.ts";
+import { outcomeIn, periodRowAt, timeNamed } from "../periods/rows.ts";
+import { openBackfills } from "../facts/requests.ts";
+import { hasHiddenTimes, writtenTimes, scheduleOf } from "../facts/schedule.ts";
 import { byText, closeRequested, resolutionBody, type Word, type WordChange } from "./close.ts";
-import { scheduleOf } from "./manual-runs.ts";
 import { cancelCommand } from "./queue.ts";
 
 /** @throws Refusal if the time is none of the schedule, or has a run */

@@ -5,37 +5,32 @@ import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
-import type { Stopper } from "../../domain/manual/queued-request.ts";
+import type { Stopper } from "../../domain/requests/queued-request.ts";
 import { coverage } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
-import { spanOf } from "../../domain/periods/span.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
+import { spanOf } from "../../domain/formats/span.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
 import {
   isExternal,
-  jobsToStop,
   manualJobName,
-  manualKindOf,
+  kindOfRun,
   triggeredJob,
-} from "../../domain/manual/manual.ts";
+} from "../../domain/ledger/run-kind.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isPaused, isStopped } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
-import { runNamed } from "../time/run.ts";
-import { forecastsOf, forecastText } from "../view/forecast.ts";
+import { runNamed } from "../periods/named-run.ts";
+import { forecastsOf, forecastText } from "../forecast/forecast.ts";
 import { isInDownstream } from "../view/problem.ts";
-import { lacksQueue, openBackfills } from "../view/requests.ts";
-import {
-  openRuns,
-  stopNameOf,
-  waitingTries,
-  writtenTimes,
-  type OpenRun,
-  type Seen,
-} from "../view/runs.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { lacksQueue, openBackfills } from "../facts/requests.ts";
+import { openRuns, stopNameOf, waitingTries, type OpenRun } from "../facts/runs.ts";
+import { writtenTimes } from "../facts/schedule.ts";
+import type { Seen } from "../facts/records.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { waitingTriggers, waitOf } from "../view/waiting.ts";
 import {
   activeIn,
@@ -46,11 +41,11 @@ import {
   newestRun,
   outsider,
   withoutUs,
-} from "../view/fleet.ts";
-import { commandFor } from "../reader.ts";
+} from "../advice/fleet.ts";
+import { commandFor } from "../text/reader.ts";
 import type { Annotations } from "./manual-runs.ts";
 import { cancelCommand, requestAnnotation } from "./queue.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 
 export interface Stop {
   /** The name of a Job, or a scheduled time. */
@@ -152,7 +147,7 @@ function stopperAnnotations(
 function isTriggered({ object: { metadata }, ledger }: Seen, job: string): boolean {
   const { runs = [], retries = [] } = ledger ?? {};
   return (
-    manualKindOf(metadata.name, job) === "trigger" ||
+    kindOfRun({ job }, metadata.name) === "trigger" ||
     [...runs, ...retries.map(workOfTry)].some(
       ({ manual, tick }) =>
         manual && isOfTrigger(manual) && manualJobName(metadata.name, manual, tick) === job,

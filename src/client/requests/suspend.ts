@@ -13,17 +13,17 @@ import {
   type Suspension,
 } from "../../domain/suspend/suspension.ts";
 import { quote, rfc3339 } from "../../base/text.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { shownJobTime } from "../time/local.ts";
 import { endOfTyped, looksLikeTime, readTypedTime, type ZonedNow } from "../time/read.ts";
-import { actionsText, resumeCronJob } from "../view/actions.ts";
-import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../view/fleet.ts";
+import { actionsText, resumeCronJob } from "../advice/actions.ts";
+import { clustersText, isInFleet, offIn, runners, standsBack, withoutUs } from "../advice/fleet.ts";
 import { suspendedAfterDeploy } from "./next-deploy.ts";
-import { commandFor } from "../reader.ts";
-import { underWay } from "../view/move.ts";
-import type { Surroundings } from "../view/forecast.ts";
-import { knownJob, type KnownJob } from "../view/forecast/job.ts";
-import { startSentences, suspensionSentences } from "../view/forecast/resume.ts";
+import { commandFor } from "../text/reader.ts";
+import { underWay } from "../advice/move.ts";
+import type { Surroundings } from "../forecast/forecast.ts";
+import { knownJob, type KnownJob } from "../forecast/job.ts";
+import { startSentences, suspensionSentences } from "../forecast/resume.ts";
 
 export const isNote = (text: string): boolean => shownNote(text) === text;
 export const NOTE_FORM = `write one line of at most ${MAX_NOTE} characters`;

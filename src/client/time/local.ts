@@ -1,12 +1,12 @@
 /** Typed and shown times in the zone of a job. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { quote, rfc3339 } from "../../base/text.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
-import { shownTime } from "../reader.ts";
-import { writtenTimes } from "../view/runs.ts";
+import { shownTime } from "../text/reader.ts";
+import { writtenTimes } from "../facts/schedule.ts";
 import { readTypedTime, type ZonedNow, type TypedSpan } from "./read.ts";
 
 /** A table asks for each of its cells. */

@@ -1,6 +1,6 @@
 /** The one reader of the times that people type, for the commands and the page. */
 import { quote } from "../../base/text.ts";
-import { Refusal, refusalOf } from "../../domain/manual/change.ts";
+import { Refusal, refusalOf } from "../../domain/requests/change.ts";
 import { typedTime } from "../../domain/schedule/at-advice.ts";
 import { dayOf, dayOfDate, SECONDS_PER_DAY } from "../../domain/schedule/civil.ts";
 import { readDates } from "../../domain/schedule/dates.ts";

@@ -1,10 +1,11 @@
 /** A time without its day, as in `--run 16:28`. */
 import { parseTime, quote } from "../../base/text.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { reviewedAt } from "../../domain/restore/review.ts";
 import { dayOf, SECONDS_PER_DAY } from "../../domain/schedule/civil.ts";
 import { loadZone } from "../../domain/schedule/zone.ts";
-import { openRuns, type Seen } from "../view/runs.ts";
+import { openRuns } from "../facts/runs.ts";
+import type { Seen } from "../facts/records.ts";
 import { timeZoneOf } from "./local.ts";
 import { instantsAt, type TypedSpan } from "./read.ts";
 

@@ -3,24 +3,19 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { provesSuccess, type JobView } from "../../domain/job/job.ts";
 import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
 import { jobOfTry } from "../../domain/ledger/retries.ts";
-import { manualJobName, triggeredJob } from "../../domain/manual/manual.ts";
+import { manualJobName, triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
-import { asManual } from "../../domain/requests/request.ts";
-import { openBackfills, type OpenBackfill } from "./requests.ts";
-import {
-  hasHiddenTimes,
-  openRuns,
-  waitingTries,
-  writtenTimes,
-  type OpenRun,
-  type Seen,
-} from "./runs.ts";
+import { asManual } from "../../domain/ledger/request-queue.ts";
+import { openBackfills, type OpenBackfill } from "../facts/requests.ts";
+import { hasHiddenTimes, writtenTimes } from "../facts/schedule.ts";
+import { openRuns, waitingTries, type OpenRun } from "../facts/runs.ts";
+import type { Seen } from "../facts/records.ts";
 import { waitingTriggers, waitOf } from "./waiting.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
 
 export interface Observed extends Seen {
   /** Empty for people who may not read the history. */

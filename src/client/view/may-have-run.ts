@@ -1,22 +1,16 @@
 /** The times that may have run before a restore, and what people have done with each of them since. */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
-import { lastTimeOf, MAX_REQUESTS, type Ledger } from "../../domain/ledger/ledger.ts";
-import { kindOfRun } from "../../domain/manual/manual.ts";
-import { isResolution, type MayHaveRun, type PastRun } from "../../domain/history/past-run.ts";
-import { beginFor, MANY_TIMES } from "../requests/manual-runs.ts";
+import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
+import { MAX_REQUESTS } from "../../domain/ledger/ledger.ts";
+import { kindOfRun } from "../../domain/ledger/run-kind.ts";
+import { isResolution } from "../../domain/ledger/lines.ts";
+import type { MayHaveRun, PastRun } from "../../domain/formats/past-run.ts";
+import { beginFor, MANY_TIMES, hasCalendar, writtenTimes } from "../facts/schedule.ts";
 import { specText, type Schedule } from "../../domain/schedule/index.ts";
 import { reviewedAt } from "../../domain/restore/review.ts";
-import { openBackfills } from "./requests.ts";
-import { hasCalendar, writtenTimes } from "./runs.ts";
-
-export interface Records {
-  object: LockedCronJob;
-  ledger: Ledger;
-  /** The run that ended last comes last. */
-  past: readonly PastRun[];
-}
+import { openBackfills } from "../facts/requests.ts";
+import type { Records, Span } from "../facts/records.ts";
 
 /**
  * Requested: a backfill is going to start it. Unknown: the history is too short to tell whether a backfill has started it.
@@ -33,12 +27,6 @@ export type TimeState =
 /** Times in a row that have the same state. */
 export interface Stretch extends MayHaveRun {
   state: TimeState;
-}
-
-/** Both ends are included, ms. */
-export interface Span {
-  from: number;
-  to: number;
 }
 
 /** The ledger keeps the id and the cursor of a backfill. With this id, they tell what it has started when the history does not. */
@@ -141,7 +129,7 @@ export function startedSince({ object, ledger, past }: Records, at: number): Spa
     (run) =>
       run.job !== undefined &&
       run.outcome !== "Missed" &&
-      kindOfRun(object.metadata.name, run) !== "trigger" &&
+      kindOfRun(run, object.metadata.name) !== "trigger" &&
       // At a restore, the tokens leap to the clock.
       Math.max(run.token ?? 0, endOf(run) ?? 0) >= at,
   );

@@ -4,8 +4,8 @@
  */
 import type { Lease } from "../../api/types.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
-import { jobsToStop } from "../../domain/manual/manual.ts";
-import { queuedBackfills } from "../../domain/manual/queued-request.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
+import { queuedBackfills } from "../../domain/requests/queued-request.ts";
 import {
   healthIn,
   isFence,
@@ -14,9 +14,11 @@ import {
   processOf,
   runsIn,
 } from "../../domain/replicas/replica.ts";
-import { openBackfills } from "./requests.ts";
-import { hasCalendar, openRuns, stopNameOf, type Seen } from "./runs.ts";
-import { isInFleet } from "./fleet.ts";
+import { openBackfills } from "../facts/requests.ts";
+import { hasCalendar } from "../facts/schedule.ts";
+import { openRuns, stopNameOf } from "../facts/runs.ts";
+import type { Seen } from "../facts/records.ts";
+import { isInFleet } from "../advice/fleet.ts";
 import { waitingTriggers, whyWaiting } from "./waiting.ts";
 
 /** `active` and `absent`: by the Leases of all namespaces. The others are for people who may not list them. */

@@ -4,19 +4,19 @@ import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { ago, parseTime } from "../../base/text.ts";
-import { kindOfMiss } from "../../domain/history/misses.ts";
-import { isRepeatable, openAt } from "../../domain/open-times/list.ts";
-import { isOpenState, outcomesOf, type TimeOutcome } from "../../domain/open-times/outcome.ts";
-import { listOfStatus } from "../../domain/open-times/status.ts";
+import { kindOfMiss } from "../../domain/ledger/misses.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isOpenState, outcomesOf, type TimeOutcome } from "../../domain/history/outcome.ts";
+import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
-import { asManual } from "../../domain/requests/request.ts";
+import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isManual } from "../../domain/schedule/index.ts";
-import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
+import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
-import { shownTime } from "../reader.ts";
+import { shownTime } from "../text/reader.ts";
 import { shownJobTime } from "../time/local.ts";
 import {
   actionsFor,
@@ -27,15 +27,15 @@ import {
   toConfirmSpan,
   TRIGGER,
   whileActive,
-} from "./actions.ts";
-import { disagreement, here } from "./fleet.ts";
-import { unfinishedMove } from "./move.ts";
-import { choicesAt, openText, openTimesActions } from "./open-times.ts";
+} from "../advice/actions.ts";
+import { disagreement, here } from "../advice/fleet.ts";
+import { unfinishedMove } from "../advice/move.ts";
+import { choicesAt, openText, openTimesActions } from "../advice/open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
-import { recentRuns } from "./recent.ts";
-import { longSuspensionText, slowRun, wasStoppedLate } from "./too-long.ts";
+import { recentRuns } from "../facts/recent.ts";
+import { longSuspensionText, slowRun, wasStoppedLate } from "../facts/too-long.ts";
 import { causeOfWait } from "./waiting.ts";
-import { kindOfRun, manualJobName } from "../../domain/manual/manual.ts";
+import { kindOfRun, manualJobName } from "../../domain/ledger/run-kind.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 
 export interface Problem extends Cause {
@@ -302,7 +302,7 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   if (run === undefined) return { reason, text, actions: [] };
   const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
   const hasNoTime =
-    run.reason === Reason.AlreadyPast || kindOfRun(object.metadata.name, run) === "trigger";
+    run.reason === Reason.AlreadyPast || kindOfRun(run, object.metadata.name) === "trigger";
   const first = beforeRepeat(object, { reason: run.reason, tick });
   const words = isInDownstream(object, job, tick) && { words: ["--downstream"] };
   // That repair also repeats this job.

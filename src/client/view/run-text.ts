@@ -3,16 +3,17 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
-import { isExternal, manualKindOf, type Manual } from "../../domain/manual/manual.ts";
-import { isLostInRestore } from "../../domain/restore/review.ts";
+import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
+import type { Manual } from "../../domain/formats/run.ts";
+import { isLostInRestore } from "../../domain/ledger/lines.ts";
 import { shownNote } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
-import { evictionAdvice, exitText, wasEvicted } from "./exit.ts";
-import { clauseOf } from "./meaning.ts";
-import { requesterText } from "./requested.ts";
-import { tryText } from "./tries.ts";
+import { evictionAdvice, exitText, wasEvicted } from "../text/exit.ts";
+import { clauseOf } from "../text/meaning.ts";
+import { requesterText } from "../text/requested.ts";
+import { tryText } from "../facts/tries.ts";
 
 interface NamedRun {
   readonly replica?: string | undefined;
@@ -25,7 +26,7 @@ interface NamedRun {
 
 /** Begins a sentence. The Job of a retry looks like that of a backfill, so both are just the run of their time. */
 export function runName(object: LockedCronJob, run: NamedRun): string {
-  const { tick, job = "", count = 1, manual = manualKindOf(object.metadata.name, job) } = run;
+  const { tick, job = "", count = 1, manual = kindOfRun({ job }, object.metadata.name) } = run;
   if (tick === undefined) return manual === "trigger" ? "A requested run" : "A run";
   const time = shownJobTime(object, tick);
   if (isExternal(run)) return `The manual Job ${job} of ${time}`;

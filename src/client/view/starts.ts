@@ -4,11 +4,12 @@
  */
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { viewOf } from "../../domain/job/job.ts";
-import { activeRuns, type Ledger } from "../../domain/ledger/ledger.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { overdueSince } from "./problem.ts";
-import { isRun } from "./runs.ts";
+import { isRun } from "../facts/runs.ts";
 
 /** A scheduled run that has its Job. */
 export interface Start {

@@ -2,12 +2,12 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { blocksOf, podTrouble, type Found } from "../../domain/job/pods.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { activeIn, isInFleet, standsBack, withoutUs } from "./fleet.ts";
+import { activeIn, isInFleet, standsBack, withoutUs } from "../advice/fleet.ts";
 import type { Presence } from "./presence.ts";
 import { blockIn, problemsOf, type Problem, type Block } from "./problem.ts";
-import type { Action } from "./actions.ts";
+import type { Action } from "../advice/actions.ts";
 
 export interface State {
   readonly problems: readonly Problem[];

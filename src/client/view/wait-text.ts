@@ -4,9 +4,9 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { shownJobTime } from "../time/local.ts";
-import { activeIn, isDrained } from "./fleet.ts";
-import type { SeenNamed } from "./forecast.ts";
-import { clauseOf } from "./meaning.ts";
+import { activeIn, isDrained } from "../advice/fleet.ts";
+import type { SeenNamed } from "../forecast/forecast.ts";
+import { clauseOf } from "../text/meaning.ts";
 
 export type WaitFacts = Pick<WaitingStatus, "reason"> & Partial<WaitingStatus>;
 

@@ -4,17 +4,13 @@ import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { sourceOf } from "../../domain/gates/candidates.ts";
-import { openTriggers } from "../../domain/ledger/requests-done.ts";
-import {
-  manualKindOf,
-  triggeredJob,
-  triggersOf,
-  type Trigger,
-} from "../../domain/manual/manual.ts";
-import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
-import { activeIn } from "./fleet.ts";
-import type { Seen } from "./runs.ts";
-import { actionsFor, actionsText, type Cause } from "./actions.ts";
+import { openTriggers } from "../../domain/requests/taken.ts";
+import { kindOfRun, triggeredJob } from "../../domain/ledger/run-kind.ts";
+import { triggersOf, type Trigger } from "../../domain/requests/annotations.ts";
+import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
+import { activeIn } from "../advice/fleet.ts";
+import type { Seen } from "../facts/records.ts";
+import { actionsFor, actionsText, type Cause } from "../advice/actions.ts";
 
 /** The triggers whose runs have not begun, in their order. */
 export function waitingTriggers({ object, ledger }: Seen): Trigger[] {
@@ -42,7 +38,7 @@ export function waitOf(
   { metadata, status }: LockedCronJob,
   job?: string,
 ): WaitingStatus | undefined {
-  const source = sourceOf(manualKindOf(metadata.name, job ?? ""));
+  const source = sourceOf(kindOfRun({ job }, metadata.name));
   const waits = status?.waiting?.filter((one) => one.source === source) ?? [];
   return waits.find((one) => one.job === job) ?? waits.at(-1);
 }

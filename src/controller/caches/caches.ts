@@ -1,8 +1,10 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
 import { splitKey, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { needsEachTime } from "../../domain/open-times/list.ts";
-import { withClaims, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { needsEachTime } from "../../domain/ledger/open-times.ts";
+import { withClaims } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { anySlotOf } from "../../domain/ledger/slots.ts";
 import { pauseOf, type Suspension } from "../../domain/suspend/suspension.ts";
 import { createMutexStore, type MutexStore } from "../mutexes/store.ts";

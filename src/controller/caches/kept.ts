@@ -27,11 +27,11 @@ import {
 } from "../../domain/job/job.ts";
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
-import { deployFacts } from "../../domain/manual/deploys.ts";
-import { queuedNames } from "../../domain/manual/manual.ts";
-import { requestNames } from "../../domain/manual/queued-request.ts";
-import { withReplaced } from "../../domain/manual/replaced.ts";
-import { requestManagers } from "../../domain/manual/requested.ts";
+import { deployFacts } from "../../domain/requests/deploys.ts";
+import { queuedNames } from "../../domain/requests/annotations.ts";
+import { requestNames } from "../../domain/requests/queued-request.ts";
+import { withReplaced } from "../../domain/requests/replaced.ts";
+import { requestManagers } from "../../domain/requests/requested.ts";
 import { clipped, cut } from "../../base/text.ts";
 import { packed } from "./templates.ts";
 import { sizeFacts } from "./size.ts";

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
 import { providerOf } from "../../domain/job/provider.ts";
 import {
   parseSpec,

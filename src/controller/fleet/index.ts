@@ -1,7 +1,8 @@
 /** All that the rest of the controller needs of a fleet. In a cluster that is in none, each function does nothing. */
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { ledgerOf, type LedgerState, type Snapshot } from "../../domain/decide/index.ts";
+import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
+import type { Snapshot } from "../../domain/wiring/decide.ts";
 import type { FleetStep } from "../../domain/decide/steps.ts";
 import { goneAt } from "../../domain/fleet/decide-news.ts";
 import { withoutCluster } from "../../domain/fleet/news.ts";

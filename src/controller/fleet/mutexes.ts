@@ -13,7 +13,7 @@ import {
 } from "../../domain/fleet/state.ts";
 import { turnOf } from "../../domain/ledger/turn.ts";
 import { tokenAfterLoss } from "../../domain/fleet/turns.ts";
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import type { Busy } from "../../domain/ledger/lock-terms.ts";
 import type { StepInput } from "../step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";

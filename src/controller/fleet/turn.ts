@@ -17,9 +17,11 @@ import {
   turnTaken,
   withCalendarOf,
 } from "../../domain/fleet/turns.ts";
-import { ledgerOf, type Snapshot } from "../../domain/decide/index.ts";
-import { activeRuns, skipTo, type Ledger } from "../../domain/ledger/ledger.ts";
-import { serializeLedger } from "../../domain/ledger/json.ts";
+import { ledgerOf } from "../../domain/decide/types.ts";
+import type { Snapshot } from "../../domain/wiring/decide.ts";
+import { activeRuns, skipTo } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { serializeLedger } from "../../domain/formats/ledger-json.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { versionOf } from "../../domain/job/provider.ts";

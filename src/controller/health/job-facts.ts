@@ -1,5 +1,5 @@
 import type { Key } from "../../api/names.ts";
-import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
+import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
 import type { Context } from "../context.ts";
 import type { Caches } from "../caches/caches.ts";

@@ -2,7 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import { hasTrait, stepId, type Decision } from "../../domain/decide/index.ts";
+import { hasTrait, stepId, type Decision } from "../../domain/decide/steps.ts";
 import type { Wait } from "../../domain/gates/types.ts";
 import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";

@@ -1,15 +1,17 @@
 /**
  * Writes the history of runs that are over into History objects. No replica watches these, because none needs them. A batch that
- * is lost comes again with the next one, see domain/history/past-run.ts.
+ * is lost comes again with the next one, see domain/formats/past-run.ts.
  */
 import type { Stamp } from "../../base/clock.ts";
 import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
-import { addLogs, type FailedLog } from "../../domain/history/failed-log.ts";
+import { addLogs } from "../../domain/history/failed-log.ts";
+import type { FailedLog } from "../../domain/formats/history.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history/history.ts";
-import { BATCH, runsOfLines } from "../../domain/history/past-run.ts";
+import { BATCH } from "../../domain/ledger/lines.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { keptJobs, triesOf, type Tries } from "../../domain/history/tries.ts";
-import { parseLedger } from "../../domain/ledger/json.ts";
+import { parseLedger } from "../../domain/formats/ledger-json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore/restore.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
@@ -22,7 +24,7 @@ import { createReports } from "../queue/reports.ts";
 import { done } from "../queue/workqueue.ts";
 import { startLogKeeper, type LogKeeperOptions } from "./logs.ts";
 import { startHistorySweep, type SweepOptions } from "./sweep.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 
 type HistoryOptions = LogKeeperOptions &
   SweepOptions &

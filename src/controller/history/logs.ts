@@ -7,7 +7,7 @@ import { scopesOf, keyOf, NAME_LABEL, splitKey, type Key } from "../../api/names
 import type { DetailedPod } from "../../api/pod.ts";
 import type { Pod } from "../../api/types.ts";
 import { crashOf, endOfLog, isKubeletError, workOf } from "../../domain/history/failed-log.ts";
-import type { FailedLog } from "../../domain/history/failed-log.ts";
+import type { FailedLog } from "../../domain/formats/history.ts";
 import { present } from "../../base/present.ts";
 import { createRecent } from "../../base/recent.ts";
 import { cut } from "../../base/text.ts";

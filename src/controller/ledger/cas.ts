@@ -1,23 +1,23 @@
 /** Compare-and-set on the ledger: the only way to change it. */
 import { splitKey, type Key } from "../../api/names.ts";
-import { serializeLedger } from "../../domain/ledger/json.ts";
-import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
+import { serializeLedger } from "../../domain/formats/ledger-json.ts";
+import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
 import {
   endsPeriod,
   isBatch,
   isResolution,
   newIn,
   passesPeriodOn,
-  runsOfLines,
-} from "../../domain/history/past-run.ts";
-import { withMissedInterval } from "../../domain/ledger/period.ts";
-import { needsOlderLines, withOpenTimes } from "../../domain/open-times/record.ts";
+} from "../../domain/ledger/lines.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
+import { withMissedInterval } from "../../domain/periods/missed-lines.ts";
+import { needsOlderLines, withOpenTimes } from "../../domain/periods/open-times/record.ts";
 import { withFirstTimeApart } from "../../domain/periods/first.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
-import { kindOfRun } from "../../domain/manual/manual.ts";
+import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { stopIn, withStopper } from "./persons.ts";
 import { withCursor } from "../../domain/periods/cursor-record.ts";
 
@@ -108,7 +108,7 @@ export function reportPast(
     (run) =>
       isResolution(run) ||
       run.mayHaveDone !== undefined ||
-      kindOfRun(splitKey(key).name, run) === "backfill",
+      kindOfRun(run, splitKey(key).name) === "backfill",
   );
   // Only its line shows that a time has passed its period on. Without it, the proof of that day would have no row.
   const passesOn = runs.some((run) => passesPeriodOn(run) || !endsPeriod(run));

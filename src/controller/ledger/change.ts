@@ -2,30 +2,25 @@
 import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom, type TimesSpec } from "../../domain/after/graph.ts";
+import { timesFrom, type TimesSpec } from "../../domain/schedule/spec.ts";
 import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import { skipBehind } from "../../domain/gates/skips.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
-import { withEndIfExhausted, withOpenState } from "../../domain/ledger/backfill-end.ts";
+import { withEndIfExhausted, withOpenState } from "../../domain/requests/backfill-end.ts";
 import { present } from "../../base/present.ts";
-import { remember } from "../../domain/ledger/claim.ts";
+import { remember } from "../../domain/runs/claim.ts";
 import { withCoordinated } from "../../domain/ledger/coordinated.ts";
-import { isAlive, MAX_CLOCK_SKEW_MS, missedRuns } from "../../domain/decide/index.ts";
-import { missedText } from "../../domain/decide/missed.ts";
+import { isAlive } from "../../domain/decide/types.ts";
+import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
+import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { editWarningText, withEditWarning } from "../../domain/ledger/edit-warning.ts";
-import {
-  lastTimeOf,
-  leap,
-  miss,
-  skipTo,
-  ticksFrom,
-  type Ledger,
-} from "../../domain/ledger/ledger.ts";
-import { withFixedMoves } from "../../domain/ledger/moved-periods.ts";
-import { withList } from "../../domain/open-times/list.ts";
-import { voidSkips, voidSkipText } from "../../domain/open-times/skips.ts";
+import { editWarningText, withEditWarning } from "../../domain/periods/edit-warning.ts";
+import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
+import { leap, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
+import { withFixedMoves } from "../../domain/periods/moved-periods.ts";
+import { withList } from "../../domain/ledger/open-times.ts";
+import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
 import { firstOwnPeriod } from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
@@ -41,9 +36,10 @@ import type { Basics, Needs, Schedules, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
-import { withLastLine, withMissedPeriod } from "../../domain/ledger/period.ts";
+import { withLastLine } from "../../domain/ledger/lines.ts";
+import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";

@@ -2,19 +2,16 @@
 import { ORIGINAL_ANNOTATION } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import {
-  ledgerOf,
-  ledgerTroubleOf,
-  withProblem,
-  type LedgerState,
-} from "../../domain/decide/index.ts";
-import { newestToken, withBegun } from "../../domain/ledger/ahead.ts";
-import { firstLedger } from "../../domain/ledger/first.ts";
+import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
+import { ledgerTroubleOf, withProblem } from "../../domain/decide/ledger.ts";
+import { newestToken, withBegun } from "../../domain/legacy/ahead.ts";
+import { firstLedger } from "../../domain/restore/first.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { withClaims, type Ledger } from "../../domain/ledger/ledger.ts";
+import { withClaims } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
-import type { Mark } from "../../domain/restore/mark.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import type { Mark } from "../../domain/formats/mark.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { asRestored, restoredText } from "../../domain/restore/restore.ts";
 import type { Basics, Needs, Schedules, Writes } from "../context.ts";
 import { warn } from "../events.ts";

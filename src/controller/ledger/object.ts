@@ -2,10 +2,11 @@
 import { isHeld, otherFinalizers } from "../../api/finalizer.ts";
 import { API_VERSION, KIND, LAUNCH_FINALIZER, ORIGINAL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, OwnerReference, StoredRecord } from "../../api/types.ts";
-import type { LedgerState } from "../../domain/decide/index.ts";
-import { newestToken } from "../../domain/ledger/ahead.ts";
-import { parseLedger, serializeLedger } from "../../domain/ledger/json.ts";
-import { mustStay, type Ledger } from "../../domain/ledger/ledger.ts";
+import type { LedgerState } from "../../domain/decide/types.ts";
+import { newestToken } from "../../domain/legacy/ahead.ts";
+import { parseLedger, serializeLedger } from "../../domain/formats/ledger-json.ts";
+import { mustStay } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { heldBy } from "../caches/records.ts";
 
 /** It has the name of its LockedCronJob. */

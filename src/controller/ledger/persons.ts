@@ -1,12 +1,12 @@
 /** Who has stopped, skipped or confirmed a run. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { runOfLine, type PastRun, type Requested } from "../../domain/history/past-run.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { withLastLine } from "../../domain/ledger/period.ts";
-import { queuedStops } from "../../domain/manual/queued-request.ts";
-import { withRequested } from "../../domain/manual/requested.ts";
-import { asManual } from "../../domain/requests/request.ts";
+import { runOfLine, type PastRun, type Requested } from "../../domain/formats/past-run.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { withLastLine } from "../../domain/ledger/lines.ts";
+import { queuedStops } from "../../domain/requests/queued-request.ts";
+import { withRequested } from "../../domain/requests/requested.ts";
+import { asManual } from "../../domain/ledger/request-queue.ts";
 import type { Needs } from "../context.ts";
 import type { StepInput } from "../step.ts";
 

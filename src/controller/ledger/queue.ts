@@ -2,21 +2,23 @@
 import { isDeepStrictEqual } from "node:util";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { runsOfLines, type PastRun } from "../../domain/formats/past-run.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { withAccepted, withLaterTimes } from "../../domain/requests/accept.ts";
-import { withAdopted } from "../../domain/requests/adopt.ts";
-import { whyCancelled, withRequestCancelled } from "../../domain/requests/cancel.ts";
+import { withAdopted } from "../../domain/after/adopt.ts";
+import { whyCancelled } from "../../domain/requests/cancel.ts";
+import { withRequestCancelled } from "../../domain/runs/cancel.ts";
 import { withRequestEnded } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
-import { findRequest } from "../../domain/requests/request.ts";
+import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { commit, writeLedger } from "./cas.ts";
 import { isUpstreamNewer, liveOwner } from "./change.ts";
 import { personOf } from "./persons.ts";
+import { jobsBefore } from "../../domain/after/upstream.ts";
 
 type Queue = Writes | "owners";
 
@@ -114,7 +116,7 @@ export const cancelRequest: Step<"cancelRequest", Queue> = (context, input, { re
     // ORDER: after the ledger was read. A copy from before the request lacks its annotation too.
     const live = await liveOwner(context, input);
     const upstream = context.relations?.upstreamOf(key);
-    const why = live && whyCancelled(live, request, upstream);
+    const why = live && whyCancelled(live, request, jobsBefore(upstream));
     const schedule = calendar?.ok === true ? calendar.schedule : undefined;
     return (
       why &&

@@ -1,7 +1,7 @@
 /** The steps that change only the list of open times: see domain/open-times/. */
 import { EventReason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
-import { withResolution } from "../../domain/open-times/resolve.ts";
+import { withResolution } from "../../domain/requests/resolve.ts";
 import type { Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain } from "../step.ts";

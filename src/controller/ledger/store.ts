@@ -2,8 +2,9 @@
 import { otherFinalizers } from "../../api/finalizer.ts";
 import { keyOf, type Key } from "../../api/names.ts";
 import type { StoredRecord } from "../../api/types.ts";
-import { serializeLedger } from "../../domain/ledger/json.ts";
-import { withClaims, type Ledger } from "../../domain/ledger/ledger.ts";
+import { serializeLedger } from "../../domain/formats/ledger-json.ts";
+import { withClaims } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, type RecordStore } from "../caches/records.ts";

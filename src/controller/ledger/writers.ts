@@ -1,7 +1,7 @@
 /** When each replica was last seen to write a ledger. It tells one that is behind with its work from one that has stopped. */
 import type { Clock } from "../../base/clock.ts";
 import { createRecent } from "../../base/recent.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { replicaOf } from "../membership/lease.ts";
 
 export interface Writers {

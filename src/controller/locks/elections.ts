@@ -3,7 +3,7 @@ import { jobName, runIdOf, keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { runLockKey } from "../../domain/ledger/lock-terms.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
+import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
 import type { Candidate, Elections, Marks } from "../context.ts";
 import type { DecisionTo } from "../step.ts";

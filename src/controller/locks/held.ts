@@ -1,4 +1,4 @@
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import type { Basics } from "../context.ts";
 

@@ -1,7 +1,7 @@
 /** A run's lock is held by another value: record an event, and do what spec.lock.onLost says. */
 import { splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import type { Needs } from "../context.ts";
 import { warn } from "../events.ts";
 import { reportHold } from "./held.ts";

@@ -7,7 +7,9 @@
  */
 import { splitKey, type Key } from "../../api/names.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
-import { isOver, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { isOver } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, mutexLockKey } from "../../domain/ledger/lock-terms.ts";
 import type { Context } from "../context.ts";
 import type { Members } from "../interfaces.ts";

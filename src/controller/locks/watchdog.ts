@@ -7,7 +7,9 @@
 import { runIdOf, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Timers } from "../../base/clock.ts";
-import { findRun, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { findRun } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Metrics } from "../../telemetry/index.ts";
 import type { Context } from "../context.ts";

@@ -2,7 +2,8 @@
 import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { hasUnsettled, withClaims, type Ledger } from "../../domain/ledger/ledger.ts";
+import { hasUnsettled, withClaims } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import {
   activeTraces,
   descendsFrom,
@@ -10,12 +11,14 @@ import {
   isAhead,
   MARK_TTL_MS,
   markOf,
+} from "../../domain/restore/mark.ts";
+import {
   markText,
   parseMark,
   parseToken,
   tokenText,
   type Mark,
-} from "../../domain/restore/mark.ts";
+} from "../../domain/formats/mark.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { Context, Marks } from "../context.ts";

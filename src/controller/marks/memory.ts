@@ -1,7 +1,8 @@
 /** The marks that this process remembers. They outlive its caches, which a restore makes worthless. */
 import type { Key } from "../../api/names.ts";
 import type { Clock } from "../../base/clock.ts";
-import { isLater, MARK_TTL_MS, type Mark } from "../../domain/restore/mark.ts";
+import { isLater, MARK_TTL_MS } from "../../domain/restore/mark.ts";
+import type { Mark } from "../../domain/formats/mark.ts";
 
 /** Only what the caches do not know. */
 export interface Memory {

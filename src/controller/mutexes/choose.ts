@@ -1,7 +1,7 @@
 /** Which mutexes and slots a waiting run can have now: first by the cluster, then by Redis. */
 import { Reason } from "../../api/reasons.ts";
 import { hash32 } from "../../base/hash.ts";
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { holderOf, leaseMsOf, queuesOf, type Busy } from "../../domain/ledger/lock-terms.ts";
 import { heldByAll } from "../../domain/ledger/mutex-queue.ts";
 import { lockText, semaphoreOf, slotsOf } from "../../domain/ledger/slots.ts";

@@ -18,7 +18,8 @@ import {
   parseHolder,
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
-import { needs, type Run } from "../../domain/ledger/ledger.ts";
+import { needs } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import type { MutexBook } from "../context.ts";
 import type {
   Jobs,

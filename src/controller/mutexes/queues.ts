@@ -1,7 +1,11 @@
 /** All runs that wait for mutexes and slots, and who holds those, by the caches. */
-import type { Run } from "../../domain/ledger/ledger.ts";
-import { waitersIn } from "../../domain/ledger/mutex-queue.ts";
-import type { MutexQueues, MutexState, Pool } from "../../domain/ledger/mutex-queue.ts";
+import type { Run } from "../../domain/formats/run.ts";
+import {
+  waitersIn,
+  type MutexQueues,
+  type MutexState,
+  type Pool,
+} from "../../domain/ledger/mutex-queue.ts";
 import { anySlotOf, queueOf } from "../../domain/ledger/slots.ts";
 import type { Ledgers, MutexRecords } from "../interfaces.ts";
 

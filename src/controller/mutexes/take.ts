@@ -9,8 +9,9 @@
  */
 import { EventReason } from "../../api/reasons.ts";
 import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
-import { findRun, grant, keepWaiting, leap, type Run } from "../../domain/ledger/ledger.ts";
-import { holderOf, type Busy, leaseMsOf, type Waiting } from "../../domain/ledger/lock-terms.ts";
+import { findRun, grant, keepWaiting, leap } from "../../domain/ledger/ledger.ts";
+import type { Run, Waiting } from "../../domain/formats/run.ts";
+import { holderOf, type Busy, leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
 import type { Ends, Needs, Schedules, Sends, Step } from "../context.ts";
 import { recordEvent } from "../events.ts";

@@ -2,7 +2,7 @@
 import { schedule, type ScheduledTask } from "node-cron";
 import type { Key } from "../../api/names.ts";
 import { systemClock, systemTimers, type Timers } from "../../base/clock.ts";
-import { isClockWrong } from "../../domain/decide/index.ts";
+import { isClockWrong } from "../../domain/replicas/clock.ts";
 import { burstMs, standByMs } from "../../domain/replicas/election.ts";
 import type { CorrectedClock, LocalClock } from "../clocks.ts";
 import type { Agenda } from "./agenda.ts";

@@ -5,7 +5,7 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { historyIn } from "../../kube/history.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
 import type { SharedOptions } from "../options.ts";

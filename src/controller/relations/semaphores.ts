@@ -1,8 +1,9 @@
 /** How many slots each semaphore has: the smallest number that a LockedCronJob gives it. */
 import { splitKey, type Key } from "../../api/names.ts";
-import { isAlive } from "../../domain/decide/index.ts";
+import { isAlive } from "../../domain/decide/types.ts";
 import { mayUse, mutexNames, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
-import { disagreementOn, type Semaphore } from "../../domain/ledger/slots.ts";
+import { disagreementOn } from "../../domain/ledger/slots.ts";
+import type { Semaphore } from "../../domain/formats/run.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import { createUsers } from "../caches/users.ts";

@@ -11,8 +11,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { graphTrouble, namesAfter, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../domain/after/upstream.ts";
-import { isAlive, ledgerOf } from "../../domain/decide/index.ts";
-import { needsEachTime } from "../../domain/open-times/list.ts";
+import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
+import { needsEachTime } from "../../domain/ledger/open-times.ts";
 import { NO_TIMES } from "../../domain/schedule/index.ts";
 import { versionOf } from "../../domain/job/provider.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
@@ -23,7 +23,7 @@ import type { SharedOptions } from "../options.ts";
 import { createPasts, readHistory, type Pasts } from "./past.ts";
 import { createUsers } from "../caches/users.ts";
 import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { needsPeriods } from "../../domain/after/needs.ts";
 
 export interface UpstreamParts {

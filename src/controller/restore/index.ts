@@ -5,7 +5,9 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { leap, type Ledger, type Run } from "../../domain/ledger/ledger.ts";
+import { leap } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import {
   asRestored,
   holdRequests,

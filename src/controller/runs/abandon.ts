@@ -1,10 +1,10 @@
 /** Ends a run that has no Job. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { overAttempts } from "../../domain/decide/index.ts";
-import { nameTaken } from "../../domain/ledger/end.ts";
+import { overAttempts } from "../../domain/decide/types.ts";
+import { nameTaken } from "../../domain/runs/end.ts";
 import { settle } from "../../domain/ledger/ledger.ts";
-import { missedRun } from "../../domain/history/past-run.ts";
+import { missedRun } from "../../domain/ledger/lines.ts";
 import { present } from "../../base/present.ts";
 import type { Ends, Schedules, Step } from "../context.ts";
 import { warn } from "../events.ts";

@@ -2,7 +2,7 @@
 import { pauseWhenLateMs } from "../../base/backoff.ts";
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { isAlive } from "../../domain/decide/index.ts";
+import { isAlive } from "../../domain/decide/types.ts";
 import { afterFailure } from "../../domain/gates/retries.ts";
 import {
   finishedText,
@@ -10,16 +10,17 @@ import {
   reasonOfPlaceholder,
   type JobView,
 } from "../../domain/job/job.ts";
-import { closeRun, endRun, releaseKept, type Ending } from "../../domain/ledger/end.ts";
-import { activeRuns, stopRun, type Run } from "../../domain/ledger/ledger.ts";
+import { closeRun, endRun, releaseKept, type Ending } from "../../domain/runs/end.ts";
+import { activeRuns, stopRun } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { isInDoubt } from "../../domain/job/pod-end.ts";
 import { podFailuresOf } from "../../domain/job/pod-failures.ts";
 import { API_EVICTION, POD_FAILURES, TIME_LIMITS } from "../../domain/job/pods.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
-import { timeOfManualWork } from "../../domain/ledger/manual-work.ts";
+import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
 import { mayHaveSucceeded } from "../../domain/requests/succeeded.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";

@@ -3,13 +3,15 @@
  * windows between them are marked, and test/controller/model kills the process in each.
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
-import { claim, type Claim } from "../../domain/ledger/claim.ts";
+import { buildJob, type NewJob } from "../../domain/job/build.ts";
+import { occasionWithPeriod } from "../../domain/runs/occasion.ts";
+import { claim, type Claim } from "../../domain/runs/claim.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
-import { addAttempt, findRun, settle, type Run } from "../../domain/ledger/ledger.ts";
+import { addAttempt, findRun, settle } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
-import { hasMovedPeriods, withFixedMoves } from "../../domain/ledger/moved-periods.ts";
+import { hasMovedPeriods, withFixedMoves } from "../../domain/periods/moved-periods.ts";
 import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
 import { recordEvent, reportMissed } from "../events.ts";
 import { passIfNeedless } from "../ledger/requests.ts";
@@ -22,7 +24,7 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
-import { withMissedPeriod } from "../../domain/ledger/period.ts";
+import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { periodStart, previousTime } from "../../domain/periods/period.ts";
 import { present } from "../../base/present.ts";
 

@@ -4,7 +4,7 @@ import type { DetailedPod } from "../../api/pod.ts";
 import type { Event, KubeObject, Pod } from "../../api/types.ts";
 import { API_EVICTION, containersOf, isEvictedByApi } from "../../domain/job/pods.ts";
 import { viewOf } from "../../domain/job/job.ts";
-import type { Trace } from "../../domain/restore/mark.ts";
+import type { Trace } from "../../domain/formats/mark.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { keptMetadata, keptOfEvent, keptOfListedPod } from "../caches/kept.ts";

@@ -1,8 +1,8 @@
 /** What the ledger learns about a run's Job after the launch, and the Job's finalizer and label. */
 import { LAUNCH_FINALIZER, NAME_LABEL, splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { adopt } from "../../domain/ledger/ahead.ts";
-import { isAlive, overAttempts } from "../../domain/decide/index.ts";
+import { adopt } from "../../domain/legacy/ahead.ts";
+import { isAlive, overAttempts } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { hasUnsettled, recordStarted, settle, withClaims } from "../../domain/ledger/ledger.ts";
 import { withTimeSkipped } from "../../domain/requests/end.ts";

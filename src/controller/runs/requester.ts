@@ -1,8 +1,8 @@
-/** Whether the API server has checked the name in a request for a run: see domain/manual/bound-request.ts. */
+/** Whether the API server has checked the name in a request for a run: see domain/requests/bound-request.ts. */
 import { BACKFILL_BY_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { boundBackfill, boundSuffix, boundUser } from "../../domain/manual/bound-request.ts";
-import type { Manual } from "../../domain/manual/manual.ts";
+import { boundBackfill, boundSuffix, boundUser } from "../../domain/requests/bound-request.ts";
+import type { Manual } from "../../domain/formats/run.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import { createRecent } from "../../base/recent.ts";
 

@@ -1,12 +1,14 @@
 /** The POST of a Job: the last checks, the request, and what each answer means for its attempt. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { backoffMs, pauseWhenLateMs } from "../../base/backoff.ts";
-import { isAlive } from "../../domain/decide/index.ts";
-import { buildJob, occasionWithPeriod, type NewJob } from "../../domain/job/build.ts";
+import { isAlive } from "../../domain/decide/types.ts";
+import { buildJob, type NewJob } from "../../domain/job/build.ts";
+import { occasionWithPeriod } from "../../domain/runs/occasion.ts";
 import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { recordRefusal, type Run } from "../../domain/ledger/ledger.ts";
-import { withPassed } from "../../domain/ledger/request-order.ts";
+import { recordRefusal } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
+import { withPassed } from "../../domain/requests/order.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Basics, Needs, Sends, Writes } from "../context.ts";
 import { warn } from "../events.ts";

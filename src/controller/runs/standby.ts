@@ -3,7 +3,7 @@
  * follow when it had enough time, or at once when it is known to be dead. It gets that time once for each attempt: a replica
  * that has stepped in does not wait again before the next step.
  */
-import type { Attempt, Run } from "../../domain/ledger/ledger.ts";
+import type { Attempt, Run } from "../../domain/formats/run.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { Members } from "../interfaces.ts";
 import type { JobState } from "../job-state.ts";

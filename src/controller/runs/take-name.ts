@@ -2,9 +2,9 @@
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { buildPlaceholder } from "../../domain/job/build.ts";
-import { isAlive } from "../../domain/decide/index.ts";
+import { isAlive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Needs } from "../context.ts";
 import { warn } from "../events.ts";

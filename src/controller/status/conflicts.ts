@@ -1,8 +1,10 @@
 /** The message of the condition FieldsConflict. The rules run again only when something that they have read has changed. */
 import type { Key } from "../../api/names.ts";
-import { conflictsIn, conflictSummary, type Spec } from "../../domain/conflicts/index.ts";
+import { conflictsIn } from "../../domain/wiring/conflicts.ts";
+import { conflictSummary } from "../../domain/conflicts/text.ts";
+import type { Spec } from "../../domain/conflicts/rule.ts";
 import type { Provided } from "../../domain/job/provider.ts";
-import { deploysOf } from "../../domain/manual/deploys.ts";
+import { deploysOf } from "../../domain/requests/deploys.ts";
 import { keptTemplateFacts } from "../caches/templates.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";

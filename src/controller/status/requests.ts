@@ -1,8 +1,8 @@
 /** What the status writer does for triggers and backfills. */
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { afterTaken } from "../../domain/ledger/requests-done.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { afterTaken } from "../../domain/requests/taken.ts";
 import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
 import { undefinedIf } from "../../kube/errors.ts";
 import { resources, type KubeClient } from "../../kube/index.ts";
@@ -25,7 +25,7 @@ export function createRequestAges(jobState: JobState) {
 /** Without the right, or against a policy, only the ledger and its mark know of them. */
 const FINAL = ["NotFound", "Conflict", "Forbidden", "Invalid", "BadRequest"];
 
-/** Notes on the LockedCronJob which of its requests the ledger has taken: see domain/ledger/requests-done.ts. */
+/** Notes on the LockedCronJob which of its requests the ledger has taken: see domain/requests/taken.ts. */
 export async function noteTaken(
   client: KubeClient,
   owner: LockedCronJob,

@@ -5,7 +5,7 @@
 import { ConditionType, EventReason } from "../../api/reasons.ts";
 import type { Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
 import { trialJob } from "../../domain/job/trial.ts";
 import type { TemplateVerdict } from "../../domain/status/conditions.ts";
 import { providerOf, versionOf } from "../../domain/job/provider.ts";

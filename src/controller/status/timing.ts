@@ -4,8 +4,8 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobStatus } from "../../api/types.ts";
-import type { Entry, Ledger } from "../../domain/ledger/ledger.ts";
-import { runOfLine } from "../../domain/history/past-run.ts";
+import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
+import { runOfLine } from "../../domain/formats/past-run.ts";
 import { parseTime } from "../../base/text.ts";
 
 /** What runs change can wait, ms. */

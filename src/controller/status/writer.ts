@@ -5,22 +5,19 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
-import { isAlive, isClockWrong, ledgerOf, ledgerTroubleOf } from "../../domain/decide/index.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
+import { isClockWrong } from "../../domain/replicas/clock.ts";
+import { ledgerTroubleOf } from "../../domain/decide/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { rankOf, backlogMs } from "../../domain/replicas/election.ts";
 import { calendarHealth } from "../../domain/status/calendar-health.ts";
-import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
-import {
-  standsStillAt,
-  type LockBackend,
-  type StatusFacts,
-} from "../../domain/status/conditions.ts";
+import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
+import { standsStillAt, type LockBackend } from "../../domain/status/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job/job.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
-import type { AddedFacts } from "../../domain/status/extensions.ts";
 import type { RunFacts } from "../../domain/status/overdue.ts";
 import { firstWaitAt } from "../../domain/status/waiting.ts";
-import { buildStatus } from "../../domain/status/status.ts";
+import { buildStatus, type ExtendedFacts, type AddedFacts } from "../../domain/wiring/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
 import { versionOf } from "../../domain/job/provider.ts";
 import { undefinedIf } from "../../kube/errors.ts";
@@ -181,7 +178,7 @@ export function createStatusWriter(
 }
 
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
-function turnAt(patch: object, { owner, ledger, now }: StatusFacts, standByMs: number): number {
+function turnAt(patch: object, { owner, ledger, now }: ExtendedFacts, standByMs: number): number {
   const dueAt = newsDueAt(patch, owner.status ?? {}, ledger, now) ?? -Infinity;
   return standByMs === 0 ? dueAt : dueAt + RUN_MS + standByMs;
 }
@@ -197,9 +194,9 @@ function factsOf(
   context: WriterContext,
   options: StatusWriterOptions,
   key: Key,
-  known: Pick<StatusFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
+  known: Pick<ExtendedFacts, "owner" | "ledger" | "ledgerTrouble" | "jobs" | "now" | "template">,
   rank: number,
-): StatusFacts {
+): ExtendedFacts {
   const { owner } = known;
   const schedule = options.schedules.of(key, owner);
   const here = { ...known, clusterPause: context.clusterPause(), schedule };
@@ -237,7 +234,7 @@ function blockOf(
   options: StatusWriterOptions,
   key: Key,
   owner: LockedCronJob,
-): StatusFacts["ledgerTrouble"] {
+): ExtendedFacts["ledgerTrouble"] {
   const wanted = mutexesOf(owner, context.sharedMutexNamespaces);
   const message = options.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
   return message === undefined ? undefined : { reason: Reason.MigrationFailed, message };
@@ -294,7 +291,7 @@ function lockInStatus(owner: LockedCronJob): LockBackend | undefined {
 }
 
 /** As lockInStatus, for the answer to an election. */
-function electionInStatus({ status }: LockedCronJob): StatusFacts["electionWait"] {
+function electionInStatus({ status }: LockedCronJob): ExtendedFacts["electionWait"] {
   const told = status?.waiting?.find(({ on }) => on.kind === "Redis");
   return told && { ...told, reason: told.reason as Reason, until: undefined };
 }

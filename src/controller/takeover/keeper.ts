@@ -1,7 +1,8 @@
 /** Does the next step for each CronJob that is taken over. The rules are in domain/takeover/takeover.ts, and the writes in steps.ts. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
-import { isAlive, isClockWrong, ledgerOf } from "../../domain/decide/index.ts";
+import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
+import { isClockWrong } from "../../domain/replicas/clock.ts";
 import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { holdIn } from "../../domain/takeover/hold.ts";
 import { decideTakeover } from "../../domain/takeover/takeover.ts";

@@ -11,8 +11,8 @@ import { recordEvent } from "../events.ts";
 import { decideAgain } from "../step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
-import { endRun } from "../../domain/ledger/end.ts";
-import type { PastRun } from "../../domain/history/past-run.ts";
+import { endRun } from "../../domain/runs/end.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 
 /** The ledger continues after the last time of the CronJob controller. */
 export const follow: Step<"follow", Writes> = async (context, input, { tick, message }) => {

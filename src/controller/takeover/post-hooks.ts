@@ -2,7 +2,7 @@
 import type { CronJob } from "../../api/cron-job.ts";
 import { keyOf } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
-import type { Run } from "../../domain/ledger/ledger.ts";
+import type { Run } from "../../domain/formats/run.ts";
 import { isGuarded } from "../../domain/takeover/guard.ts";
 import { holdOf, lastTimeOf } from "../../domain/takeover/hold.ts";
 import { mustListFirst } from "../../domain/takeover/lease.ts";

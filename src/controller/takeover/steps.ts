@@ -3,7 +3,7 @@ import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { isAlive } from "../../domain/decide/index.ts";
+import { isAlive } from "../../domain/decide/types.ts";
 import { trialJob } from "../../domain/job/trial.ts";
 import type { TakeoverFacts, TakeoverStep } from "../../domain/takeover/facts.ts";
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";

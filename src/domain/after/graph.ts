@@ -1,18 +1,10 @@
 /** spec.after as a graph of the LockedCronJobs of one namespace. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
+import { timesFrom } from "../schedule/spec.ts";
 
 /** So many jobs may come before one, through all steps. Each look at it may visit all of them. */
 export const MAX_UPSTREAM = 100;
-
-/** The fields that say where the times of a job come from. */
-export type TimesSpec = Pick<LockedCronJobSpec, "schedule" | "schedules" | "cronJobRef" | "after">;
-
-/** The job whose scheduled times it has; undefined when it has its own. */
-export const timesFrom = (spec: TimesSpec): string | undefined =>
-  (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined
-    ? spec.after?.[0]?.name
-    : undefined;
 
 export const namesAfter = (spec: LockedCronJobSpec | undefined): string[] =>
   spec?.after?.map(({ name }) => name) ?? [];

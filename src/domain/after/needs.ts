@@ -2,10 +2,11 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
-import type { PastRun } from "../history/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 
 /** A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;

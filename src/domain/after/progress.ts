@@ -1,30 +1,31 @@
 /** How far one job in spec.after is with its own times. Pure. */
 import { rfc3339 } from "../../base/text.ts";
 import { MAX_NEEDED_RUNS } from "../history/history.ts";
-import { kindOfMiss } from "../history/misses.ts";
-import { endOf, hasStarted, type PastRun } from "../history/past-run.ts";
+import { kindOfMiss } from "../ledger/misses.ts";
+import { endOf, hasStarted, isLostInRestore } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
-import type { Rerun } from "../manual/manual.ts";
+import type { Rerun } from "../formats/request.ts";
 import {
   currentList,
   isCompleteAt,
   needsEachTime,
   openAt,
   overlapping,
-} from "../open-times/list.ts";
-import { isLeftOut, isOpenState, stateOfLine } from "../open-times/outcome.ts";
+} from "../ledger/open-times.ts";
+import { isLeftOut, isOpenState, stateOfLine } from "../history/outcome.ts";
 import { isClosed, mayBeDone } from "../periods/coverage.ts";
-import { spanOf, within } from "../periods/span.ts";
+import { spanOf, within } from "../formats/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
 import { counts, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
-import { isLostInRestore } from "../restore/review.ts";
-import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
+import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
+import { writtenPeriod } from "../periods/period.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -199,10 +200,7 @@ function repeatedPart(
 }
 
 /** After an edit, a backfill may have a time whose period begins before the first run of this job. */
-const periodOf = ({ times }: Upstream, tick: number): RunPeriod => ({
-  tick,
-  previous: times.previous(tick) ?? undefined,
-});
+const periodOf = ({ times }: Upstream, tick: number): RunPeriod => writtenPeriod(times, tick);
 
 /** For a time without a result of its own: its line is lost or in another cluster, or runs of an older schedule have done its hours. */
 function isClosedAt(upstream: Upstream, time: number): boolean {

@@ -1,12 +1,14 @@
 /** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/launch.md#after). Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { runsOfLines, type PastRun, endsPeriod } from "../history/past-run.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { endsPeriod, isScheduled } from "../ledger/lines.ts";
 import { withListed, hasTime, isOffRhythm } from "../ledger/backlog.ts";
-import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { fixedMove } from "../ledger/moved-periods.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { fixedMove } from "../periods/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { outcomesOf, type TimeOutcome } from "../open-times/outcome.ts";
-import { withCoveredOutcomes } from "../periods/open-times.ts";
+import { outcomesOf, type TimeOutcome } from "../history/outcome.ts";
+import { withCoveredOutcomes } from "../periods/open-times/covered.ts";
 import { pendingBackfills, timesLeft } from "../requests/open.ts";
 import {
   isManual,
@@ -16,12 +18,11 @@ import {
   specText,
   type Schedule,
 } from "../schedule/index.ts";
-import { isScheduled } from "../ledger/period.ts";
 import { previousTime } from "../periods/period.ts";
 import type { Piece } from "../periods/coverage.ts";
 import { piecesByPeriod } from "../periods/repeats.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { timesFrom } from "./graph.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
+import { timesFrom } from "../schedule/spec.ts";
 
 export interface Results {
   owner: LockedCronJob;

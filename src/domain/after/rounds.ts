@@ -2,8 +2,8 @@
  * Jobs that people trigger one by one share no times. Each success of the first job in spec.after is a round, and needs a run of each
  * other such job that no earlier round has used. The pairs follow from the two histories, so nothing is stored. Pure.
  */
-import { endOf } from "../history/past-run.ts";
-import { isLeftOut } from "../open-times/outcome.ts";
+import { endOf } from "../ledger/lines.ts";
+import { isLeftOut } from "../history/outcome.ts";
 import type { Results } from "./results.ts";
 
 /** The other job's run of this time belongs to the round. Or it has none yet, and must have one by `until`, ms. */

@@ -2,11 +2,12 @@
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { isSkippedByPerson } from "../history/past-run.ts";
+import { isSkippedByPerson } from "../ledger/lines.ts";
 import { isOnlyRequested, type Due } from "../ledger/backlog.ts";
-import { periodAt, periodsIn } from "../ledger/period-ranges.ts";
+import { periodAt, periodsIn } from "../formats/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
-import { namesAfter, originOf, timesFrom, type GraphTrouble, type SpecOf } from "./graph.ts";
+import { namesAfter, originOf, type GraphTrouble, type SpecOf } from "./graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import type { Results } from "./results.ts";
 import { pairRounds, type Partner } from "./rounds.ts";
 import {
@@ -22,7 +23,7 @@ import {
 } from "./progress.ts";
 import { lastWithout, neededUpTo, timesBetween, type Pair } from "./needs.ts";
 import { previousTime } from "../periods/period.ts";
-import type { Rerun } from "../manual/manual.ts";
+import type { Rerun } from "../formats/request.ts";
 
 export type Upstreams = { ok: true; jobs: readonly Upstream[] } | ({ ok: false } & GraphTrouble);
 
@@ -76,6 +77,10 @@ export function earlierJobs(jobs: readonly Upstream[]): Map<string, Results> {
       if (jobs[0] && !all.has(name)) all.set(name, jobs[0].resultsFor(name));
   return all;
 }
+
+/** The same as a list. It is empty without spec.after, or while that has a mistake. */
+export const jobsBefore = (upstream: Upstreams | undefined): Results[] =>
+  upstream?.ok === true ? [...earlierJobs(upstream.jobs).values()] : [];
 
 /** As far as a schedule looks ahead, ms. */
 const HORIZON_MS = 5 * 366 * 86_400_000;

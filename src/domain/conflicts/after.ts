@@ -1,5 +1,5 @@
 /** What ends the wait of spec.after too soon, or lets it wait in vain. */
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { catchUpOf } from "../gates/lateness.ts";
 import { isManual } from "../schedule/index.ts";
 import { latenessLimit, ON_TIME_SECONDS, runsEachTime, waitCutShort } from "./late-runs.ts";

@@ -6,7 +6,7 @@ import {
   PREVIOUS_TIME_ENV as PREVIOUS,
   SCHEDULED_TIME_ENV as SCHEDULED,
 } from "../../api/names.ts";
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { droppingJobs } from "./after.ts";
 import { runsEachTime } from "./late-runs.ts";
 import { conflictAt, type Conflict, type ConflictFacts, type NamedSpec } from "./rule.ts";

@@ -1,7 +1,8 @@
 /** Where the scheduled times of a job come from, and how far apart they are. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { present } from "../../base/present.ts";
-import { MAX_UPSTREAM, timesFrom } from "../after/graph.ts";
+import { MAX_UPSTREAM } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";
 import type { ConflictFacts, NamedSpec, Spec } from "./rule.ts";
 

@@ -1,7 +1,7 @@
-/** A claim ahead of time that a replica of release d0ec88d has made: see domain/ledger/ahead.ts. */
+/** A claim ahead of time that a replica of release d0ec88d has made: see domain/legacy/ahead.ts. */
 import { Reason } from "../../api/reasons.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { dueAtOf } from "../gates/lateness.ts";

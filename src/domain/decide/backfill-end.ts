@@ -2,9 +2,9 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { exhaustedBackfill, outdatedBackfill } from "../ledger/backfill-end.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { hasEnded, progressOf, wasDoneBefore } from "../ledger/requests-done.ts";
+import { exhaustedBackfill, outdatedBackfill } from "../requests/backfill-end.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { hasEnded, progressOf, wasDoneBefore } from "../requests/taken.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import type { Decision } from "./steps.ts";
 import { hasWaited, isTime } from "./timing.ts";

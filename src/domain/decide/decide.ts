@@ -6,7 +6,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { decideAhead } from "./ahead.ts";
 import { decideBackfillEnd } from "./backfill-end.ts";
-import { clockSkewMessage, isClockWrong } from "./clock.ts";
+import { clockSkewMessage, isClockWrong } from "../replicas/clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
 import { decidePause } from "./pause.ts";
@@ -15,7 +15,7 @@ import { decideInherit, decideRestore, decideMoves } from "./restore.ts";
 import { afterTimeLimit } from "./rescue.ts";
 import { decideRun } from "./runs.ts";
 import { decideStrays } from "./strays.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { specText } from "../schedule/index.ts";
 import {
   isGone,

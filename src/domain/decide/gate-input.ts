@@ -2,7 +2,7 @@
 import { claimedRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { ledgerOf, type DecisionInput, type PolicyInput } from "./types.ts";
 import { isTime } from "./timing.ts";
 
@@ -28,7 +28,11 @@ function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boole
 export function checkClaim(input: DecisionInput, run: Run): Answer {
   const [{ owner }, ledger] = [input, ledgerOf(input)];
   if (owner === undefined || ledger === undefined) return OPEN;
-  const answer = checkGates(claimedRun(run), gateInput({ input, owner, ledger }));
+  const answer = checkGates(
+    claimedRun(run),
+    gateInput({ input, owner, ledger }),
+    input.extensions.gates.all,
+  );
   if (answer.is !== "skip" && (answer.until ?? 0) > input.now) input.wait(answer.until ?? Infinity);
   return answer;
 }

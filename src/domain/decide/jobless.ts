@@ -1,8 +1,8 @@
 /** A run that is claimed, and has no Job: it gets another attempt, or is given up. */
 import { Reason } from "../../api/reasons.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import type { Run } from "../ledger/ledger.ts";
-import { isClockWrong } from "./clock.ts";
+import type { Run } from "../formats/run.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";

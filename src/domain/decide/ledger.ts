@@ -2,8 +2,8 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isNoted, isPruned } from "../ledger/coordinated.ts";
-import { isFromVelero } from "../ledger/first.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import { isFromVelero } from "../objects/velero.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { DecisionInput, LedgerState } from "./types.ts";
 import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";

@@ -1,12 +1,12 @@
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { outdatedClaims, type OutdatedClaim } from "../gates/outdated.ts";
-import type { Run } from "../ledger/ledger.ts";
-import { queuesOf, type Waiting } from "../ledger/lock-terms.ts";
+import type { Run, Waiting } from "../formats/run.ts";
+import { queuesOf } from "../ledger/lock-terms.ts";
 import { isSameWork } from "../ledger/retries.ts";
 import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
-import { isClockWrong } from "./clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { stopOf } from "./rescue.ts";
 import { isOrphan, ledgerOf, type DecisionInput } from "./types.ts";
 import { checkClaim, gateInput } from "./gate-input.ts";

@@ -9,19 +9,20 @@ import { outdatedClaims } from "../gates/outdated.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Gate } from "../gates/types.ts";
-import { isSkipped } from "../history/past-run.ts";
+import { isSkipped } from "../ledger/lines.ts";
 import { backlogOf, type Due } from "../ledger/backlog.ts";
-import { wasPassed } from "../ledger/request-order.ts";
-import { withRequested } from "../manual/requested.ts";
+import { wasPassed } from "../requests/order.ts";
+import { withRequested } from "../requests/requested.ts";
 import { whyCancelled } from "../requests/cancel.ts";
-import { findRequest } from "../requests/request.ts";
-import { missedRuns, missedText } from "./missed.ts";
+import { findRequest } from "../ledger/request-queue.ts";
+import { missedRuns, missedText } from "../ledger/missed-text.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
 import { warning, type PolicyInput } from "./types.ts";
 import { gateInput } from "./gate-input.ts";
 import { isOurTurn, standBy } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
+import { jobsBefore } from "../after/upstream.ts";
 
 /** A run that starts later than this is reported as CaughtUp, ms. */
 const LATE_MS = 10_000;
@@ -69,7 +70,9 @@ export function decideNextRun(known: PolicyInput): Decision {
 /** The step that accepts or cancels a request may have a pause. */
 function isWanted({ input, owner, ledger }: PolicyInput, run: Candidate): boolean {
   const request = findRequest(ledger, run.request?.id ?? "");
-  return request !== undefined && whyCancelled(owner, request, input.upstream) === undefined;
+  return (
+    request !== undefined && whyCancelled(owner, request, jobsBefore(input.upstream)) === undefined
+  );
 }
 
 function passing(scheduled: Decision, manual: readonly (Candidate | undefined)[]): Decision {
@@ -94,7 +97,7 @@ function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
 export function decideCandidate(
   known: PolicyInput,
   run: Candidate,
-  gates?: readonly Gate[],
+  gates: readonly Gate[] = known.input.extensions.gates.all,
 ): Decision {
   const { input } = known;
   const { due, request, retry } = run;

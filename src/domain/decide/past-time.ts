@@ -2,7 +2,7 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";

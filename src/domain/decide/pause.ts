@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { isMarked, resumeOf } from "../suspend/pause.ts";
-import { MAX_CLOCK_SKEW_MS } from "./clock.ts";
+import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import type { PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";

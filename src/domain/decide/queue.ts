@@ -4,20 +4,20 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { hash32 } from "../../base/hash.ts";
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom, specText } from "../schedule/spec.ts";
 import type { Results } from "../after/results.ts";
-import { earlierJobs } from "../after/upstream.ts";
+import { jobsBefore } from "../after/upstream.ts";
 import { currentOf } from "../gates/lateness.ts";
-import { hasAllTimes, outdatedBackfill } from "../ledger/backfill-end.ts";
+import { hasAllTimes, outdatedBackfill } from "../requests/backfill-end.ts";
 import { isPruned } from "../ledger/coordinated.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { cursorOf, isAnswered } from "../ledger/requests-done.ts";
-import type { Backfill } from "../manual/manual.ts";
-import { replacedIn } from "../manual/replaced.ts";
-import { isBehind } from "../open-times/list.ts";
-import { nextResolution } from "../open-times/resolve.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { cursorOf, isAnswered } from "../requests/taken.ts";
+import type { Backfill } from "../formats/request.ts";
+import { replacedIn } from "../requests/replaced.ts";
+import { isBehind } from "../ledger/open-times.ts";
+import { nextResolution } from "../requests/resolve.ts";
 import { newRequest } from "../requests/accept.ts";
-import { isReadyToAdopt, offeredRequest } from "../requests/adopt.ts";
+import { isReadyToAdopt, offeredRequest } from "../after/adopt.ts";
 import { whyCancelled } from "../requests/cancel.ts";
 import {
   hasEndedElsewhere,
@@ -29,11 +29,10 @@ import {
   unacceptedBackfills,
   type AskedBackfill,
 } from "../requests/open.ts";
-import { awaitsCancellation } from "../requests/outdated.ts";
-import { findRequest, isCancellable, isOpenRequest, requestName } from "../requests/request.ts";
+import { awaitsCancellation } from "../after/outdated.ts";
+import { findRequest, isCancellable, isOpenRequest, requestName } from "../ledger/request-queue.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { specText } from "../schedule/spec.ts";
-import { isClockWrong } from "./clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { ledgerTroubleOf } from "./ledger.ts";
 import type { Decision } from "./steps.ts";
 import { lookSoon, unlessPaused } from "./timing.ts";
@@ -93,7 +92,7 @@ function cancel({ input, owner, ledger }: Known): Decision | undefined {
     .filter((one) => scheduleToAccept({ input, owner, ledger }, one) === undefined)
     .map((one) => newRequest(owner, one, Math.floor(input.now)));
   for (const request of [...(ledger.requests ?? []).filter(isCancellable), ...asked]) {
-    const why = whyCancelled(owner, request, input.upstream);
+    const why = whyCancelled(owner, request, jobsBefore(input.upstream));
     if (why !== undefined && request.upstream && awaitsCancellation(request, input.upstream))
       lookSoon(input);
     else if (why !== undefined)
@@ -112,7 +111,7 @@ function scheduleOf({ input, owner }: Known, text: string): Schedule | undefined
   const isAsked = (job: Results): boolean =>
     job.ledger !== undefined &&
     pendingBackfills(job.owner, job.ledger, job.schedule).some(({ request }) => !request);
-  return [...earlierJobs(upstream.jobs).values()].some(isAsked) ? lookSoon(input) : schedule;
+  return jobsBefore(upstream).some(isAsked) ? lookSoon(input) : schedule;
 }
 
 function extend(known: Known): Decision | undefined {

@@ -1,8 +1,8 @@
 /** Triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { timesFrom } from "../after/graph.ts";
-import { runsOfLines } from "../history/past-run.ts";
-import { hasAllTimes } from "../ledger/backfill-end.ts";
+import { timesFrom } from "../schedule/spec.ts";
+import { runsOfLines } from "../formats/past-run.ts";
+import { hasAllTimes } from "../requests/backfill-end.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import {
   askedTriggers,
@@ -12,12 +12,14 @@ import {
   openTriggers,
   singleRequests,
   wasDoneBefore,
-} from "../ledger/requests-done.ts";
-import { backfillOf, jobsToStop, triggeredJob } from "../manual/manual.ts";
-import { queuedRequests } from "../manual/queued-request.ts";
-import { replacedIn } from "../manual/replaced.ts";
+} from "../requests/taken.ts";
+import { backfillOf, jobsToStop } from "../requests/annotations.ts";
+import { triggeredJob } from "../ledger/run-kind.ts";
+import { queuedRequests } from "../requests/queued-request.ts";
+import { replacedIn } from "../requests/replaced.ts";
 import { pendingBackfills } from "../requests/open.ts";
-import { asManual, type RunRequest } from "../requests/request.ts";
+import { asManual } from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 import { editedAway, isEditedAway, whyServed } from "../requests/succeeded.ts";
 import { warning, type PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";

@@ -2,9 +2,9 @@
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import { dueIn } from "../ledger/backlog.ts";
-import type { Run } from "../ledger/ledger.ts";
-import { jobsToStop } from "../manual/manual.ts";
-import { isClockWrong } from "./clock.ts";
+import type { Run } from "../formats/run.ts";
+import { jobsToStop } from "../requests/annotations.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { ledgerOf, type DecisionInput } from "./types.ts";
 import { hasWaited, isTime, lookSoon, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";

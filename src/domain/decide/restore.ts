@@ -1,14 +1,14 @@
 /** What comes before all other steps after a restore, and after a LockedCronJob was deleted and created again. */
 import { Reason } from "../../api/reasons.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
 import { isToInherit } from "../restore/succession.ts";
-import { isClockWrong } from "./clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./types.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;

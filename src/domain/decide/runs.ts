@@ -2,9 +2,10 @@
 import { Reason } from "../../api/reasons.ts";
 import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
-import { hasUnsettled, type Run } from "../ledger/ledger.ts";
+import { hasUnsettled } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { pendingBackfills } from "../requests/open.ts";
-import { isClockWrong } from "./clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";

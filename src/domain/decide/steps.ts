@@ -3,13 +3,11 @@ import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { OutdatedClaim } from "../gates/outdated.ts";
 import type { JobView } from "../job/job.ts";
-import type { ExternalJob } from "../ledger/external-jobs.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { ExternalJob, Run, Manual } from "../formats/run.ts";
 import type { Busy } from "../ledger/lock-terms.ts";
-import type { Manual } from "../manual/manual.ts";
-import type { Resolution } from "../manual/queued-request.ts";
+import type { Resolution } from "../requests/queued-request.ts";
 import type { AskedBackfill } from "../requests/open.ts";
-import type { RunRequest } from "../requests/request.ts";
+import type { RunRequest } from "../formats/request.ts";
 import type { Loss } from "../restore/mark.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 

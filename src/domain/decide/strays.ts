@@ -1,6 +1,6 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import type { DecisionInput } from "./types.ts";
 import { isTime, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";

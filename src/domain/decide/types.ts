@@ -2,11 +2,13 @@ import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { OutsideFacts } from "../gates/types.ts";
 import type { JobView } from "../job/job.ts";
-import type { Attempt, Ledger, Run } from "../ledger/ledger.ts";
-import type { Trigger } from "../manual/manual.ts";
-import type { Mark } from "../restore/mark.ts";
+import type { Attempt, Run } from "../formats/run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Trigger } from "../requests/annotations.ts";
+import type { Mark } from "../formats/mark.ts";
 import type { ParseScheduleResult, Schedule } from "../schedule/index.ts";
 import { nothing, type Decision } from "./steps.ts";
+import type { GateChain } from "../gates/chain.ts";
 
 /**
  * What is known of an attempt's POST.
@@ -101,8 +103,9 @@ export interface DecisionInput extends Snapshot {
   extensions: DecisionExtensions;
 }
 
-/** Where fleets and takeovers join a decision; index.ts connects them. For a job that uses neither, each one changes nothing. */
+/** Where fleets and takeovers join a decision; wiring/decide.ts connects them. For a job that uses neither, each one changes nothing. */
 export interface DecisionExtensions {
+  gates: GateChain;
   /** A step that the ledger needs before its runs go on. */
   beforeRuns(input: DecisionInput, ledger: Ledger | undefined): Decision | undefined;
   /** The job is gone, or can start no run until a person acts. */

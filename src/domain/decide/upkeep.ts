@@ -1,7 +1,8 @@
 /** What is done when there is nothing else to do, mostly by the first replica in rank. */
 import { Reason } from "../../api/reasons.ts";
 import { keptJobs, triesOf } from "../history/tries.ts";
-import { mustStay, type Ledger } from "../ledger/ledger.ts";
+import { mustStay } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
 import { lookSoon } from "./timing.ts";

@@ -5,7 +5,7 @@ import { isOurTurn, unlessPaused } from "../decide/timing.ts";
 import type { Decision } from "../decide/steps.ts";
 import { withNews, withoutCluster } from "./news.ts";
 import { turnOf } from "../ledger/turn.ts";
-import { isClockWrong } from "../decide/clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import type { InSight } from "./sight.ts";
 import type { FleetInput } from "./hand-over.ts";
 

@@ -14,9 +14,10 @@ import { NO_FLEET_TEXT } from "./status.ts";
 import { NEW } from "./state.ts";
 import { turnOf } from "../ledger/turn.ts";
 import { hasUsedTurn, needsTurn } from "./turns.ts";
-import { activeRuns, type Ledger } from "../ledger/ledger.ts";
+import { activeRuns } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { specText } from "../schedule/index.ts";
-import { isClockWrong, MAX_CLOCK_SKEW_MS } from "../decide/clock.ts";
+import { isClockWrong, MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import { awaitsPod, goesLast, type FleetInput } from "./hand-over.ts";
 import { dueAtOf } from "../gates/lateness.ts";
 import { warning, type PolicyInput } from "../decide/types.ts";
@@ -24,7 +25,6 @@ import { hasWaited, isOurTurn, isTime, lookSoon } from "../decide/timing.ts";
 import { hasTrait, nothing, type Decision, type FleetStep } from "../decide/steps.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { scheduledRun } from "../gates/candidates.ts";
-import { POLICY_GATES } from "../gates/chain.ts";
 import { decideCandidate } from "../decide/next-run.ts";
 
 /** In a cluster that waits, each replica leaves the step to the replicas before it for so long, ms. */
@@ -315,6 +315,6 @@ function forOthers(known: PolicyInput, sight: Sight): Decision | undefined {
   const next = schedule.next(run?.due?.latest ?? from);
   if (since < Infinity && next !== null) input.wait(schedule.dueAt(next));
   if (run?.due === undefined || run.due.latest < since) return undefined;
-  const step = decideCandidate(known, run, POLICY_GATES);
+  const step = decideCandidate(known, run, input.extensions.gates.policy);
   return step.do === "stop" || (step.do === "miss" && isWanted) ? step : undefined;
 }

@@ -1,9 +1,12 @@
 /** In a fleet, a run that has not begun may be left to another cluster. */
 import { Reason } from "../../api/reasons.ts";
 import { ableIn, placeOf } from "./place.ts";
-import { lastUntil, type Turn } from "../ledger/turn.ts";
+import { lastUntil } from "../ledger/turn.ts";
+import type { Turn } from "../formats/turn.ts";
 import type { JobView } from "../job/job.ts";
-import { activeRuns, hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
+import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isOrphan, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
 import { endsBySuspension } from "../decide/mutex-wait.ts";
 import { abandon, nothing, type Decision } from "../decide/steps.ts";

@@ -1,7 +1,8 @@
 /** The ledger of a cluster follows the register. Pure. */
-import type { Ledger, Run } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
-import { laterCursor } from "../periods/cursor.ts";
+import { laterCursor } from "../ledger/cursor.ts";
 import { withOpenTimesOfFleet } from "./open-times.ts";
 import { cursorIn, withSpansOfFleet } from "./periods.ts";
 import { withRequests } from "./requests.ts";
@@ -15,7 +16,8 @@ import {
   type Cluster,
   type FleetState,
 } from "./state.ts";
-import { turnOf, type Turn } from "../ledger/turn.ts";
+import { turnOf } from "../ledger/turn.ts";
+import type { Turn } from "../formats/turn.ts";
 
 /**
  * The ledger with what the others have decided, and with the part that this cluster has now.

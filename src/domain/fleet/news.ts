@@ -1,6 +1,8 @@
 /** All that the register lacks of this cluster, outside its turns. Pure. */
 import type { JobView } from "../job/job.ts";
-import { activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
+import { activeRuns } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
 import { withSpansTold } from "./periods.ts";
 import { mergeRequests } from "./requests.ts";

@@ -3,13 +3,14 @@
  * list is an entry of `took`, where they only look for the ids of their own triggers. Pure.
  */
 import { parseJson } from "../../base/json.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { SHARED_TIMES } from "../open-times/json.ts";
-import { withList, type SharedTimes } from "../open-times/list.ts";
-import { hasChangesOf, merged, sharedOf } from "../open-times/shared.ts";
-import { fits } from "../stored.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { SHARED_TIMES } from "../formats/open-times-json.ts";
+import { withList } from "../ledger/open-times.ts";
+import type { SharedTimes } from "../formats/open-times.ts";
+import { hasChangesOf, merged, sharedOf } from "../periods/open-times/shared.ts";
+import { fits } from "../formats/schema.ts";
 import type { FleetState, Part } from "./state.ts";
-import { oldFieldsOf } from "../legacy/fields.ts";
+import { oldFieldsOf } from "../legacy/cursor.ts";
 
 /** No id of a trigger that a command or a manifest has written begins with it. */
 const PREFIX = "\0open-times ";

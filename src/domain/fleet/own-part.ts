@@ -1,12 +1,13 @@
 /** What this cluster has to say of itself, and whether its schedule counts. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { activeRuns, isUnlimited, ticksFrom, type Ledger } from "../ledger/ledger.ts";
+import { activeRuns, isUnlimited, ticksFrom } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { mutexNames } from "../ledger/lock-terms.ts";
 import { waitingRequest } from "../requests/open.ts";
 import { shortUid } from "../restore/mark.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
-import { isTaken, nextTrigger } from "../ledger/requests-done.ts";
+import { isTaken, nextTrigger } from "../requests/taken.ts";
 import { specText, type ParseScheduleResult } from "../schedule/index.ts";
 import { suspensionOf, type Suspension } from "../suspend/suspension.ts";
 import { isListEntry, listEntries } from "./open-times.ts";

@@ -5,24 +5,26 @@
 import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
 import { orNone, present } from "../../base/present.ts";
-import { activeRuns, type Ledger } from "../ledger/ledger.ts";
-import { SHARED_SPANS } from "../open-times/json.ts";
-import { withList } from "../open-times/list.ts";
-import { laterCursor, type PeriodCursor } from "../periods/cursor.ts";
+import { activeRuns } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { SHARED_SPANS } from "../formats/open-times-json.ts";
+import { withList } from "../ledger/open-times.ts";
+import { laterCursor } from "../ledger/cursor.ts";
+import { type PeriodCursor, CURSOR } from "../formats/cursor.ts";
 import {
   hasUnnotedChange,
   lacksSpans,
   spansToTell,
   withLearnedSpans,
 } from "../periods/done-shared.ts";
-import { withUnknownSpans, type DoneSpans, type SharedSpans } from "../periods/done.ts";
+import { withUnknownSpans } from "../ledger/done-spans.ts";
+import type { DoneSpans, SharedSpans } from "../formats/done-spans.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
 import { nextPeriod } from "../periods/period.ts";
-import { spanOf } from "../periods/span.ts";
+import { spanOf } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { fits, openObject } from "../stored.ts";
+import { fits, openObject } from "../formats/schema.ts";
 import { nameOf, type Cluster, type FleetState, type Part } from "./state.ts";
-import { CURSOR } from "../periods/json.ts";
 
 interface SharedPeriods {
   cursor?: PeriodCursor;

@@ -1,8 +1,8 @@
-/** A scheduled run passes the waiting requests of all clusters: see ledger/request-order.ts. Pure. */
+/** A scheduled run passes the waiting requests of all clusters: see requests/order.ts. Pure. */
 import { orNone, present } from "../../base/present.ts";
 import { backfilledRun, triggeredRun, type Sources } from "../gates/candidates.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { wasPassed, withPassed } from "../ledger/request-order.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { wasPassed, withPassed } from "../requests/order.ts";
 import { GOES_FIRST, nameOf, type Cluster, type FleetState } from "./state.ts";
 
 /** @param ledger the ledger of `before`, after it has followed the register */

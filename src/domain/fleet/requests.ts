@@ -1,7 +1,8 @@
 /** The triggers, backfills and resumes that two sides have carried out, as one memory. Pure. */
-import { MAX_REQUESTS, type BackfillProgress, type Ledger } from "../ledger/ledger.ts";
+import { MAX_REQUESTS } from "../ledger/ledger.ts";
+import type { BackfillProgress, Ledger } from "../formats/ledger.ts";
 import { orNone, present } from "../../base/present.ts";
-import { digestOf, fewDone, isFinal, progressOf } from "../ledger/requests-done.ts";
+import { digestOf, fewDone, isFinal, progressOf } from "../requests/taken.ts";
 import type { Shared } from "./state.ts";
 
 type Requests = Pick<Ledger, "triggers" | "backfill" | "backfills" | "resumes" | "done">;

@@ -9,8 +9,9 @@
  * Release d0ec88d drops each field that it does not know when it ends a turn. So an absent field means "not known".
  */
 import { hash32 } from "../../base/hash.ts";
-import { lastResult, type Ledger } from "../ledger/ledger.ts";
-import type { Trigger } from "../manual/manual.ts";
+import { lastResult } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Trigger } from "../requests/annotations.ts";
 
 /**
  * A cluster as the fleet knows it: its name, a dot, and a part that follows from its id. So a cluster that was built again under

@@ -1,5 +1,5 @@
 /** What a cluster tells the fleet of itself. It needs no turn for that. Each function returns the state that it got when there is no news. Pure. */
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { present } from "../../base/present.ts";
 import { LONGEST_GAP_MS } from "../restore/succession.ts";
 import { withPeriodsKept } from "./periods.ts";

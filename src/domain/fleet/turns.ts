@@ -3,7 +3,9 @@
  * ORDER: the ledger changes before the register. So after a crash, any replica can go on.
  */
 import { Reason } from "../../api/reasons.ts";
-import { lastResult, activeRuns, type Ledger, type Run } from "../ledger/ledger.ts";
+import { lastResult, activeRuns } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
 import { withCursorTold } from "./periods.ts";
 import { mergeRequests } from "./requests.ts";

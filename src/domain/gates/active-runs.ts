@@ -1,9 +1,10 @@
 /** concurrencyPolicy and maxActiveRuns: what a run does about the runs of its LockedCronJob that are active. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { activeExternalJobs, type ExternalJob } from "../ledger/external-jobs.ts";
-import { activeRuns as activeIn, isUnlimited, MAX_RUNS, type Run } from "../ledger/ledger.ts";
-import { wasPassed, wentFirst } from "../ledger/request-order.ts";
+import { activeExternalJobs } from "../ledger/external-jobs.ts";
+import type { ExternalJob, Run } from "../formats/run.ts";
+import { activeRuns as activeIn, isUnlimited, MAX_RUNS } from "../ledger/ledger.ts";
+import { wasPassed, wentFirst } from "../requests/order.ts";
 import type { JobView } from "../job/job.ts";
 import { activeJobsOfProvider, providerOf } from "../job/provider.ts";
 import { dueAtOf, holdsBack } from "./lateness.ts";

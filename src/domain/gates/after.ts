@@ -6,13 +6,14 @@ import { rfc3339 } from "../../base/text.ts";
 import { isDroppedButNeeded } from "../after/left-out.ts";
 import { earlierJobs, obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import { choicesText, mayHaveFinished } from "../history/doubt.ts";
-import { hasStarted } from "../history/past-run.ts";
+import { hasStarted } from "../ledger/lines.ts";
 import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { isRepeatable, openAt, type OpenRange } from "../open-times/list.ts";
-import { jobWithComingRequest, offeredRequest } from "../requests/adopt.ts";
+import { isRepeatable, openAt } from "../ledger/open-times.ts";
+import type { OpenRange } from "../formats/open-times.ts";
+import { jobWithComingRequest, offeredRequest } from "../after/adopt.ts";
 import { repeatOf } from "../requests/open.ts";
-import { requestName } from "../requests/request.ts";
+import { requestName } from "../ledger/request-queue.ts";
 import { isManual } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
@@ -42,7 +43,7 @@ export function newResults({ source, claim, tick, request }: Candidate, input: G
  * the request has reached it. That run would use results that are being replaced, and the request would then repeat it, although
  * its command has warned of no repetition.
  *
- * The wait has no time limit, because only waiting prevents that double. overdue.ts does not excuse it, so a request that the
+ * The wait has no time limit, because only waiting prevents that double. status/overdue.ts does not excuse it, so a request that the
  * earlier job cannot accept makes this job Degraded after 30 seconds.
  */
 function comingRequest(upstream: Upstreams): Answer {

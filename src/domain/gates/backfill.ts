@@ -4,13 +4,13 @@ import { rfc3339 } from "../../base/text.ts";
 import { backlogOf, type Backlog, isOffRhythm, isOnlyRequested } from "../ledger/backlog.ts";
 import { activeRuns } from "../ledger/ledger.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
-import { findRequest } from "../requests/request.ts";
+import { findRequest } from "../ledger/request-queue.ts";
 import { awaitedWork } from "../requests/succeeded.ts";
 import { waitFor } from "./active-runs.ts";
 import { catchUpOf, ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
-import { timesFrom } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
 
 /** A backfill starts only times that the schedule has started or skipped, or will never have. */
 export function backfillAfterSchedule(

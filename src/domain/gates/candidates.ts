@@ -2,10 +2,10 @@
 import type { RunSource } from "../../api/status.ts";
 import { dueIn } from "../ledger/backlog.ts";
 import { newestReady } from "../after/upstream.ts";
-import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
+import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
+import type { Run, Manual } from "../formats/run.ts";
 import { requestOf } from "../ledger/retries.ts";
-import type { Manual } from "../manual/manual.ts";
-import { nextTrigger } from "../ledger/requests-done.ts";
+import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills } from "../requests/open.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { catchUpOf } from "./lateness.ts";

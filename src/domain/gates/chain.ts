@@ -2,8 +2,7 @@
  * Whether a run may get its Job now (docs/design/launch.md#gates). Scheduled times, triggers, backfills and retries pass the same gates:
  * before the claim, and again before each attempt. `decide` acts on the answer, and the status publishes it. Pure.
  */
-import { isSkipped } from "../history/past-run.ts";
-import { cronJobHold, startedByCronJob } from "../takeover/gates.ts";
+import { isSkipped } from "../ledger/lines.ts";
 import { activeRuns } from "./active-runs.ts";
 import { newResults, upstreamSucceeded } from "./after.ts";
 import {
@@ -20,40 +19,56 @@ import { beforeSkip, plannedSkip } from "./skips.ts";
 import { ownSecond } from "./trigger-time.ts";
 import type { Answer, Candidate, Gate, GateInput } from "./types.ts";
 
-/** ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last. */
-export const POLICY_GATES: readonly Gate[] = [
-  startedByCronJob,
-  cronJobHold,
-  plannedSkip,
-  deadline,
-  backlogLimit,
-  newerRun,
-  scheduleAfterBackfill,
-  backfillAfterSchedule,
-  retryDelay,
-  newResults,
-  upstreamSucceeded,
-  activeRuns,
-  sameTimeActive,
-  ownSecond,
-  mutexesAllowed,
-  mutexesFree,
-  refusedJob,
-];
+/** The gates of an extension with which another controller may start a job's scheduled times. For any other job they are open. */
+export interface GateExtensions {
+  /** Skips a time that the other controller has started. */
+  startedByOther: Gate;
+  /** Holds a time back while the other controller may still start it. */
+  mayStartByOther: Gate;
+}
 
-/** ORDER: pauses come first, because no run is recorded as missed during them. */
-export const GATES: readonly Gate[] = [
-  clusterPause,
-  prunedFields,
-  retryWanted,
-  // A claim that is in vain does not wait for the end of a suspension.
-  startedByCronJob,
-  suspension,
-  ...POLICY_GATES,
-];
+export interface GateChain {
+  all: readonly Gate[];
+  /** Without pauses and suspensions. */
+  policy: readonly Gate[];
+}
+
+export function gateChain({ startedByOther, mayStartByOther }: GateExtensions): GateChain {
+  // ORDER: limits come before waits for other runs, so that a run can expire while it waits. Waits that are retried come last.
+  const policy = [
+    startedByOther,
+    mayStartByOther,
+    plannedSkip,
+    deadline,
+    backlogLimit,
+    newerRun,
+    scheduleAfterBackfill,
+    backfillAfterSchedule,
+    retryDelay,
+    newResults,
+    upstreamSucceeded,
+    activeRuns,
+    sameTimeActive,
+    ownSecond,
+    mutexesAllowed,
+    mutexesFree,
+    refusedJob,
+  ];
+  // ORDER: pauses come first, because no run is recorded as missed during them.
+  const all = [
+    clusterPause,
+    prunedFields,
+    retryWanted,
+    // A claim that is in vain does not wait for the end of a suspension.
+    startedByOther,
+    suspension,
+    ...policy,
+  ];
+  return { all, policy };
+}
 
 /** The first answer that is not `open` counts. Its `until` is the earliest one of the gates up to there. */
-export function checkGates(run: Candidate, input: GateInput, gates = GATES): Answer {
+export function checkGates(run: Candidate, input: GateInput, gates: readonly Gate[]): Answer {
   let until = Infinity;
   for (const gate of gates) {
     const answer = gate(run, input);

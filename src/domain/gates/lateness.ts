@@ -2,7 +2,8 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { providerOf } from "../job/provider.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { backlogOf, dueAfter } from "../ledger/backlog.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 

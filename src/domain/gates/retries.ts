@@ -2,9 +2,10 @@
 import { Reason } from "../../api/reasons.ts";
 import { clipped, rfc3339 } from "../../base/text.ts";
 import { choicesText } from "../history/doubt.ts";
-import { runsOfLines } from "../history/past-run.ts";
+import { runsOfLines } from "../formats/past-run.ts";
 import { isInDoubt, type WorkOfRun } from "../job/pod-end.ts";
-import type { Retry, Run } from "../ledger/ledger.ts";
+import type { Retry } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import {
   isOfSchedule,
   isOfTrigger,
@@ -14,9 +15,10 @@ import {
   nextTry,
   tryOf,
 } from "../ledger/retries.ts";
-import { jobsToStop, manualJobName } from "../manual/manual.ts";
+import { jobsToStop } from "../requests/annotations.ts";
+import { manualJobName } from "../ledger/run-kind.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
-import { spanOf } from "../periods/span.ts";
+import { spanOf } from "../formats/span.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 

@@ -2,11 +2,12 @@
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import type { Upstreams } from "../after/upstream.ts";
-import { passesPeriodOn, type PastRun } from "../history/past-run.ts";
+import { passesPeriodOn } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import type { PlannedSkip } from "../open-times/list.ts";
-import { skipAt } from "../open-times/skips.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { PlannedSkip } from "../formats/open-times.ts";
+import { skipAt } from "../periods/open-times/skips.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 

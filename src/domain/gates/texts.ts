@@ -1,5 +1,5 @@
 import { rfc3339 } from "../../base/text.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { tryOf } from "../ledger/retries.ts";
 import type { Candidate } from "./types.ts";
 

@@ -1,6 +1,6 @@
 /** The jobs after a `@manual` job know its runs by their times, which have whole seconds. So no two triggers share a second. */
 import { Reason } from "../../api/reasons.ts";
-import { runsOfLines } from "../history/past-run.ts";
+import { runsOfLines } from "../formats/past-run.ts";
 import { isManual } from "../schedule/index.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 

@@ -3,11 +3,11 @@ import type { RunSource, WaitingStatus } from "../../api/status.ts";
 import type { ConcurrencyPolicy, LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
 import type { Due } from "../ledger/backlog.ts";
-import type { Ledger, Retry, Run } from "../ledger/ledger.ts";
+import type { Ledger, Retry } from "../formats/ledger.ts";
+import type { Run, Manual } from "../formats/run.ts";
 import type { Mutexes } from "../ledger/lock-terms.ts";
 import type { MutexQueues } from "../ledger/mutex-queue.ts";
 import type { Upstreams } from "../after/upstream.ts";
-import type { Manual } from "../manual/manual.ts";
 import type { ParseScheduleResult } from "../schedule/index.ts";
 import type { Suspension } from "../suspend/suspension.ts";
 

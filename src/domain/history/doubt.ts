@@ -3,8 +3,8 @@ import { commandFor } from "../../api/commands.ts";
 import { CONFIRMED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { jobsNamedIn, type Annotated } from "../manual/manual.ts";
-import type { PastRun } from "./past-run.ts";
+import { jobsNamedIn, type Annotated } from "../objects/annotations.ts";
+import type { PastRun } from "../formats/past-run.ts";
 
 export const mayHaveFinished = ({ exitReason }: Pick<PastRun, "exitReason">): boolean =>
   exitReason === Reason.MayHaveFinished;

@@ -3,15 +3,7 @@ import type { Pod } from "../../api/types.ts";
 import { sourcesIn, type LogSource } from "./container-log.ts";
 import { mainOf } from "../job/pods.ts";
 import { keptJobs, type Tries } from "./tries.ts";
-
-export interface FailedLog {
-  job: string;
-  /** Empty: there is no log, and the text says why. */
-  container: string;
-  text: string;
-  /** Which pod of the run was evicted, and why. */
-  eviction?: string;
-}
+import type { FailedLog } from "../formats/history.ts";
 
 const MAX_BYTES = 2_048;
 

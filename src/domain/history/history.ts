@@ -1,17 +1,8 @@
 /** What is kept of the runs of one LockedCronJob that are over: the newest in full, and one line for each day. Pure. */
-import { isResolution, OUTCOMES, runOfLine } from "./past-run.ts";
+import { isResolution } from "../ledger/lines.ts";
+import { OUTCOMES, runOfLine } from "../formats/past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
-
-export interface History {
-  /** As past-run.ts makes them, oldest first. */
-  runs: readonly string[];
-  /** `2026-12-23` and a number for each of DAY_COLUMNS, oldest first. */
-  days: readonly string[];
-}
-
-export const EMPTY: History = { runs: [], days: [] };
-/** A number for each outcome, and how long the runs took together. */
-export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
+import type { History } from "../formats/history.ts";
 
 export const MAX_PAST_RUNS = 500;
 /** For a job that needs each time, or of which another one needs a whole period: a month of hours, and as many later runs or repetitions. */

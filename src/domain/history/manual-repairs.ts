@@ -1,5 +1,5 @@
 /** Manual runs that may have done the work of a scheduled time (docs/design/scheduling.md#repairs-by-a-manual-run). Pure. */
-import type { PastRun } from "./past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 
 /**
  * By the scheduled time, until that has succeeded or is confirmed. A give-up or a further failure decides nothing, as when the night hangs, is

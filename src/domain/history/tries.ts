@@ -1,7 +1,7 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
 import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
 import { jobOfTry } from "../ledger/retries.ts";
-import { manualKindOf } from "../manual/manual.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
 
 export interface Try {
   /** The Job of try 1, which names the run. */
@@ -25,7 +25,7 @@ export interface JobAndTime {
  */
 export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
   const tries = new Map<string, Try>();
-  const isFurther = (job = ""): boolean => manualKindOf(name, job) === "retry";
+  const isFurther = (job = ""): boolean => kindOfRun({ job }, name) === "retry";
   if (!runs.some(({ job }) => isFurther(job))) return tries;
   for (const [tick = 0, same] of Map.groupBy(runs, (run) => run.tick)) {
     const jobs = same.flatMap(({ job }) => job ?? []);

@@ -46,15 +46,11 @@ import type {
 } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { present } from "../../base/present.ts";
-import { fixedMove, hasMovedPeriods } from "../ledger/moved-periods.ts";
-import { needsEachTime } from "../open-times/list.ts";
-import { pendingBackfills } from "../requests/open.ts";
+import { needsEachTime } from "../ledger/open-times.ts";
 import { withValues } from "./container-changes.ts";
-import type { Run } from "../ledger/ledger.ts";
-import { isOfTrigger, tryOf } from "../ledger/retries.ts";
+import type { Run } from "../formats/run.ts";
+import { tryOf } from "../ledger/retries.ts";
 import type { Schedule } from "../schedule/index.ts";
-import { lastSuccessBefore, type PeriodFacts } from "../ledger/period.ts";
-import { periodStart } from "../periods/period.ts";
 
 /** The scheduled time of a run, as its schedule shows it. */
 export interface Occasion {
@@ -62,10 +58,10 @@ export interface Occasion {
   timestamp: string;
   /** The names of the schedules that it belongs to. */
   names: readonly string[];
-  /** Earlier scheduled times, ms: see ledger/period.ts. */
+  /** Earlier scheduled times, ms: see periods/period.ts and history/last-success.ts. */
   previous?: number | undefined;
   lastSuccess?: number | undefined;
-  /** Where the scheduled time and `previous` have moved to, ms: see ledger/moved-periods.ts. */
+  /** Where the scheduled time and `previous` have moved to, ms: see periods/moved-periods.ts. */
   moved?: number | undefined;
   previousMoved?: number | undefined;
   /** The id of a backfill that has this time too. A replica may record the Job much later, and then only this tells which came first. */
@@ -79,25 +75,6 @@ export function occasionOf(
   // The time of a triggered run is when it was claimed. A schedule that is due at the same time is not why it runs.
   const names = manual?.kind === "trigger" ? [] : schedule.namesAt(tick);
   return { timestamp: schedule.timestamp(tick), names };
-}
-
-/** A claim of an older release has no period. */
-export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
-  const previous = run.previous ?? periodStart(facts, run);
-  const { ledger, schedule } = facts;
-  const isMoved = hasMovedPeriods(ledger, schedule) && !isOfTrigger(run.manual);
-  return {
-    ...occasionOf(run, schedule),
-    ...(isMoved && {
-      moved: fixedMove(ledger, schedule, run.tick),
-      previousMoved: previous && fixedMove(ledger, schedule, previous),
-    }),
-    previous,
-    lastSuccess: lastSuccessBefore(facts, run),
-    backfill: pendingBackfills(facts.owner, ledger, schedule).find(
-      ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,
-    )?.id,
-  };
 }
 
 /**

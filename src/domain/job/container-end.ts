@@ -4,8 +4,8 @@
  */
 import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus } from "../../api/types.ts";
-import { managersOf, owns } from "../manual/managers.ts";
-import { conditionOf } from "../status/condition-of.ts";
+import { managersOf, owns } from "../objects/managed-fields.ts";
+import { conditionOf } from "../objects/conditions.ts";
 
 type Termination = NonNullable<NonNullable<ContainerStatus["state"]>["terminated"]>;
 

@@ -19,10 +19,10 @@ import {
 } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { ActiveJobReference, Job } from "../../api/types.ts";
-import { conditionOf } from "../status/condition-of.ts";
-import { parseTerms } from "../ledger/json.ts";
-import type { LockTerms } from "../ledger/lock-terms.ts";
-import { MANUAL_KINDS, type Manual } from "../manual/manual.ts";
+import { conditionOf } from "../objects/conditions.ts";
+import { parseTerms } from "../formats/ledger-json.ts";
+import type { LockTerms, Manual } from "../formats/run.ts";
+import { MANUAL_KINDS } from "../ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
 
 /** What the operator needs to know of a Job; small, so that a cache can hold many. */

@@ -4,7 +4,7 @@ import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus, Job } from "../../api/types.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { parseTime } from "../../base/text.ts";
-import { conditionOf } from "../status/condition-of.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { isStoppedByKubelet, workOfContainer } from "./container-end.ts";
 import { containersOf } from "./pods.ts";
 

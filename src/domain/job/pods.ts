@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { keyOf } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus, Event, Job, Pod } from "../../api/types.ts";
-import { conditionOf } from "../status/condition-of.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { ago } from "../../base/text.ts";
 

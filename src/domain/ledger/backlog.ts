@@ -3,8 +3,9 @@
  * that had not started, and that both schedules have, are carried over in a list. Pure.
  */
 import { bisect } from "../../base/bisect.ts";
-import type { TimeRange } from "../history/past-run.ts";
-import { lastTimeOf, ticksFrom, type Ledger } from "./ledger.ts";
+import type { TimeRange } from "../formats/past-run.ts";
+import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
+import { ticksFrom } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */

@@ -3,7 +3,7 @@
  * replicas refuse. Pure.
  */
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import type { Ledger } from "./ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 
 const COORDINATED_VERSION = 5;
 

@@ -1,6 +1,6 @@
 /** Which entries stay in status.decisions. The views and the alert find a lost run there, so later runs must not push it out. Pure. */
 import { Reason } from "../../api/reasons.ts";
-import { kindOfMiss, LOST_RUN_MS } from "../history/misses.ts";
+import { kindOfMiss, LOST_RUN_MS } from "./misses.ts";
 
 interface Decision {
   at: number;

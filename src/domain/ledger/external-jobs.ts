@@ -2,19 +2,7 @@
  * An external Job is a manual run that the operator has not created, as from `kubectl create job --from=cronjob/bill`. It has no claim,
  * lock or token, so the ledger keeps it apart from its runs (docs/design/extensions.md#jobs-that-others-create). Pure.
  */
-import type { Requested } from "../history/past-run.ts";
-
-export interface ExternalJob {
-  name: string;
-  uid: string;
-  /** When it was created, ms. Like the claim of a trigger, that is its time in the history. */
-  tick: number;
-  requested?: Requested;
-  /** A person has asked to stop it. Set before it is deleted. */
-  isStopped?: true;
-  /** The history has its result. */
-  ended?: true;
-}
+import type { ExternalJob } from "../formats/run.ts";
 
 interface WithExternalJobs {
   externalJobs?: ExternalJob[];

@@ -1,39 +1,19 @@
 /**
- * The ledger of one LockedCronJob: what was decided about its runs. It is stored in a Ledger object, and changes only by
- * compare-and-set. So every function here is pure: it takes one version and returns the next one.
+ * The runs of a ledger and their attempts. A ledger changes only by compare-and-set, so every function here is pure: it takes one
+ * version and returns the next one.
  *
  * A run is  claimed (no jobUID) -> started (jobUID known) -> ended (Job finished or gone) -> removed from the ledger.
  * With mutexes it is claimed without an attempt, and gets its first one when it holds them all (`grant`).
  * An attempt authorises exactly one POST of the run's Job. It is settled when that POST can no longer arrive. Until all attempts
  * are settled, an ended run stays in the ledger, and its Job keeps the finalizer.
  */
-import type { Reason } from "../../api/reasons.ts";
-import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import type { OpenTimes } from "../open-times/list.ts";
-import type { PeriodCursor } from "../periods/cursor.ts";
-import type { Queue } from "../requests/request.ts";
-import { activeExternalJobs, type ExternalJob } from "./external-jobs.ts";
-import type { LockTerms, Waiting } from "./lock-terms.ts";
-import { withoutChanges, type Manual } from "../manual/manual.ts";
-import { addPast, missedRun, type MayHaveRun, type Past } from "../history/past-run.ts";
+import { activeExternalJobs } from "./external-jobs.ts";
+import type { Waiting, Manual, Run } from "../formats/run.ts";
+import { addPast, missedRun } from "./lines.ts";
 import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
-import type { FleetPart } from "./turn.ts";
-import type { OldLedgerFields } from "../legacy/fields.ts";
-
-/**
- * The newest format of a ledger's JSON. A replica leaves a ledger of a newer format alone, so json.ts writes the lowest one that fits:
- *
- * 1. None of the following applies.
- * 2. A run waits for a mutex, or keeps its locks after its end.
- * 3. A triggered run has its own variables or arguments.
- * 4. The job belongs to a fleet.
- * 5. The job uses `after`, `retry`, `maxActiveRuns` or `lock.semaphores`.
- * 6. The job uses `businessDays` or `require: All`.
- * 7. A person has skipped a time that the schedule has not reached yet.
- */
-export const LEDGER_VERSION = 7;
+import type { Ledger, Entry } from "../formats/ledger.ts";
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
@@ -55,183 +35,6 @@ export const activeLimit = (
 /** No rule of the job keeps a run from starting beside the active ones. */
 export const isUnlimited = (spec: LockedCronJobSpec, policy = spec.concurrencyPolicy): boolean =>
   activeLimit(spec, policy) === MAX_RUNS;
-
-export interface Attempt {
-  /** 1, 2, … */
-  n: number;
-  /** The process that may send this attempt's POST: `<replica>/<nonce>`. */
-  by: string;
-  settled: boolean;
-}
-
-export interface Run {
-  /** The scheduled time, ms since the epoch. */
-  tick: number;
-  /** The scheduled time before it, where its period begins, ms. */
-  previous?: number;
-  runId: string;
-  jobName: string;
-  /** Fencing token: strictly increasing per LockedCronJob. */
-  token: number;
-  lockKey: string;
-  lockValue: string;
-  attempts: Attempt[];
-  /** How it is locked; absent when everything has its default. */
-  lock?: LockTerms;
-  waiting?: Waiting;
-  /** When it got its locks, wall clock, ms; always with lock.atLeastSeconds. */
-  lockedAt?: number;
-  /** Why it was claimed; becomes the reason of its entry when its Job exists. */
-  why: string;
-  /**
-   * uid of the deleted LockedCronJob with the same name that this run belonged to. It gets no Job any more, and has no lock.
-   */
-  formerOwner?: string;
-  /** Set when the run's Job, or its placeholder, is known to exist. From then on no attempt is added. */
-  jobUID?: string;
-  /** Its Job is over and has no live pods. It excludes no other run, and only its attempts are left to settle. */
-  ended?: boolean;
-  /** It had no Job when another cluster took over. It gets none any more. */
-  overruled?: true;
-  /** A manual run: `tick` is when it was claimed, or the scheduled time that runs again. */
-  manual?: Manual;
-  /** It was claimed with spec.retry, and nothing about it has been lost since. */
-  mayRetry?: true;
-  /** Why the operator stops it. Set before its Job is deleted. */
-  stop?: { reason: Reason; message: string };
-  /** Why its pods do not start. */
-  pending?: string;
-  /** It has ended, and lock.atLeastSeconds keeps its locks until then (wall clock, ms). Until then it excludes others. */
-  keptUntil?: number;
-  /** Set when the API server refused the last attempt; the next one waits until `retryAt` (wall clock, ms). */
-  refusal?: { reason: string; message: string; at?: number; retryAt: number; count: number };
-}
-
-/** A try that is not claimed yet. */
-export interface Retry extends Pick<Run, "previous"> {
-  /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
-  id: string;
-  tick: number;
-  /** When it may start, ms. */
-  at: number;
-}
-
-/** How far a backfill is. */
-export interface BackfillProgress {
-  id: string;
-  /** No time up to this one starts for it any more, ms. */
-  cursor: number;
-  /** Only `Open` can change. Absent: an older release has written the cursor, or the ledger was rebuilt. */
-  state?: "Open" | "Done";
-  /** Its last time, if its end has moved the cursor beyond that, ms. */
-  last?: number;
-}
-
-/** The newest time that a backfill has started or skipped. */
-export const lastTimeOf = ({ cursor, last }: BackfillProgress): number => last ?? cursor;
-
-/** One entry of status.decisions. */
-export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
-  /** Wall clock of the replica that decided, ms. */
-  at: number;
-  tick: number;
-  decision: "Launched" | "Missed" | "Finished" | "Waiting";
-  reason: string;
-  message: string;
-  replica: string;
-  /** Who has written this entry, if that is not `replica`. */
-  recordedBy?: string;
-  /** As in the line of the run, ms. */
-  mayHaveDone?: number;
-}
-
-export type MovedTime = [tick: number, moved: number];
-
-export interface Ledger extends FleetPart, Queue, OldLedgerFields {
-  version: number;
-  /** uid of the LockedCronJob. */
-  owner: string;
-  /** The start of the uids of its newest predecessors, oldest first. */
-  formerOwners?: string[];
-  /** The schedule that `anchor` belongs to. */
-  schedule: string;
-  /** Runs count from here: the creation, the last edit of the schedule, or the last resume with onResume FromNow (see anchorAt), ms. */
-  anchor: number;
-  /** Every scheduled time up to and including this one is decided, ms; 0 when none is. */
-  lastTick: number;
-  /** The newest fencing token. */
-  token: number;
-  runs: Run[];
-  /** The active ones, and the newest that have ended. */
-  externalJobs?: ExternalJob[];
-  /** Scheduled times up to `anchor` that are still to run, if they are after `lastTick`: see backlog.ts. */
-  carried?: number[];
-  /** The next run, which a replica of release d0ec88d has claimed ahead of its time: see ahead.ts. */
-  ahead?: Run;
-  /** The tries that follow failed runs: see retries.ts. */
-  retries?: Retry[];
-  /** The newest generation of the LockedCronJob, if that has fields which coordinate runs: see coordinated.ts. */
-  coordinated?: number;
-  /** The version that those fields need, if it is above 5. */
-  needsVersion?: number;
-  /** spec.businessDays moves its times, or has done so. Then `anchor` is an unmoved time, and times of the future may be decided. */
-  moved?: true;
-  /** The moved times that runs have got, oldest first: see moved-periods.ts. */
-  movedTimes?: MovedTime[];
-  /** A restore has still to hold back the moved times that were due until then, ms: see restore/moved.ts. */
-  unknownUntil?: number;
-  decisions: Entry[];
-  /** Runs that are over. */
-  past?: Past;
-  /** Scheduled time of the newest run that started, ms. */
-  lastLaunched?: number;
-  /** Where the next period begins. Read it with `cursorOfPeriods`, because it may lack times that were decided elsewhere. */
-  cursor?: PeriodCursor;
-  lastSuccess?: number;
-  /** The newest scheduled time that had succeeded when `lastSuccess` was `at`: see period.ts. */
-  succeeded?: { tick: number; at: number };
-  lastFailure?: number;
-  consecutiveFailures?: number;
-  /** The newest requests to go on after failures that were carried out, oldest first. */
-  resumes?: string[];
-  /** The newest triggers that started a run, oldest first. */
-  triggers?: string[];
-  /** The newest backfill. */
-  backfill?: BackfillProgress;
-  /** The ones before it, oldest first. */
-  backfills?: BackfillProgress[];
-  /** The kinds of request that waited when the newest scheduled run was claimed: see request-order.ts. */
-  passed?: string[];
-  /** Digests of older requests, and of those that a predecessor or a lost version carried out: see requests-done.ts. */
-  done?: string[];
-  /** When it was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */
-  restore?: { at: number; problem?: string };
-  /** What each restore has held back, for its review. Oldest first. */
-  mayHaveRun?: MayHaveRun[];
-  openTimes?: OpenTimes;
-  /** Of the last edit of the schedule: see edit-warning.ts. `span` names the date, the week or the month. */
-  editWarning?: { reason: "DateRepeated" | "DateDropped"; tick: number; span: string };
-  /** It is suspended or paused, or was not resumed yet. */
-  suspended?: boolean;
-  /** When the newest suspension ends by itself, ms. Absent: a person has to resume it. */
-  suspendedUntil?: number;
-  /** How many runs were missed since the ledger was created. */
-  missed: number;
-}
-
-export function newLedger(
-  init: Pick<Ledger, "owner" | "schedule" | "anchor"> & Partial<Ledger>,
-): Ledger {
-  return {
-    version: 1,
-    lastTick: 0,
-    token: 0,
-    runs: [],
-    decisions: [],
-    missed: 0,
-    ...init,
-  };
-}
 
 /** Scheduled times up to this one are decided, carried, or were before the LockedCronJob existed. */
 export const ticksFrom = ({ lastTick, anchor }: Ledger): number => Math.max(lastTick, anchor);
@@ -453,3 +256,13 @@ export function keepWaiting(
  * reached it, because a run takes longer than a millisecond.
  */
 export const leap = (token: number, now: number): number => Math.max(token + 1, Math.floor(now));
+
+/** The Job has its changes. They may be secret, and the ledger has to stay small. */
+export function withoutChanges(manual: Manual): Manual {
+  const { changes: _, ...rest } = manual;
+  return rest;
+}
+
+/** When the newest restore was recognised, ms; 0: never. */
+export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
+  Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));

@@ -1,42 +1,16 @@
 /** spec.lock as one run has it, and the names of mutexes. Pure. */
 import { keyOf, splitKey } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob, OnLost } from "../../api/types.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
-import { anySlotOf, queueOf, type Semaphore } from "./slots.ts";
-
-/**
- * spec.lock as it was when the run was claimed. An edit applies to the next run. Defaults are left out, because each run writes
- * the ledger.
- */
-export interface LockTerms {
-  leaseSeconds?: number;
-  atLeastSeconds?: number;
-  atMostSeconds?: number;
-  onLost?: Exclude<OnLost, "Continue">;
-  /** `namespace/name`, sorted: every run takes them in this order, so two runs never wait for each other. */
-  mutexes?: string[];
-  /** When the run gets its first attempt, its slot of each is added to `mutexes`. */
-  semaphores?: Semaphore[];
-}
+import { anySlotOf, queueOf } from "./slots.ts";
+import type { Semaphore, LockTerms, Waiting } from "../formats/run.ts";
 
 /** The queues in which a run with these terms waits, in the order of `mutexes`. */
 export const queuesOf = ({ mutexes = [], semaphores = [] }: LockTerms = {}): string[] =>
   [
     ...new Set([...mutexes.map(queueOf), ...semaphores.map(({ name }) => anySlotOf(name))]),
   ].toSorted();
-
-/** A run that waits for its mutexes. Any replica may continue it. */
-export interface Waiting {
-  /** The process that claimed it, and that tries first. */
-  by: string;
-  /** Wall clock, ms. */
-  since: number;
-  until: number;
-  retryMs: number;
-  /** The mutex that it waits for; absent before the first look. */
-  on?: { mutex: string; reason: string; message: string; isExternal?: true };
-}
 
 /** Why a run cannot have its mutexes now. */
 export interface Busy {

@@ -5,7 +5,7 @@
  */
 import type { Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { Run } from "./ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { holderOf, holderText, parseHolder, queuesOf, type Busy } from "./lock-terms.ts";
 import { lockText, semaphoreOf } from "./slots.ts";
 

@@ -6,8 +6,10 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { orNone, present } from "../../base/present.ts";
-import { kindOfRun, manualJobName, type Manual, type RunRecord } from "../manual/manual.ts";
-import { addMissedJob, type Entry, type Ledger, type Retry, type Run } from "./ledger.ts";
+import { kindOfRun, manualJobName, type RunRecord } from "./run-kind.ts";
+import type { Manual, Run } from "../formats/run.ts";
+import { addMissedJob } from "./ledger.ts";
+import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_RETRIES = 100;
@@ -75,7 +77,7 @@ export function jobsOfTriggers(
 ): Set<string> {
   const tries = new Map<string, { first: string; number: number }>();
   for (const { job = "", tick = 0, replica } of runs) {
-    if (kindOfRun(name, { job, replica }) === "trigger") tries.set(job, { first: job, number: 1 });
+    if (kindOfRun({ job, replica }, name) === "trigger") tries.set(job, { first: job, number: 1 });
     const { first, number = 0 } = tries.get(job) ?? {};
     if (first === undefined) continue;
     const next = jobOfTry(name, first, number + 1, tick);

@@ -3,11 +3,7 @@
  * slots of one semaphore stand together in the order in which runs take their mutexes. Pure.
  */
 
-/** A run may take one of `slots` mutexes. `name` is `namespace/name`. */
-export interface Semaphore {
-  name: string;
-  slots: number;
-}
+import type { Semaphore } from "../formats/run.ts";
 
 export const slotsOf = ({ name, slots }: Semaphore): string[] =>
   Array.from({ length: slots }, (_, i) => `${name}.${i + 1}`);

@@ -2,18 +2,13 @@
  * Releases up to 0.3.0 have no cursor of periods, and pass a stored one on unchanged. This file reads it from their records, and writes
  * the two fields from which 0.3.0 finds the same period. Pure.
  */
-import { runsOfLines } from "../history/past-run.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { withList } from "../open-times/list.ts";
-import { afterLine } from "../periods/cursor-lines.ts";
-import {
-  knownUpTo,
-  movedTo,
-  newestTime,
-  skippedPeriod,
-  withSkip,
-  type PeriodCursor,
-} from "../periods/cursor.ts";
+import { runsOfLines } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { withList } from "../ledger/open-times.ts";
+import { afterLine } from "../history/cursor-lines.ts";
+import { knownUpTo, movedTo, newestTime, skippedPeriod, withSkip } from "../ledger/cursor.ts";
+import type { PeriodCursor } from "../formats/cursor.ts";
+import type { OldListFields } from "../formats/legacy-fields.ts";
 
 /** No replica without a cursor has decided a time, or backfilled a skipped one, since the cursor was written. */
 function isCurrent(cursor: PeriodCursor, ledger: Ledger): boolean {
@@ -64,3 +59,11 @@ export function withStoredCursor(ledger: Ledger, cursor: PeriodCursor): Ledger {
   const isTakenBack = stored !== undefined && stored.tick === cursor.at;
   return passedOn !== undefined || isTakenBack ? withList(next, { passedOn }) : next;
 }
+
+/** Of the list with the newest skip. A field that is absent is there as undefined. */
+export const oldFieldsOf = (
+  one: OldListFields,
+  other: OldListFields = one,
+): { passedOn: OldListFields["passedOn"] } => ({
+  passedOn: ((one.passedOn?.tick ?? 0) > (other.passedOn?.tick ?? 0) ? one : other).passedOn,
+});

@@ -3,10 +3,11 @@
  * release and after a rollback. It also serves a ledger that has lost versions, and a job that stores no spans. Pure.
  */
 import { hash32 } from "../../base/hash.ts";
-import type { Past } from "../history/past-run.ts";
-import { isDoubtful, withResult } from "../periods/done-lines.ts";
-import { isUncounted, type DoneSpans } from "../periods/done.ts";
-import { overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
+import type { Past } from "../formats/past-run.ts";
+import { isDoubtful, withResult } from "../history/done-lines.ts";
+import { isUncounted } from "../ledger/done-spans.ts";
+import type { DoneSpans } from "../formats/done-spans.ts";
+import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { SpannedLine } from "./lines.ts";
 
 export const hashOfNewest = (past: Past | undefined): number => hash32(past?.lines.at(-1) ?? "");

@@ -2,14 +2,13 @@
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { parseTime } from "../../base/text.ts";
-import { timesFrom } from "../after/graph.ts";
-import { hasStarted, isResolution, type PastRun } from "../history/past-run.ts";
+import { timesFrom } from "../schedule/spec.ts";
+import { hasStarted, isResolution, isScheduled, isLostInRestore } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import { isScheduled } from "../ledger/period.ts";
-import { kindOfRun } from "../manual/manual.ts";
-import { linesOfTimes } from "../open-times/outcome.ts";
-import type { PeriodRecords } from "../periods/records.ts";
-import { isLostInRestore } from "../restore/review.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import { linesOfTimes } from "../history/outcome.ts";
+import type { PeriodRecords } from "../history/records.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 
 export interface SpannedLine {
@@ -45,7 +44,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     const mayBeTriggered =
       line.previous === undefined &&
       !earlier.has(line.tick) &&
-      kindOfRun(owner.metadata.name, line) === "retry";
+      kindOfRun(line, owner.metadata.name) === "retry";
     if (mayBeTriggered) return [];
     const spanned = { line, begin: beginOf(line) };
     earlier.set(line.tick, spanned);

@@ -1,5 +1,5 @@
 /** Release 0.2.0 has no list of open times, so after a rollback its lines enter the list when their times are long decided. Pure. */
-import type { PastRun } from "../history/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { MAX_COUNTED, type Backlog } from "../ledger/backlog.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 

@@ -6,26 +6,22 @@ import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { confirmedJobs } from "../history/doubt.ts";
 import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
-import { hasStarted, type PastRun } from "../history/past-run.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import { hasStarted } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { hasAllLines, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
-import {
-  currentList,
-  isCompleteAt,
-  isRepeatable,
-  spanOfRange,
-  type OpenRange,
-} from "../open-times/list.ts";
-import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
+import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
+import type { OpenRange } from "../formats/open-times.ts";
+import { isOpenState, stateOfLine } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
-import { isDoubtful } from "./done-lines.ts";
-import type { DoneSpans } from "./done.ts";
+import { isDoubtful } from "../history/done-lines.ts";
+import type { DoneSpans } from "../formats/done-spans.ts";
 import { nextPeriod } from "./period.ts";
-import type { PeriodRecords } from "./records.ts";
-import { overlaps, spanOf, type TimeSpan } from "./span.ts";
+import type { PeriodRecords } from "../history/records.ts";
+import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 
 export type Coverage =
   | "doneOnce"
@@ -206,3 +202,9 @@ function undecidedFrom(ledger: Ledger, schedule: Schedule | undefined): number {
   if (ledger.lastTick > 0) return ledger.lastTick;
   return nextPeriod(ledger, schedule)?.previous ?? ledger.anchor;
 }
+
+/** No span may have these: an open time is closed as a whole, and a run may still succeed. */
+export const openOrAtWork = (ledger: Ledger): TimeSpan[] => [
+  ...(ledger.openTimes?.ranges ?? []).map(spanOfRange),
+  ...workUnderWay(ledger).map(spanOf),
+];

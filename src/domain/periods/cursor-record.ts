@@ -1,14 +1,17 @@
 /** The cursor of periods follows the times that a write decides, in that same write. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
-import { newIn, runsOfLines, type PastRun } from "../history/past-run.ts";
+import { newIn } from "../ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { hasUnsettled, type Ledger, type Run } from "../ledger/ledger.ts";
+import { hasUnsettled } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { storedCursor, withLearnedSkip, withStoredCursor } from "../legacy/cursor.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
-import { afterLine } from "./cursor-lines.ts";
+import { afterLine } from "../history/cursor-lines.ts";
 import {
   knownUpTo,
   laterCursor,
@@ -16,9 +19,9 @@ import {
   newestTime,
   onePerTime,
   skippedPeriod,
-  type PeriodCursor,
-} from "./cursor.ts";
-import type { TimesFacts } from "./records.ts";
+} from "../ledger/cursor.ts";
+import type { PeriodCursor } from "../formats/cursor.ts";
+import type { TimesFacts } from "./facts.ts";
 
 /** @param schedule without it, the cursor stays before the times that were decided elsewhere */
 export const cursorOfPeriods = (ledger: Ledger, schedule?: Schedule): PeriodCursor =>

@@ -1,15 +1,12 @@
 /** A change of the done spans, and its three-way merge into spans that another ledger has changed meanwhile. Pure. */
+import { mergedRepeats, withinBound, withLists, withRuns } from "../ledger/done-spans.ts";
 import {
-  mergedRepeats,
   SPAN_LISTS,
-  withinBound,
-  withLists,
-  withRuns,
   type SpanLists,
   type SpansChange,
   type SucceededSpan,
-} from "./done.ts";
-import { merged, overlaps, within, without, type TimeSpan } from "./span.ts";
+} from "../formats/done-spans.ts";
+import { merged, overlaps, within, without, type TimeSpan } from "../formats/span.ts";
 
 const minus = <T extends TimeSpan>(
   list: readonly T[] = [],

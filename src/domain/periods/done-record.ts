@@ -1,19 +1,22 @@
 /** The done spans follow the lines that a write adds to the ledger, in that same write. Pure. */
 import { parseTime } from "../../base/text.ts";
-import { hasStarted, isResolution, newIn, runsOfLines, type PastRun } from "../history/past-run.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
-import { isScheduled } from "../ledger/period.ts";
+import { hasStarted, isResolution, newIn, isScheduled } from "../ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
 import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines } from "../legacy/lines.ts";
-import { kindOfLine } from "../manual/manual.ts";
-import { needsEachTime, openAt, spanOfRange } from "../open-times/list.ts";
-import { findRequest } from "../requests/request.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import { needsEachTime, openAt, spanOfRange } from "../ledger/open-times.ts";
+import { findRequest } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
-import { isDoubtful, isNewResult, withResult, type Intent } from "./done-lines.ts";
-import { withCounted, withinBound, withUnknownSpans, type DoneSpans } from "./done.ts";
-import type { PeriodRecords, TimesFacts } from "./records.ts";
-import { spanOf, within, type TimeSpan } from "./span.ts";
+import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
+import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
+import type { DoneSpans } from "../formats/done-spans.ts";
+import type { PeriodRecords } from "../history/records.ts";
+import type { TimesFacts } from "./facts.ts";
+import { spanOf, within, type TimeSpan } from "../formats/span.ts";
 
 export interface DoneFacts extends TimesFacts {
   /** The lines of `before` with those of the History, if that was read. */
@@ -110,7 +113,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
 function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
   const { owner, before, schedule } = facts;
   if (owner === undefined || before?.turn === undefined || line.outcome !== "Succeeded") return [];
-  if (kindOfLine(line) !== "backfill") return within(done.unknown ?? [], span);
+  if (kindOfRun(line) !== "backfill") return within(done.unknown ?? [], span);
   const past = facts.past ?? runsOfLines(before.past?.lines);
   const records = { owner, ledger: { ...before, runs: [] }, past, schedule, done };
   return within(lostSpans(records, before), span);
@@ -120,7 +123,7 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Done
 function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
   const { tick, spanFrom, previous = spanFrom, count = 1 } = line;
   if (previous !== undefined) return { from: tick - count * (tick - previous), to: tick };
-  if (kindOfLine(line) === "trigger") return undefined;
+  if (kindOfRun(line) === "trigger") return undefined;
   // A checkpoint lists the period of each active run.
   const listed = openAt(ledger.openTimes, tick);
   if (listed !== undefined) return spanOfRange(listed);

@@ -3,11 +3,11 @@
  * one order. A ledger has the last version that it has learned, and its own changes on top of that. Pure.
  */
 import { orNone, present } from "../../base/present.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { withList } from "../open-times/list.ts";
-import { hasChangesOf, changesOfBoth } from "../open-times/shared.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { withList } from "../ledger/open-times.ts";
+import { hasChangesOf, changesOfBoth } from "./open-times/shared.ts";
 import { changeBetween, withChange } from "./done-changes.ts";
-import type { DoneSpans, LearnedSpans, SharedSpans, SpanLists } from "./done.ts";
+import type { DoneSpans, LearnedSpans, SharedSpans, SpanLists } from "../formats/done-spans.ts";
 
 const NONE: LearnedSpans = { spans: {}, changes: {} };
 

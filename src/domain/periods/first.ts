@@ -1,11 +1,11 @@
 /** Where the first of several times begins that get no Job. They share a line, and after an edit no schedule tells. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { addPast, endsPeriod, newIn, runsOfLines } from "../history/past-run.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
+import { addPast, endsPeriod, newIn, isScheduled } from "../ledger/lines.ts";
+import { runsOfLines } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
-import { isScheduled } from "../ledger/period.ts";
 
 /** The first period that is this job's to do, until it has decided a time. */
 export function firstOwnPeriod(

@@ -1,10 +1,10 @@
 /** The manual runs that have no result yet, and may be doing the work of a scheduled time. Pure. */
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
-import { timeOfManualWork } from "../ledger/manual-work.ts";
+import { timeOfManualWork } from "./manual-work.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
-import { manualJobName } from "../manual/manual.ts";
-import type { PeriodRecords } from "./records.ts";
-import { overlaps, spanOf, type TimeSpan } from "./span.ts";
+import { manualJobName } from "../ledger/run-kind.ts";
+import type { PeriodRecords } from "../history/records.ts";
+import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 
 export interface OpenManualRun {
   job: string;

@@ -1,28 +1,32 @@
 /** The period of a scheduled time (docs/design/scheduling.md#periods). `previousTime` is the one function that chooses it. Pure. */
 import { Reason } from "../../api/reasons.ts";
-import {
-  endsPeriod,
-  hasStarted,
-  passesPeriodOn,
-  runsOfLines,
-  type PastRun,
-} from "../history/past-run.ts";
+import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { backlogOf, isOnlyRequested } from "../ledger/backlog.ts";
-import type { Ledger, Run } from "../ledger/ledger.ts";
-import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
-import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
+import type { PeriodFacts } from "./facts.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { beginOfOldLine } from "../legacy/lines.ts";
-import { isRepeatable, openAt } from "../open-times/list.ts";
-import { findRequest, type RunRequest } from "../requests/request.ts";
+import { isRepeatable, openAt } from "../ledger/open-times.ts";
+import { findRequest } from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { claimsOf, cursorOfPeriods, endOfLastPeriod, lastClaimBefore } from "./cursor-record.ts";
-import { newestTime, skippedPeriod, waitingPeriod, type PeriodCursor } from "./cursor.ts";
+import { newestTime, skippedPeriod, waitingPeriod } from "../ledger/cursor.ts";
+import type { PeriodCursor } from "../formats/cursor.ts";
 
 type Times = Omit<PeriodFacts, "owner">;
 
 const linesOf = ({ ledger, past }: Times): readonly PastRun[] =>
   past ?? runsOfLines(ledger.past?.lines);
+
+/** The period of a time by this schedule alone. It knows nothing of skips and edits, so a stored period goes first. */
+export const writtenPeriod = (schedule: Schedule, tick: number): RunPeriod => ({
+  tick,
+  previous: schedule.previous(tick) ?? undefined,
+});
 
 /** Where the period of `tick` begins; undefined when there is no time before it. */
 export function previousTime(facts: PeriodFacts, tick: number): number | undefined {

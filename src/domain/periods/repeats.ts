@@ -1,13 +1,13 @@
 /** What the coverage means for new runs of past periods. Pure. */
-import { passesPeriodOn } from "../history/past-run.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
-import { isRepeatable, overlapping } from "../open-times/list.ts";
-import { isOpenState, stateOfLine } from "../open-times/outcome.ts";
-import { mayBeSkipped } from "../open-times/skips.ts";
+import { passesPeriodOn } from "../ledger/lines.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
+import { isRepeatable, overlapping } from "../ledger/open-times.ts";
+import { isOpenState, stateOfLine } from "../history/outcome.ts";
+import { mayBeSkipped } from "./open-times/skips.ts";
 import { coverage, mayBeDone, type Piece } from "./coverage.ts";
 import { openManualRuns } from "./manual-runs.ts";
-import type { PeriodRecords } from "./records.ts";
-import { ALL_TIME, merged, overlaps, spanOf, within } from "./span.ts";
+import type { PeriodRecords } from "../history/records.ts";
+import { ALL_TIME, merged, overlaps, spanOf, within } from "../formats/span.ts";
 
 /** The pieces of each period that is asked for. The records are read once. */
 export function piecesByPeriod(records: PeriodRecords): (period: RunPeriod) => Piece[] {

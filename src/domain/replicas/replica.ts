@@ -12,7 +12,7 @@ import {
 import type { Lease } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { number, type Entries } from "../stored.ts";
+import { number, type Entries } from "../formats/schema.ts";
 
 /** Selects the Leases of replicas. */
 export const REPLICAS = { labelSelector: `${COMPONENT_LABEL}=${REPLICA_COMPONENT}` };

@@ -2,18 +2,16 @@
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { timesFrom } from "../after/graph.ts";
-import { hasStarted, type PastRun, type Requested } from "../history/past-run.ts";
+import { timesFrom } from "../schedule/spec.ts";
+import type { PastRun, Requested } from "../formats/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
-import { withDroppedTime } from "../ledger/edit-warning.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { adjacentPeriods, toRanges, type RunPeriod } from "../ledger/period-ranges.ts";
-import type { PeriodFacts } from "../ledger/period.ts";
-import { previousTime } from "../periods/period.ts";
-import { cursorOf, scheduleFor } from "../ledger/requests-done.ts";
-import type { Annotated } from "../manual/manual.ts";
-import { openAt, periodsOf } from "../open-times/list.ts";
-import { withCheckedList } from "../periods/open-times.ts";
+import { withDroppedTime } from "../periods/edit-warning.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { toRanges, type RunPeriod } from "../formats/period-ranges.ts";
+import type { PeriodFacts } from "../periods/facts.ts";
+import { cursorOf, scheduleFor } from "./taken.ts";
+import type { Annotated } from "../objects/annotations.ts";
+import { withCheckedList } from "../periods/open-times/covered.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { withEndIfDone, withRequestEnded } from "./end.ts";
 import { periodsToRetry } from "./open-times.ts";
@@ -25,10 +23,11 @@ import {
   MAX_REQUESTS_SIZE,
   requestName,
   withStoredRequest,
-  type RunRequest,
-} from "./request.ts";
+} from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 import { whyServed } from "./succeeded.ts";
 import { hasLostPeriod } from "../legacy/lines.ts";
+import { periodsOfTimes, periodToRetry } from "../periods/requested.ts";
 
 export interface AcceptFacts extends PeriodFacts {
   /** With the lines of the History. */
@@ -51,33 +50,14 @@ export function periodsOfAsked(
   cursor?: number,
   most = MAX_FIXED_TIMES,
 ): RunPeriod[] {
-  const { past = [], ledger } = facts;
-  if (isOfList(asked)) return periodsToRetry(facts.owner, ledger, asked);
-  const listed = asked.retry && openAt(ledger.openTimes, asked.to);
-  if (listed && cursor === undefined) {
-    // The list gets the period of a run that is being stopped only at its end.
-    const { previous } =
-      ledger.runs.findLast((run) => run.tick === asked.to && run.jobUID && !run.ended) ?? {};
-    return previous === undefined ? periodsOf([listed]) : [{ tick: asked.to, previous }];
-  }
+  if (isOfList(asked)) return periodsToRetry(facts.owner, facts.ledger, asked);
+  const isRetry = asked.retry === true;
+  const open = isRetry && cursor === undefined ? periodToRetry(facts.ledger, asked.to) : undefined;
+  if (open !== undefined) return open;
   const schedule = timesOfAsked(asked, facts.schedule);
-  const times = listTimes(schedule, schedule.next(cursor ?? asked.from - 1), {
-    to: asked.to,
-    most,
-  });
-  // Inherited times may have gaps, and be of several schedules.
-  if (schedule.origin !== undefined && !asked.retry)
-    return times.map((tick) => ({ tick, previous: schedule.previous(tick) ?? undefined }));
-  return adjacentPeriods(times, (first) => {
-    // After a restore, the cursor may stand a millisecond before the next time.
-    if (cursor !== undefined && cursor < first - 1)
-      return Math.max(cursor, schedule.previous(first) ?? 0);
-    const runs = asked.retry ? [...past.filter(hasStarted), ...ledger.runs] : [];
-    const repeated = [...runs, ...(ledger.retries ?? [])].findLast(
-      ({ tick, previous }) => tick === first && previous !== undefined,
-    );
-    return repeated?.previous ?? previousTime(facts, first);
-  });
+  const first = schedule.next(cursor ?? asked.from - 1);
+  const times = listTimes(schedule, first, { to: asked.to, most });
+  return periodsOfTimes(facts, { times, schedule, isRetry, cursor });
 }
 
 /** @param text `schedule` as a ledger has it */

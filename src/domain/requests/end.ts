@@ -1,7 +1,8 @@
 /** How a request advances and ends. Only `Open` can change, so an end stays. Pure. */
 import { clipped } from "../../base/text.ts";
-import { MAX_REQUESTS, type Ledger } from "../ledger/ledger.ts";
-import { cursorOf, withDropped, withEnd, withRequest } from "../ledger/requests-done.ts";
+import { MAX_REQUESTS } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { cursorOf, withDropped, withEnd, withRequest } from "./taken.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
 import {
   asManual,
@@ -9,8 +10,8 @@ import {
   isOpenRequest,
   MAX_REQUESTS_SIZE,
   withStoredRequest,
-  type RunRequest,
-} from "./request.ts";
+} from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 import { Reason } from "../../api/reasons.ts";
 
 export type RequestEnd = Pick<RunRequest, "state" | "reason" | "message">;

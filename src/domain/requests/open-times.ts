@@ -1,17 +1,11 @@
 /** Which open times a retry repeats. The command and the operator share the rule. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import type { RunPeriod } from "../ledger/period-ranges.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
 import { isSameWork, workUnderWay } from "../ledger/retries.ts";
-import type { QueuedBackfill } from "../manual/queued-request.ts";
-import {
-  between,
-  isRepeatable,
-  MAX_LISTED_TIMES,
-  openAt,
-  periodsOf,
-  type OpenRange,
-} from "../open-times/list.ts";
+import type { QueuedBackfill } from "./queued-request.ts";
+import { between, isRepeatable, openAt, periodsOf } from "../ledger/open-times.ts";
+import { MAX_LISTED_TIMES, type OpenRange } from "../formats/open-times.ts";
 import { whyCancelled } from "./cancel.ts";
 import { pendingBackfills } from "./open.ts";
 
@@ -31,7 +25,7 @@ export function periodsToRetry(
   const work = workUnderWay(ledger);
   const requests = pendingBackfills(owner, ledger, undefined).filter(
     ({ request, downstream }) =>
-      (downstream ?? !selection.downstream) && request && !whyCancelled(owner, request, undefined),
+      (downstream ?? !selection.downstream) && request && !whyCancelled(owner, request),
   );
   const periods: RunPeriod[] = [];
   for (const range of selectedIn(ledger, selection).filter(

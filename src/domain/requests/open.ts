@@ -2,8 +2,8 @@
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withListed } from "../ledger/backlog.ts";
-import type { Ledger } from "../ledger/ledger.ts";
-import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../ledger/period-ranges.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
 import {
   cursorOf,
   hasEnded,
@@ -11,17 +11,13 @@ import {
   nextTrigger,
   scheduleFor,
   wasDoneBefore,
-} from "../ledger/requests-done.ts";
-import { backfillOf, type Annotated, type Backfill, type Trigger } from "../manual/manual.ts";
-import { queuedBackfills, queuedRequests, type QueuedBackfill } from "../manual/queued-request.ts";
+} from "./taken.ts";
+import { backfillOf, type Trigger } from "./annotations.ts";
+import type { Annotated } from "../objects/annotations.ts";
+import type { Backfill, Downstream, RunRequest } from "../formats/request.ts";
+import { queuedBackfills, queuedRequests, type QueuedBackfill } from "./queued-request.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
-import {
-  asManual,
-  isOpenRequest,
-  MAX_FIXED_TIMES,
-  type Downstream,
-  type RunRequest,
-} from "./request.ts";
+import { asManual, isOpenRequest, MAX_FIXED_TIMES } from "../ledger/request-queue.ts";
 
 /** What an annotation asks for. Only that of a command has a `uid`. */
 export type AskedBackfill = Backfill & Partial<QueuedBackfill>;

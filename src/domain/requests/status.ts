@@ -2,10 +2,11 @@
 import type { RequestStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { withoutAdvice } from "./cancel.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
-import { isOpenRequest, type RunRequest } from "./request.ts";
+import { isOpenRequest } from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 
 /** So many requests stay in the status after their end. */
 const MOST_ENDED = 10;

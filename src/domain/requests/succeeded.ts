@@ -10,23 +10,26 @@ import {
   hasStarted,
   isResolution,
   passesPeriodOn,
-  type PastRun,
-} from "../history/past-run.ts";
+  isScheduled,
+  endsPeriod,
+} from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import { activeRuns, type Ledger, type Retry, type Run } from "../ledger/ledger.ts";
-import { periodAt, type RunPeriod } from "../ledger/period-ranges.ts";
-import { isScheduled, type PeriodFacts } from "../ledger/period.ts";
+import { activeRuns } from "../ledger/ledger.ts";
+import type { Ledger, Retry } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
+import type { PeriodFacts } from "../periods/facts.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
-import { kindOfRun } from "../manual/manual.ts";
-import { isRepeatable, openAt } from "../open-times/list.ts";
-import { linesOfTimes, stateOfLine } from "../open-times/outcome.ts";
-import { mayBeSkipped } from "../open-times/skips.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import { isRepeatable, openAt } from "../ledger/open-times.ts";
+import { linesOfTimes, stateOfLine } from "../history/outcome.ts";
+import { mayBeSkipped } from "../periods/open-times/skips.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
-import { contains, overlaps, spanOf, type TimeSpan } from "../periods/span.ts";
+import { contains, overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { remainingOf } from "./open.ts";
-import type { RunRequest } from "./request.ts";
-import { endsPeriod } from "../history/past-run.ts";
+import type { RunRequest } from "../formats/request.ts";
 
 /** A later run has got the period of this skipped time. */
 const hasGot = (run: RunPeriod, skipped: number): boolean =>
@@ -116,7 +119,7 @@ export function whyServed(
     .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
   const scheduled = [...runs, ...active].find(
-    (one) => isNew(one) && kindOfRun(owner.metadata.name, one) === undefined,
+    (one) => isNew(one) && kindOfRun(one, owner.metadata.name) === undefined,
   );
   return scheduled && startedText(tick, scheduled.job);
 }

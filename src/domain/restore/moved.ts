@@ -3,11 +3,11 @@
  * of them were due by then, and a calendar or the job in spec.after may come later. So this is a step of its own. Pure.
  */
 import { leastAnchor } from "../ledger/backlog.ts";
-import { ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { withFixedMoves } from "../ledger/moved-periods.ts";
+import { ticksFrom, restoredAt } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { withFixedMoves } from "../periods/moved-periods.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { holdDue, type Scene } from "./restore.ts";
-import { restoredAt } from "./review.ts";
 import type { Results } from "../after/results.ts";
 
 export const lacksMoves = ({ moved, unknownUntil }: Ledger, schedule: Schedule): boolean =>

@@ -1,10 +1,12 @@
 /** The list of open times in a checkpoint, and after a ledger has lost versions. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { hasUnsettled, type Ledger } from "../ledger/ledger.ts";
+import { hasUnsettled } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { asRanges, doubted, isBehind, openAt, opened, type OpenTimes } from "../open-times/list.ts";
-import { listOfStatus } from "../open-times/status.ts";
+import { asRanges, doubted, isBehind, openAt, opened } from "../ledger/open-times.ts";
+import type { OpenTimes } from "../formats/open-times.ts";
+import { listOfStatus } from "../requests/open-times-status.ts";
 
 /** A checkpoint is read when later versions may be lost. So a run that may have a Job has an unknown end. */
 export function listForMark(ledger: Ledger): OpenTimes | undefined {

@@ -4,13 +4,13 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { adopt } from "../ledger/ahead.ts";
-import { withEndIfExhausted } from "../ledger/backfill-end.ts";
-import { nameTaken } from "../ledger/end.ts";
+import { adopt } from "../legacy/ahead.ts";
+import { withEndIfExhausted } from "../requests/backfill-end.ts";
+import { nameTaken } from "../runs/end.ts";
 import { backlogOf, rangeOf, withListed, withUndecided } from "../ledger/backlog.ts";
-import { missedRuns } from "../decide/missed.ts";
+import { missedRuns } from "../ledger/missed-text.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { timesInLedger } from "../ledger/decided.ts";
+import { timesInLedger } from "./decided.ts";
 import {
   addMissed,
   addMissedJob,
@@ -19,15 +19,12 @@ import {
   replaceRun,
   ticksFrom,
   withEntry,
-  type Entry,
-  type Ledger,
-  type Retry,
-  type Run,
 } from "../ledger/ledger.ts";
-import { periodsIn } from "../ledger/period-ranges.ts";
+import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
+import type { Run, Manual } from "../formats/run.ts";
+import { periodsIn } from "../formats/period-ranges.ts";
 import { cancelRetry, requestOf, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
-import { timesFrom } from "../after/graph.ts";
-import type { Manual } from "../manual/manual.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import {
@@ -36,10 +33,13 @@ import {
   unacceptedBackfills,
   type AskedBackfill,
 } from "../requests/open.ts";
-import { asManual, isOpenRequest, requestName, type RunRequest } from "../requests/request.ts";
+import { asManual, isOpenRequest, requestName } from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
-import { shortSchedule, type Loss, type Mark } from "./mark.ts";
-import { addPast, missedRun, type TimeRange } from "../history/past-run.ts";
+import { shortSchedule, type Loss } from "./mark.ts";
+import type { Mark } from "../formats/mark.ts";
+import { addPast, missedRun } from "../ledger/lines.ts";
+import type { TimeRange } from "../formats/past-run.ts";
 import {
   cursorOf,
   digestOf,
@@ -49,11 +49,11 @@ import {
   requestsOf,
   withDone,
   withRequest,
-} from "../ledger/requests-done.ts";
+} from "../requests/taken.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
-import { laterCursor } from "../periods/cursor.ts";
+import { laterCursor } from "../ledger/cursor.ts";
 
 /** What a ledger is fixed with. */
 export interface Scene {

@@ -3,22 +3,16 @@ import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, RestoreStatus } from "../../api/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { present } from "../../base/present.ts";
 import { parseInstant } from "../schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
-
-/** With these reasons, the outcome of a run does not tell whether its work was done. */
-export const isLostInRestore = (reason: string | undefined): boolean =>
-  reason === Reason.Restored || reason === Reason.MayHaveRun;
+import { restoredAt } from "../ledger/ledger.ts";
+import { timesText } from "../ledger/missed-text.ts";
 
 /** A person has dealt with each restore up to then, ms. */
 export const reviewedAt = ({ metadata }: LockedCronJob): number =>
   parseInstant(metadata.annotations?.[REVIEWED_ANNOTATION] ?? "") ?? 0;
-
-/** When the newest restore was recognised, ms; 0: never. */
-export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
-  Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));
 
 /** Without what a person has reviewed. While the ledger is not known, the status stays. */
 export function restoreStatus(owner: LockedCronJob, ledger?: Ledger): RestoreStatus | undefined {
@@ -60,6 +54,3 @@ export function reviewOf(
   ].join(". ");
   return { reason: problem === undefined ? Reason.MayHaveRun : Reason.BackupIncomplete, message };
 }
-
-export const timesText = (count: number, first: string, last: string): string =>
-  first === last ? `the time ${first}` : `${count} of the times from ${first} to ${last}`;

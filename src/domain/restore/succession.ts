@@ -2,23 +2,17 @@
 import { DONE_UNTIL_ANNOTATION, runIdOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { adopt } from "../ledger/ahead.ts";
+import { adopt } from "../legacy/ahead.ts";
 import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
-import { missedRuns } from "../decide/missed.ts";
+import { missedRuns } from "../ledger/missed-text.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { withEditWarning } from "../ledger/edit-warning.ts";
-import {
-  findRun,
-  hasUnsettled,
-  MAX_RUNS,
-  miss,
-  newLedger,
-  replaceRun,
-  type Ledger,
-  type Run,
-} from "../ledger/ledger.ts";
-import { shortSchedule, shortUid, type Mark, type Trace } from "./mark.ts";
-import { addPast } from "../history/past-run.ts";
+import { withEditWarning } from "../periods/edit-warning.ts";
+import { findRun, hasUnsettled, MAX_RUNS, miss, replaceRun } from "../ledger/ledger.ts";
+import { newLedger, type Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { shortSchedule, shortUid } from "./mark.ts";
+import type { Mark, Trace } from "../formats/mark.ts";
+import { addPast } from "../ledger/lines.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import type { Scene } from "./restore.ts";

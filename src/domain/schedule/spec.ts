@@ -1,7 +1,6 @@
 /** The schedule in the spec of a LockedCronJob. */
 import { parseJson } from "../../base/json.ts";
-import { timesFrom } from "../after/graph.ts";
-import type { ScheduleSpec } from "../../api/types.ts";
+import type { ScheduleSpec, LockedCronJobSpec } from "../../api/types.ts";
 import { readExcludes, type CalendarOf } from "./excludes.ts";
 import { MANUAL } from "./expression.ts";
 import { readMember, type Member } from "./member.ts";
@@ -163,3 +162,12 @@ export function specOfText(text: string): ScheduleSpec | undefined {
   if (schedule === null) return {};
   return { schedule, ...(timeZone === null ? {} : { timeZone }) };
 }
+
+/** The fields that say where the times of a job come from. */
+export type TimesSpec = Pick<LockedCronJobSpec, "schedule" | "schedules" | "cronJobRef" | "after">;
+
+/** The job whose scheduled times it has; undefined when it has its own. */
+export const timesFrom = (spec: TimesSpec): string | undefined =>
+  (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined
+    ? spec.after?.[0]?.name
+    : undefined;

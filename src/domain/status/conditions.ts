@@ -6,13 +6,13 @@ import { commandFor } from "../../api/commands.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
 import { currentOf } from "../gates/lateness.ts";
-import { editWarningText, standingWarning } from "../ledger/edit-warning.ts";
-import { voidSkips, voidSkipText } from "../open-times/skips.ts";
+import { editWarningText, standingWarning } from "../periods/edit-warning.ts";
+import { voidSkips, voidSkipText } from "../periods/open-times/skips.ts";
 import { calendarHealth } from "./calendar-health.ts";
-import { conditionOf, healthOf } from "./condition-of.ts";
+import { conditionOf, healthOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
-import { addedVerdicts, type ExtendedFacts } from "./extensions.ts";
-import { activeLimit, MAX_RUNS, type Run } from "../ledger/ledger.ts";
+import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { withoutNextTime } from "./no-next-time.ts";
 import { resumedAt } from "./last-runs.ts";
@@ -26,12 +26,14 @@ import { cut, rfc3339 } from "../../base/text.ts";
 import { withSuspendedJob } from "./suspended-job.ts";
 import { checkSuccess, type SuccessCheck } from "./success.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
-import { isLostInRestore, restoreStatus, reviewOf } from "../restore/review.ts";
+import { isLostInRestore } from "../ledger/lines.ts";
+import { restoreStatus, reviewOf } from "../restore/review.ts";
 import { waitFor } from "../gates/active-runs.ts";
 import { scheduledRun } from "../gates/candidates.ts";
 import type { Wait } from "../gates/types.ts";
 import { runText } from "../gates/texts.ts";
 import { gateInputOf, type WaitFacts, type WaitingRun } from "./waiting.ts";
+import type { StatusAdditions } from "./additions.ts";
 
 /** Whether Redis can elect a replica. */
 export interface LockBackend {
@@ -50,7 +52,7 @@ export interface TemplateVerdict {
 }
 
 /** What the status is built from. */
-export interface StatusFacts extends ExtendedFacts {
+export interface StatusFacts extends WaitFacts {
   /** Why the ledger cannot be used. */
   ledgerTrouble?: { reason: Reason; message: string } | undefined;
   lock: LockBackend;
@@ -73,6 +75,7 @@ export function conditions(
   facts: StatusFacts,
   runs: readonly Run[],
   waits: readonly WaitingRun[],
+  additions: StatusAdditions,
 ): Condition[] {
   const schedule: Verdict = facts.schedule.ok
     ? valid(facts.schedule.schedule, facts)
@@ -88,7 +91,7 @@ export function conditions(
       ? mutexes
       : undefined;
   const trouble = facts.ledgerTrouble && { ok: false, ...facts.ledgerTrouble };
-  const added = addedVerdicts(facts, template);
+  const added = additions.verdicts(template);
   const troubles = [
     trouble,
     refusalOf(runs),

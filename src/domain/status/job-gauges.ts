@@ -1,9 +1,9 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
-import { openCount } from "../open-times/status.ts";
+import { openCount } from "../requests/open-times-status.ts";
 import { firstToEnd } from "./calendar-health.ts";
-import { healthOf, statusSince } from "./condition-of.ts";
+import { healthOf, statusSince } from "../objects/conditions.ts";
 import {
   DEFAULT_RUN_SECONDS,
   endsElsewhere,
@@ -16,9 +16,10 @@ import {
   startOf,
   usualRunSecondsOf,
 } from "./last-runs.ts";
-import type { PastRun } from "../history/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { dueAfter } from "../ledger/backlog.ts";
-import { activeLimit, activeRuns, ticksFrom, type Run } from "../ledger/ledger.ts";
+import { activeLimit, activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { checkSuccess } from "./success.ts";
 import { suspensionOf } from "../suspend/suspension.ts";

@@ -2,7 +2,8 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { timesFrom, namesAfter } from "../after/graph.ts";
+import { timesFrom } from "../schedule/spec.ts";
+import { namesAfter } from "../after/graph.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";

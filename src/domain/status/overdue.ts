@@ -8,18 +8,13 @@ import { backlogOf, dueIn, isOffRhythm } from "../ledger/backlog.ts";
 import type { GateInput, OutsideFacts } from "../gates/types.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { newestReady, obstaclesOf } from "../after/upstream.ts";
-import {
-  activeLimit,
-  activeRuns,
-  isUnlimited,
-  MAX_RUNS,
-  type Ledger,
-  type Run,
-} from "../ledger/ledger.ts";
+import { activeLimit, activeRuns, isUnlimited, MAX_RUNS } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { mutexNames, queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn } from "../ledger/mutex-queue.ts";
-import { wentFirst } from "../ledger/request-order.ts";
-import { nextTrigger } from "../ledger/requests-done.ts";
+import { wentFirst } from "../requests/order.ts";
+import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills, repeatOf, waitingRequest } from "../requests/open.ts";
 import { awaitedWork } from "../requests/succeeded.ts";
 import { isStopped } from "../suspend/pause.ts";

@@ -1,5 +1,5 @@
 import type { Candidate, Wait } from "../gates/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { Verdict } from "./verdict.ts";
 
 /** What the status needs to know when an extension lets others start a job's runs too. */

@@ -1,19 +1,20 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
-import { fixedMove } from "../ledger/moved-periods.ts";
-import { openTimesStatus, skipsStatus } from "../open-times/status.ts";
+import { fixedMove } from "../periods/moved-periods.ts";
+import { openTimesStatus, skipsStatus } from "../requests/open-times-status.ts";
 import { requestsStatus } from "../requests/status.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
-import { addedFields } from "./extensions.ts";
 import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
 import { checkSuccess } from "./success.ts";
 import { activeReference } from "../job/job.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { lastTimeOf, activeRuns, ticksFrom, type Ledger, type Run } from "../ledger/ledger.ts";
-import { triggerOf } from "../manual/manual.ts";
+import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
+import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { triggerOf } from "../requests/annotations.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
 import { tzdataVersion, type Schedule } from "../schedule/index.ts";
@@ -22,7 +23,8 @@ import { cut, rfc3339 } from "../../base/text.ts";
 import { restoreStatus } from "../restore/review.ts";
 import { waitingRuns, waitingStatus, type WaitingRun } from "./waiting.ts";
 import { currentOf, dueAtOf } from "../gates/lateness.ts";
-import { timesInLedger } from "../ledger/decided.ts";
+import { timesInLedger } from "../restore/decided.ts";
+import type { StatusAdditions } from "./additions.ts";
 
 const NEXT_TIMES = 5;
 /** The fields that only the ledger knows. */
@@ -46,16 +48,16 @@ const OF_LEDGER = [
 /**
  * The status as a function of spec, ledger and schedule. Any replica would write the same, and a lost status loses nothing.
  */
-export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
+export function statusWith(additions: StatusAdditions, facts: StatusFacts): LockedCronJobStatus {
   const { owner, ledger, schedule } = facts;
   const runs = ledger === undefined ? [] : activeRuns(ledger);
-  const waits = waitingRuns(facts);
+  const waits = waitingRuns(facts, additions.gates);
   const lastSuccess = lastSuccessOf(facts);
   const ticks = schedule.ok ? nextTicks(owner, schedule.schedule, ledger, facts.now) : [];
   const next = ticks.map((tick) => rfc3339(dueAtOf(facts, tick)));
   return present({
     observedGeneration: owner.metadata.generation ?? 0,
-    conditions: conditions(facts, runs, waits),
+    conditions: conditions(facts, runs, waits, additions),
     waiting: orNone(waits.map((one) => waitingStatus(one, facts))),
     ...(ledger === undefined ? keptFrom(owner) : factsOf(facts, ledger, runs)),
     lastSuccessfulTime: lastSuccess === 0 ? undefined : rfc3339(lastSuccess),
@@ -67,7 +69,7 @@ export function buildStatus(facts: StatusFacts): LockedCronJobStatus {
     movedTimes: movedTimes(facts, waits, ticks),
     resolvedSchedules: schedule.ok ? resolvedIn(owner, schedule.schedule) : undefined,
     restore: restoreStatus(owner, ledger),
-    ...addedFields(facts),
+    ...additions.fields,
     tzdata: facts.tzdata ?? tzdataVersion,
   });
 }

@@ -8,13 +8,14 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "../history/doubt.ts";
-import { endOf, isSkippedByPerson, ROUNDING_MS } from "../history/past-run.ts";
+import { endOf, isSkippedByPerson, ROUNDING_MS } from "../ledger/lines.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { activeRuns, ticksFrom, type Ledger } from "../ledger/ledger.ts";
-import { isDone, stateOfLine } from "../open-times/outcome.ts";
+import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { isDone, stateOfLine } from "../history/outcome.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
-import { conditionOf, statusSince } from "./condition-of.ts";
+import { conditionOf, statusSince } from "../objects/conditions.ts";
 import {
   isNewerThan,
   lastSuccessOf,

@@ -1,7 +1,7 @@
 /** A run whose Job is suspended is active, and has no pods. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { yes, type Verdict } from "./verdict.ts";
 
 /** Adds a suspended Job to the condition Ready. The condition stays true, because the Job may rightly wait in a queue. */

@@ -11,10 +11,10 @@ import {
 } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { currentOf, nextDue } from "../gates/lateness.ts";
-import type { Candidate, GateInput, Wait } from "../gates/types.ts";
+import type { Candidate, Gate, GateInput, Wait } from "../gates/types.ts";
 import { jobOf } from "../job/job.ts";
 import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
-import { manualJobName } from "../manual/manual.ts";
+import { manualJobName } from "../ledger/run-kind.ts";
 import { isStopped } from "../suspend/pause.ts";
 import type { RunFacts } from "./overdue.ts";
 
@@ -35,13 +35,13 @@ export function gateInputOf(facts: WaitFacts): GateInput | undefined {
 }
 
 /** Of each source: the first claimed run that waits, and the next one that is not claimed. */
-export function waitingRuns(facts: WaitFacts): WaitingRun[] {
+export function waitingRuns(facts: WaitFacts, gates: readonly Gate[]): WaitingRun[] {
   const input = gateInputOf(facts);
   if (input === undefined) return [];
   const { owner, ledger, jobs, now } = input;
   const waitOf = (run: Candidate | undefined): WaitingRun[] => {
     if (run === undefined) return [];
-    const answer = checkGates(run, input);
+    const answer = checkGates(run, input, gates);
     const wait = answer.is === "open" ? waitOutside(run, facts) : answer.is === "wait" && answer;
     return wait ? [{ run, wait }] : [];
   };

@@ -2,7 +2,7 @@
 import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { suspensionOf } from "./suspension.ts";
 
 /** Where the failures are counted: the ledger, and the status. */

@@ -4,14 +4,17 @@ import { Reason } from "../../api/reasons.ts";
 import type { Job, JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { clipped, parseTime } from "../../base/text.ts";
-import { addPast, type PastRun, type Requested } from "../history/past-run.ts";
+import { addPast } from "../ledger/lines.ts";
+import type { PastRun, Requested } from "../formats/past-run.ts";
 import { finishedText, type JobView } from "../job/job.ts";
-import { withOutcome, withResult, type Ending } from "../ledger/end.ts";
-import { withExternalJob, type ExternalJob } from "../ledger/external-jobs.ts";
-import { lastResult, withEntry, type Entry, type Ledger } from "../ledger/ledger.ts";
-import { timeOfManualWork } from "../ledger/manual-work.ts";
-import { managersOf, owns } from "../manual/managers.ts";
-import { aliasOf } from "../manual/manual.ts";
+import { withOutcome, withResult, type Ending } from "../runs/end.ts";
+import { withExternalJob } from "../ledger/external-jobs.ts";
+import type { ExternalJob } from "../formats/run.ts";
+import { lastResult, withEntry } from "../ledger/ledger.ts";
+import type { Entry, Ledger } from "../formats/ledger.ts";
+import { timeOfManualWork } from "../periods/manual-work.ts";
+import { managersOf, owns } from "../objects/managed-fields.ts";
+import { aliasOf } from "../ledger/run-kind.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 
 /** An older Job may differ from the template only because the CronJob was edited since, ms. */

@@ -3,14 +3,17 @@ import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
-import { isClockWrong } from "../decide/clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 import type { Decision } from "../decide/steps.ts";
 import { unlessPaused } from "../decide/timing.ts";
 import { isAlive, type DecisionInput } from "../decide/types.ts";
 import { jobOf, type JobView } from "../job/job.ts";
-import { activeExternalJobs, isToAdd, type ExternalJob } from "../ledger/external-jobs.ts";
-import { lastResult, type Ledger } from "../ledger/ledger.ts";
-import { aliasOf, jobsToStop } from "../manual/manual.ts";
+import { activeExternalJobs, isToAdd } from "../ledger/external-jobs.ts";
+import type { ExternalJob } from "../formats/run.ts";
+import { lastResult } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { aliasOf } from "../ledger/run-kind.ts";
+import { jobsToStop } from "../requests/annotations.ts";
 import { referenceOf } from "./reference.ts";
 
 /** A failure that ended so long before the newest result is no news, ms. */

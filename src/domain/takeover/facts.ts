@@ -2,7 +2,7 @@
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { CalendarOf } from "../schedule/index.ts";
 import type { Hold } from "./hold.ts";
 import { isMadeFor, type ControllerLease } from "./reference.ts";

@@ -13,11 +13,11 @@ import { activeJobsOfProvider } from "../job/provider.ts";
 import { referenceOf } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { missedRuns } from "../decide/missed.ts";
+import { missedRuns } from "../ledger/missed-text.ts";
 import type { PolicyInput } from "../decide/types.ts";
 import { isOurTurn } from "../decide/timing.ts";
 import { nothing, type Decision } from "../decide/steps.ts";
-import { isClockWrong } from "../decide/clock.ts";
+import { isClockWrong } from "../replicas/clock.ts";
 
 const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHeldText(name));
 

@@ -1,5 +1,5 @@
 /** When the operator may create a scheduled Job of a reference, because the CronJob controller cannot. Pure. */
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { expiryOf, holdIn, holdOf, isInherited, LEAD_MS, nextStartOf, SETTLE_MS } from "./hold.ts";
 import { referenceOf, type Resolved } from "./reference.ts";
 import { namesCollide } from "./rules.ts";

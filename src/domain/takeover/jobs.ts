@@ -11,7 +11,7 @@ import type { JobTemplate, LockedCronJob, ObjectMeta, OwnerReference } from "../
 import { rfc3339 } from "../../base/text.ts";
 import type { NewJob } from "../job/build.ts";
 import type { JobView } from "../job/job.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { createBeforeOf } from "./guard.ts";
 import { referenceOf, type Resolved } from "./reference.ts";
 import { keepsNoHistory, namesCollide } from "./rules.ts";

@@ -4,7 +4,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { JobView } from "../job/job.ts";
 import { handOverAt } from "../ledger/backlog.ts";
-import { activeRuns, hasUnsettled, type Run } from "../ledger/ledger.ts";
+import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
 import {
   expiryOf,

@@ -3,7 +3,7 @@ import { isToCover, type CronJob } from "../../api/cron-job.ts";
 import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { conditionOf } from "../status/condition-of.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { labelledUidOf } from "./reference.ts";
 import { isGoingBack } from "./takeover.ts";

@@ -2,7 +2,7 @@
 import type { CronJob } from "../../api/cron-job.ts";
 import { isNativePolicy } from "../../api/native-policy.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import type { Ledger } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { scheduleOf, type HeldCronJob } from "./hold.ts";

@@ -4,7 +4,7 @@ import { HOLD_ANNOTATION } from "../../api/names.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { activeReference, jobOf, type JobView } from "../job/job.ts";
-import type { Run } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { countsFrom, holdText, LEAD_MS, timeOrNone, type Hold } from "./hold.ts";
 
 /** All times are in ms. */

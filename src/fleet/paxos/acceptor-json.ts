@@ -5,8 +5,8 @@
 import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
 import type { Calendar, FleetState, MutexUser, Part, Shared } from "../../domain/fleet/state.ts";
-import { anyName, closedObject, number, problemIn, text } from "../../domain/stored.ts";
-import type { Trigger } from "../../domain/manual/manual.ts";
+import { anyName, closedObject, number, problemIn, text } from "../../domain/formats/schema.ts";
+import type { Trigger } from "../../domain/requests/annotations.ts";
 import type { AcceptorState } from "./acceptor.ts";
 
 const yes = v.literal(true);

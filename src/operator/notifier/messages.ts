@@ -5,7 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { fillIn } from "../../config/receivers.ts";
 import { resumedAt } from "../../domain/status/last-runs.ts";
-import type { Outcome, PastRun } from "../../domain/history/past-run.ts";
+import type { Outcome, PastRun } from "../../domain/formats/past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Letter } from "./post.ts";
 import { LETTERS, type Ping, serviceOf } from "./services.ts";

@@ -6,11 +6,11 @@ import type { RunsChange } from "../../client/requests/queue.ts";
 import { MOST_NAMED, retryAllRequested } from "../../client/requests/retry-all.ts";
 import { retryRequested } from "../../client/requests/retry.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
-import { Refusal } from "../../domain/manual/change.ts";
-import { between, currentList, openAt, periodsOf } from "../../domain/open-times/list.ts";
-import { MAX_SKIPS } from "../../domain/open-times/resolve.ts";
+import type { Records } from "../../client/facts/records.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { between, currentList, openAt, periodsOf } from "../../domain/ledger/open-times.ts";
+import { MAX_SKIPS } from "../../domain/requests/resolve.ts";
 
 /** Oldest first. Several times are all in the list of open times. */
 export type Batch = readonly number[];

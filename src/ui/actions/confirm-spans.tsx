@@ -1,12 +1,12 @@
 /** The dialog that confirms what is unknown or was done more than once. */
 import { useState } from "preact/hooks";
 import { spansConfirmed, whyNoSpans } from "../../client/requests/close.ts";
-import { manualRunsOf, mayRepeatText } from "../../client/view/manual-runs.ts";
-import type { Records, Span } from "../../client/view/may-have-run.ts";
-import { allRows } from "../../client/view/periods.ts";
-import { unprovenSpans } from "../../client/view/periods/unproven.ts";
-import { MAX_CONFIRMED_SPANS } from "../../domain/manual/queued-request.ts";
-import { merged } from "../../domain/periods/span.ts";
+import { manualRunsOf, mayRepeatText } from "../../client/periods/manual-runs.ts";
+import type { Records, Span } from "../../client/facts/records.ts";
+import { allRows } from "../../client/periods/rows.ts";
+import { unprovenSpans } from "../../client/periods/unproven.ts";
+import { MAX_CONFIRMED_SPANS } from "../../domain/requests/queued-request.ts";
+import { merged } from "../../domain/formats/span.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";

@@ -1,9 +1,9 @@
 /** What people enter in the dialogs. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { timeZoneOf } from "../../client/time/local.ts";
-import type { Change } from "../../domain/manual/change.ts";
+import type { Change } from "../../domain/requests/change.ts";
 import { tryOut } from "./steps.ts";
-import { MAX_NOTE } from "../../domain/manual/queued-request.ts";
+import { MAX_NOTE } from "../../domain/requests/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 
 interface TimeFieldProps {

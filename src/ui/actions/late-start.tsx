@@ -1,6 +1,6 @@
 import type { VNode } from "preact";
 import type { LockedCronJob } from "../../api/types.ts";
-import { lateStartWarning } from "../../client/view/late-start.ts";
+import { lateStartWarning } from "../../client/facts/late-start.ts";
 import { useSlowNow } from "../cluster/cluster.ts";
 import { useTemplate } from "../cluster/use-template.ts";
 

@@ -2,7 +2,7 @@
 import type { ComponentChildren, VNode } from "preact";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { commandOf, type Action } from "../../client/view/actions.ts";
+import { commandOf, type Action } from "../../client/advice/actions.ts";
 import { to, toJob } from "../address.ts";
 import { useCluster, type Cluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";

@@ -1,10 +1,10 @@
 /** A run may be faster than a confirmation or a skip, so its step ends only with the operator's answer. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { readSeen } from "../../client/cluster.ts";
+import { readSeen } from "../../client/cluster/ask.ts";
 import { awaitsResolution, type WordChange } from "../../client/requests/close.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
+import type { Records } from "../../client/facts/records.ts";
 import { ANSWER_MS } from "../../client/view/presence.ts";
-import { Refusal } from "../../domain/manual/change.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { readRecords } from "../pipeline/records.ts";

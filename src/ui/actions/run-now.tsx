@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
 import { isUnlimited } from "../../domain/ledger/ledger.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { triggeredJob } from "../../domain/manual/manual.ts";
+import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
 import { triggerWarnings, runRequested } from "../../client/requests/manual-runs.ts";
-import { activeIn } from "../../client/view/fleet.ts";
+import { activeIn } from "../../client/advice/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";

@@ -3,11 +3,11 @@ import { PERSON_MANAGERS } from "../../api/managers.ts";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { briefOf } from "../../client/requests/retry-refusals.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { messageOf } from "../../base/text.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
-import { readCurrent, retryConflicts, writeChange } from "../../client/cluster.ts";
+import { readCurrent, retryConflicts, writeChange } from "../../client/cluster/ask.ts";
 import { deployWarning } from "../../client/requests/next-deploy.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 

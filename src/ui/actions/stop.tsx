@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { stopRequested } from "../../client/requests/stop.ts";
-import { readLedger } from "../../client/cluster.ts";
+import { readLedger } from "../../client/cluster/ask.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { useRecords } from "../runs/use-runs.ts";

@@ -8,10 +8,10 @@ import {
   suspensionEnd,
 } from "../../client/requests/suspend.ts";
 import { clockOf } from "../../client/time/local.ts";
-import { refusalOf } from "../../domain/manual/change.ts";
+import { refusalOf } from "../../domain/requests/change.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { stillRunning } from "../../client/view/fleet.ts";
-import { refuseBesideCronJob } from "../../client/cluster.ts";
+import { stillRunning } from "../../client/advice/fleet.ts";
+import { refuseBesideCronJob } from "../../client/cluster/ask.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
 import { StillOpen } from "../requests/notes.tsx";

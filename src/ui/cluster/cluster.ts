@@ -5,10 +5,10 @@ import { useContext } from "preact/hooks";
 import { keyOf, NAME_LABEL } from "../../api/names.ts";
 import type { LockedCronJob, Pod, StoredRecord } from "../../api/types.ts";
 import { systemClock, systemTimers } from "../../base/clock.ts";
-import { parseLedger } from "../../domain/ledger/json.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { parseLedger } from "../../domain/formats/ledger-json.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { jobsToStop } from "../../domain/manual/manual.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { mayLag, startsOfLedger, withStarts } from "../../client/view/starts.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { createClient } from "../../kube/client.ts";
@@ -35,7 +35,7 @@ export interface Cluster {
   readonly presenceOf: (object: LockedCronJob, now: number) => Presence;
   /** Wall clock, ms; changes each second. */
   readonly now: ReadonlySignal<number>;
-  /** The template of links to the company's log system: see client/view/log-link.ts. */
+  /** The template of links to the company's log system: see client/facts/log-link.ts. */
   readonly logsUrl?: string | undefined;
   /** Who has signed in to the page in the cluster. */
   readonly user?: string | undefined;

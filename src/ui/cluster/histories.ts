@@ -4,8 +4,9 @@
  */
 import { signal, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
-import { readHistory, type Kept } from "../../domain/history/object.ts";
-import { BATCH, type Past } from "../../domain/history/past-run.ts";
+import { readHistory, type Kept } from "../../domain/formats/history.ts";
+import { BATCH } from "../../domain/ledger/lines.ts";
+import type { Past } from "../../domain/formats/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";

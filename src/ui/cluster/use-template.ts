@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
-import { readTemplate } from "../../client/template.ts";
+import { readTemplate } from "../../client/facts/template.ts";
 import { useCluster } from "./cluster.ts";
 
 /** undefined while the CronJob of a reference has not been read. */

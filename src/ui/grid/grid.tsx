@@ -14,7 +14,7 @@ import { RangeBar } from "./range-bar.tsx";
 import { JobRow } from "./row.tsx";
 import { filterOf, isShown, ONLY, rowsOf, type Filter, type Row } from "./rows.ts";
 import { Window } from "./window.tsx";
-import { command } from "../../client/reader.ts";
+import { command } from "../../client/text/reader.ts";
 
 export function Grid() {
   const cluster = useCluster();

@@ -1,7 +1,7 @@
 /** Below the grid, while several runs of one row are chosen. */
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesIn } from "../../client/requests/manual-runs.ts";
+import { timesIn } from "../../client/facts/schedule.ts";
 import { useAfterAction } from "../actions/finished.ts";
 import { ask } from "../actions/question.tsx";
 import { mayChange } from "../actions/rights.ts";
@@ -11,7 +11,7 @@ import { useCluster } from "../cluster/cluster.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { tree } from "../tree.ts";
 import { chosenRange, type Range } from "./range.ts";
-import { dueUpTo } from "../../client/view/moved.ts";
+import { dueUpTo } from "../../client/facts/moved.ts";
 
 export function RangeBar() {
   const { client, jobs } = useCluster();

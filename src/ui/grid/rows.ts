@@ -1,14 +1,14 @@
 /** Which LockedCronJobs the grid shows, and in which order. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { forecastOf } from "../../client/view/forecast.ts";
+import { forecastOf } from "../../client/forecast/forecast.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
 import { problemOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { activeIn } from "../../client/view/fleet.ts";
+import { activeIn } from "../../client/advice/fleet.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { reached } from "../job/graph.ts";
 

@@ -1,7 +1,7 @@
 /** How a job is now and when it runs next, with a sentence if something is wrong or suspended. */
 import { Reason } from "../../api/reasons.ts";
-import { progressText } from "../../client/view/requests.ts";
-import { isOpenRequest } from "../../domain/requests/request.ts";
+import { progressText } from "../../client/advice/requests.ts";
+import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { Offers } from "../actions/offers.tsx";
 import { pendingIn, useCluster } from "../cluster/cluster.ts";
 import { NextRun, useHeadline } from "../job/use-headline.ts";

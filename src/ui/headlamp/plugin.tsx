@@ -1,6 +1,6 @@
 /** The same views in Headlamp, the web page for Kubernetes. */
 import { render } from "preact";
-import { seesAll } from "../../client/cluster.ts";
+import { seesAll } from "../../client/cluster/ask.ts";
 import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
@@ -10,7 +10,7 @@ import { Expired, OtherClusters } from "./notices.tsx";
 import { namespacesInSettings } from "./settings.ts";
 import { createHeadlampTransport } from "./transport.ts";
 import { zonedTimeText } from "../parts/time.tsx";
-import { setReader } from "../../client/reader.ts";
+import { setReader } from "../../client/text/reader.ts";
 
 /** page.css; see tools/ui/build.ts. */
 declare const STYLES: string;

@@ -1,5 +1,5 @@
 /** How long the runs took, for a chart. */
-import { runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
+import { runsOfLines, type PastRun } from "../../domain/formats/past-run.ts";
 import { usualSeconds } from "../runs/usual.ts";
 
 const UNITS = [

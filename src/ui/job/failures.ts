@@ -1,11 +1,10 @@
 /** Which run of a job needs a person, and which runs of other jobs have kept it from starting. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Action, Cause } from "../../client/view/actions.ts";
-import { foldTries } from "../../client/view/tries.ts";
+import type { Action, Cause } from "../../client/advice/actions.ts";
+import { foldTries } from "../../client/facts/tries.ts";
 import { counts } from "../../domain/after/results.ts";
-import { endOf } from "../../domain/history/past-run.ts";
-import { isLostInRestore } from "../../domain/restore/review.ts";
+import { endOf, isLostInRestore } from "../../domain/ledger/lines.ts";
 import { isBroken, isResultOfTime, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 

@@ -1,10 +1,11 @@
 /** All about one LockedCronJob. */
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
-import { addRuns, EMPTY } from "../../domain/history/history.ts";
+import { addRuns } from "../../domain/history/history.ts";
+import { EMPTY } from "../../domain/formats/history.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
-import { foldTries } from "../../client/view/tries.ts";
-import { isInFleet, membersText } from "../../client/view/fleet.ts";
+import { foldTries } from "../../client/facts/tries.ts";
+import { isInFleet, membersText } from "../../client/advice/fleet.ts";
 import { JobActions } from "../actions/actions.tsx";
 import { currentOf, useCluster } from "../cluster/cluster.ts";
 import { Slots } from "../locks/slots.tsx";

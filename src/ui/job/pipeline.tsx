@@ -12,7 +12,7 @@ import { labelOf, type Run } from "../runs/run.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { pipelineOf, type Node, type Pipeline } from "./graph.ts";
-import { tryText } from "../../client/view/tries.ts";
+import { tryText } from "../../client/facts/tries.ts";
 
 /** In rem. */
 const BOX = { width: 13, height: 3.25 };

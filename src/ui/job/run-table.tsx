@@ -2,10 +2,10 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
-import { isResolution } from "../../domain/history/past-run.ts";
+import { isResolution } from "../../domain/ledger/lines.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
-import { changesText, requesterText } from "../../client/view/requested.ts";
-import { tryText, type Folded } from "../../client/view/tries.ts";
+import { changesText, requesterText } from "../../client/text/requested.ts";
+import { tryText, type Folded } from "../../client/facts/tries.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";

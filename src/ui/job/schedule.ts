@@ -1,9 +1,10 @@
 /** When a LockedCronJob runs, in words. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter, timesFrom } from "../../domain/after/graph.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
-import { scheduleSpecOf } from "../../client/view/runs.ts";
-import { inWords } from "../../client/view/schedule.ts";
+import { scheduleSpecOf } from "../../client/facts/schedule.ts";
+import { inWords } from "../../client/text/schedule.ts";
 import { cityOf, dayAndTime, here, midnightOf, type OffsetAt } from "../parts/clock.ts";
 import { objectKey } from "../../kube/resources.ts";
 

@@ -3,7 +3,7 @@ import { yamlOf } from "../../client/yaml/write.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import { fieldsOf } from "./fields.ts";
-import { LAST_APPLIED } from "../../domain/manual/managers.ts";
+import { LAST_APPLIED } from "../../domain/requests/managers.ts";
 
 /** What decides about its runs, and the whole manifest. */
 export function Spec({ object }: { object: LockedCronJob }) {

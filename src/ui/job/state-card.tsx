@@ -4,12 +4,12 @@ import { useMemo } from "preact/hooks";
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { duration, parseTime } from "../../base/text.ts";
-import { whyPartlyDone } from "../../client/view/partly-done.ts";
-import type { Action } from "../../client/view/actions.ts";
+import { whyPartlyDone } from "../../client/periods/partly-done.ts";
+import type { Action } from "../../client/advice/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
-import { endOf, isResolution } from "../../domain/history/past-run.ts";
-import { needsEachTime } from "../../domain/open-times/list.ts";
+import { endOf, isResolution } from "../../domain/ledger/lines.ts";
+import { needsEachTime } from "../../domain/ledger/open-times.ts";
 import { isRetryAll, Offers } from "../actions/offers.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Badge } from "../parts/badge.tsx";
@@ -19,7 +19,7 @@ import { useKept } from "../periods/use-kept.ts";
 import { runsIn, useRuns } from "../runs/use-runs.ts";
 import { FailedRuns } from "./failed-run.tsx";
 import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
-import { troublesOf } from "../../client/view/troubles.ts";
+import { troublesOf } from "../../client/facts/troubles.ts";
 import { NextRun, useHeadline } from "./use-headline.ts";
 
 /** What counts for a job such as a backup, whichever run it was. */

@@ -1,6 +1,6 @@
 /** The state and the next run of a job, for its row and its page. */
 import type { LockedCronJob, Pod } from "../../api/types.ts";
-import { forecastOf, forecastText, type Forecast } from "../../client/view/forecast.ts";
+import { forecastOf, forecastText, type Forecast } from "../../client/forecast/forecast.ts";
 import { headlineOf, type Headline, type Unproven } from "../../client/view/headline.ts";
 import { stateOf, type State } from "../../client/view/state.ts";
 import { ledgerOf, useCluster, useSlowNow } from "../cluster/cluster.ts";

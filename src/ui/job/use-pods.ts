@@ -1,7 +1,7 @@
 import { useEffect, useMemo } from "preact/hooks";
 import { NAME_LABEL } from "../../api/names.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
-import { externalPodsOf } from "../../client/view/external.ts";
+import { externalPodsOf } from "../../client/facts/external.ts";
 import { resources } from "../../kube/kinds.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { mirror } from "../cluster/mirror.ts";

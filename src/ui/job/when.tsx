@@ -1,17 +1,18 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { comingTimes, knownTimes } from "../../client/view/coming-times.ts";
-import { here, standsBack } from "../../client/view/fleet.ts";
-import { forecastsOf, forecastText } from "../../client/view/forecast.ts";
-import { overlapText } from "../../client/view/overlap.ts";
-import { timesFrom, namesAfter } from "../../domain/after/graph.ts";
+import { comingTimes, knownTimes } from "../../client/facts/coming-times.ts";
+import { here, standsBack } from "../../client/advice/fleet.ts";
+import { forecastsOf, forecastText } from "../../client/forecast/forecast.ts";
+import { overlapText } from "../../client/text/overlap.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { namesAfter } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { dueAtOf } from "../runs/schedule.ts";
 import { surroundingsIn } from "../runs/surroundings.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
-import { movesInWords } from "../../client/view/schedule.ts";
+import { movesInWords } from "../../client/text/schedule.ts";
 
 /** Its schedules in words, and the next times. */
 export function When({ object }: { object: LockedCronJob }) {

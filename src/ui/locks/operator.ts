@@ -1,8 +1,8 @@
 /** Whether the operator is well: its replicas and its Redis nodes, as their Leases say. Pure. */
 import type { Condition, Lease, LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
-import { isClockWrong } from "../../domain/decide/clock.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
+import { isClockWrong } from "../../domain/replicas/clock.ts";
 import { overdueSince } from "../../client/view/problem.ts";
 import {
   healthIn,

@@ -2,9 +2,11 @@
 import { keyOf, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, StoredRecord } from "../../api/types.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
-import { EMPTY } from "../../domain/history/history.ts";
-import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
+import { EMPTY } from "../../domain/formats/history.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Run as LedgerRun } from "../../domain/formats/run.ts";
 import { holderOf, holderText, parseHolder } from "../../domain/ledger/lock-terms.ts";
 import { queueOf } from "../../domain/ledger/slots.ts";
 import { runsOf, type Run } from "../runs/runs.ts";

@@ -6,8 +6,8 @@ import {
   slotsIn,
   type SlotsView,
   type SlotUser,
-} from "../../client/view/slots.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+} from "../../client/facts/slots.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { ledgerOf, useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import type { State } from "../runs/runs.ts";

@@ -1,5 +1,5 @@
 import type { VNode } from "preact";
-import { clockSkewMessage } from "../../domain/decide/clock.ts";
+import { clockSkewMessage } from "../../domain/replicas/clock.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
 import type { State } from "../runs/runs.ts";

@@ -1,5 +1,5 @@
 /** Asks the page's server what it knows of the cluster and of the person. */
-import type { About } from "../../client/about.ts";
+import type { About } from "../../client/text/about.ts";
 import { errorOfAnswer } from "../../kube/errors.ts";
 import { headersWith } from "../cluster/transport.ts";
 

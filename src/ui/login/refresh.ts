@@ -1,5 +1,5 @@
 /** Keeps a login alive: see web/team/refresh.ts. */
-import { LOGIN_REQUIRED } from "../../client/about.ts";
+import { LOGIN_REQUIRED } from "../../client/text/about.ts";
 import { hasReason, KubeError } from "../../kube/errors.ts";
 import type { Transport } from "../../kube/transport/transport.ts";
 

@@ -1,7 +1,7 @@
 /** The page for a person who has signed in, until that login ends. */
 import { render, type JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { AboutLogin } from "../../client/about.ts";
+import type { AboutLogin } from "../../client/text/about.ts";
 import { noAnswer } from "../../kube/errors.ts";
 import { App } from "../app.tsx";
 import { openCluster } from "../cluster/cluster.ts";

@@ -10,15 +10,15 @@ import type { Row } from "../grid/rows.ts";
 import { chainStart, dueAtOf, readSchedules } from "../runs/schedule.ts";
 import { barsOf, duesOf, type Bar, type Due, type Period } from "./bars.ts";
 import { behind, type Upstreams } from "./pipelines.ts";
-import { skipsOf } from "../../client/view/coming-times.ts";
+import { skipsOf } from "../../client/facts/coming-times.ts";
 import {
   forecastsOf,
   isOnSchedule,
   type Forecast,
   type Surroundings,
-} from "../../client/view/forecast.ts";
-import { hasCalendar } from "../../client/view/runs.ts";
-import { hasHiddenMoves, isMoved, lastDueTime } from "../../client/view/moved.ts";
+} from "../../client/forecast/forecast.ts";
+import { hasCalendar } from "../../client/facts/schedule.ts";
+import { hasHiddenMoves, isMoved, lastDueTime } from "../../client/facts/moved.ts";
 import { parseTime } from "../../base/text.ts";
 
 export interface Plan {

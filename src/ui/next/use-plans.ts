@@ -1,7 +1,7 @@
 import { computed, useSignal, type ReadonlySignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Kept } from "../../domain/history/object.ts";
+import type { Kept } from "../../domain/formats/history.ts";
 import { blocksOf } from "../../domain/job/pods.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { rowOf } from "../grid/rows.ts";

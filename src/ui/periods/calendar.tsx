@@ -1,8 +1,8 @@
 /** The centre of a job's page: its periods in its own time zone. The address has the sheet. */
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { lastOf } from "../../domain/open-times/list.ts";
-import { shownRanges } from "../../domain/open-times/status.ts";
+import { lastOf } from "../../domain/ledger/open-times.ts";
+import { shownRanges } from "../../domain/requests/open-times-status.ts";
 import { useAfterAction } from "../actions/finished.ts";
 import { tryOut } from "../actions/steps.ts";
 import { setQuery, to, view } from "../address.ts";

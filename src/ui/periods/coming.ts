@@ -1,10 +1,10 @@
 /** The periods and the skips of times that the schedule has still to decide. Pure. */
-import type { KnownTimes } from "../../client/view/coming-times.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { hasHiddenTimes, writtenTimes } from "../../client/view/runs.ts";
+import type { KnownTimes } from "../../client/facts/coming-times.ts";
+import type { Records } from "../../client/facts/records.ts";
+import { hasHiddenTimes, writtenTimes } from "../../client/facts/schedule.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-import { voidSkips } from "../../domain/open-times/skips.ts";
+import { voidSkips } from "../../domain/periods/open-times/skips.ts";
 
 /** Where the period will begin if nobody acts. undefined where a calendar, which only the operator reads, may change that. */
 export function comingBegin(records: Records, known: KnownTimes, tick: number): number | undefined {

@@ -1,7 +1,8 @@
 /** What is left of runs that the history has dropped: their numbers, by the UTC day of their start. Pure. */
 import { duration } from "../../base/text.ts";
-import { DAY_COLUMNS, MAX_PAST_RUNS, type History } from "../../domain/history/history.ts";
-import { OUTCOMES, type Outcome } from "../../domain/history/past-run.ts";
+import { DAY_COLUMNS, type History } from "../../domain/formats/history.ts";
+import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { OUTCOMES, type Outcome } from "../../domain/formats/past-run.ts";
 import type { Slot } from "./sheet.ts";
 
 const WORST_FIRST = ["Failed", "Stopped", "Missed", "Succeeded", "Skipped"] as const;

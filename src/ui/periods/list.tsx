@@ -3,7 +3,7 @@ import { useState } from "preact/hooks";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { jobTime } from "../../client/time/local.ts";
-import { isResolution } from "../../domain/history/past-run.ts";
+import { isResolution } from "../../domain/ledger/lines.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { toJob } from "../address.ts";
 import { useSlowNow } from "../cluster/cluster.ts";

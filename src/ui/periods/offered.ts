@@ -1,14 +1,13 @@
 /** Which times get a button for a new run. An obstacle that passes, such as a full queue, is for the dialog to explain. Pure. */
 import { rfc3339 } from "../../base/text.ts";
 import { keepsTime } from "../../client/requests/backfill.ts";
-import { timesIn } from "../../client/requests/manual-runs.ts";
+import { timesIn, writtenTimes } from "../../client/facts/schedule.ts";
 import { whyNoRetry } from "../../client/requests/retry.ts";
-import type { Records, Span } from "../../client/view/may-have-run.ts";
-import { isLeftToLaterRun, type PeriodRow } from "../../client/view/periods/row.ts";
-import { timesWithin } from "../../client/view/periods/spans.ts";
-import { writtenTimes } from "../../client/view/runs.ts";
-import { timesFrom } from "../../domain/after/graph.ts";
-import { spanOf } from "../../domain/periods/span.ts";
+import type { Records, Span } from "../../client/facts/records.ts";
+import { isLeftToLaterRun, type PeriodRow } from "../../client/periods/row.ts";
+import { timesWithin } from "../../client/periods/spans.ts";
+import { timesFrom } from "../../domain/schedule/spec.ts";
+import { spanOf } from "../../domain/formats/span.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import type { JobPeriod } from "./periods.ts";
 

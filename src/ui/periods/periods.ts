@@ -4,20 +4,20 @@ import {
   knownTimes,
   skipsOf,
   type SeenNamed,
-} from "../../client/view/coming-times.ts";
-import type { Records, Span } from "../../client/view/may-have-run.ts";
-import { periodRows, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
-import { isLeftToLaterRun } from "../../client/view/periods/row.ts";
-import { partIn } from "../../client/view/periods/spans.ts";
-import { rowsText } from "../../client/view/proof.ts";
-import { openBackfills } from "../../client/view/requests.ts";
-import { writtenTimes } from "../../client/view/runs.ts";
+} from "../../client/facts/coming-times.ts";
+import type { Records, Span } from "../../client/facts/records.ts";
+import { periodRows, type PeriodRow, type PeriodState } from "../../client/periods/rows.ts";
+import { isLeftToLaterRun } from "../../client/periods/row.ts";
+import { partIn } from "../../client/periods/spans.ts";
+import { rowsText } from "../../client/periods/proof.ts";
+import { openBackfills } from "../../client/facts/requests.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import type { RunPeriod } from "../../domain/ledger/period-ranges.ts";
-import { needsEachTime, openAt } from "../../domain/open-times/list.ts";
-import { isOpenState } from "../../domain/open-times/outcome.ts";
-import { isUndecided } from "../../domain/open-times/resolve.ts";
-import { SPAN_LISTS } from "../../domain/periods/done.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { needsEachTime, openAt } from "../../domain/ledger/open-times.ts";
+import { isOpenState } from "../../domain/history/outcome.ts";
+import { isUndecided } from "../../domain/requests/resolve.ts";
+import { SPAN_LISTS } from "../../domain/formats/done-spans.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import { comingBegin, voidSkipTimes } from "./coming.ts";

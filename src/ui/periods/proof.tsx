@@ -2,8 +2,8 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
-import { periodRows } from "../../client/view/periods.ts";
-import { periodEntry, periodsCsv, periodsSummary } from "../../client/view/proof.ts";
+import { periodRows } from "../../client/periods/rows.ts";
+import { periodEntry, periodsCsv, periodsSummary } from "../../client/periods/proof.ts";
 import { useAfterAction } from "../actions/finished.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { saveFile } from "../parts/save.ts";

@@ -1,6 +1,6 @@
 /** One sheet of the calendar: the months of a year, the days of a month, or the hours of a day. Pure. */
 import { readTypedTime, timeProblem, type TypedSpan } from "../../client/time/read.ts";
-import { merged } from "../../domain/periods/span.ts";
+import { merged } from "../../domain/formats/span.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
 import { dateText } from "../parts/clock.ts";

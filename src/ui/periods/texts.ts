@@ -3,12 +3,12 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { byText } from "../../client/requests/close.ts";
 import { offsetsOf, readableTime } from "../../client/time/readable.ts";
-import type { Records, Span } from "../../client/view/may-have-run.ts";
-import { isAccountedFor, type PeriodRow, type PeriodState } from "../../client/view/periods.ts";
-import { isSpanOpen, rowsText, spanRunsText } from "../../client/view/proof.ts";
-import { hasStarted, isResolution } from "../../domain/history/past-run.ts";
-import { isOpenState } from "../../domain/open-times/outcome.ts";
-import { merged, spanOf, type TimeSpan } from "../../domain/periods/span.ts";
+import type { Records, Span } from "../../client/facts/records.ts";
+import { isAccountedFor, type PeriodRow, type PeriodState } from "../../client/periods/rows.ts";
+import { isSpanOpen, rowsText, spanRunsText } from "../../client/periods/proof.ts";
+import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
+import { isOpenState } from "../../domain/history/outcome.ts";
+import { merged, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
 import { knownZone, timeText } from "../parts/time.tsx";
 import { countText, hasSpan, rowsBegin, type JobPeriod } from "./periods.ts";
 

@@ -1,8 +1,9 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { addRuns, type History } from "../../domain/history/history.ts";
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import type { Records } from "../../client/facts/records.ts";
+import { addRuns } from "../../domain/history/history.ts";
+import type { History } from "../../domain/formats/history.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { useRecords } from "../runs/use-runs.ts";
 
 export type KeptRecords = Records & History;

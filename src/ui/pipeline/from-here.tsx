@@ -1,7 +1,7 @@
 /** The dialog of a retry or a backfill with the jobs after it. It shows the plan before anything is requested. */
 import { useEffect, useState } from "preact/hooks";
 import { briefOf } from "../../client/requests/retry-refusals.ts";
-import { nameOf } from "../../client/view/stage.ts";
+import { nameOf } from "../../client/requests/stage.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { batchText } from "../actions/batches.ts";
 import { LateStart } from "../actions/late-start.tsx";

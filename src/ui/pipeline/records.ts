@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
-import { readKept, requireRecords } from "../../client/records.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
+import { readKept, requireRecords } from "../../client/cluster/records.ts";
+import type { Records } from "../../client/facts/records.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { historyIn } from "../cluster/histories.ts";
 

@@ -1,18 +1,18 @@
 /** Repeats scheduled times in a job and in all jobs after it, as `retry --downstream` and `backfill --downstream` do. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
-import { fromFor } from "../../client/requests/manual-runs.ts";
+import { fromFor } from "../../client/facts/schedule.ts";
 import { queueRequested, type RunsChange } from "../../client/requests/queue.ts";
-import { repeatsOf } from "../../client/requests/repeats.ts";
-import type { Records } from "../../client/view/may-have-run.ts";
-import { openBackfills } from "../../client/view/requests.ts";
-import { openRuns } from "../../client/view/runs.ts";
-import { nameOf } from "../../client/view/stage.ts";
+import { repeatsOf } from "../../client/periods/repeats.ts";
+import type { Records } from "../../client/facts/records.ts";
+import { openBackfills } from "../../client/facts/requests.ts";
+import { openRuns } from "../../client/facts/runs.ts";
+import { nameOf } from "../../client/requests/stage.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { Refusal, type Change } from "../../domain/manual/change.ts";
-import { manualJobName } from "../../domain/manual/manual.ts";
-import { asManual } from "../../domain/requests/request.ts";
+import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { manualJobName } from "../../domain/ledger/run-kind.ts";
+import { asManual } from "../../domain/ledger/request-queue.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";

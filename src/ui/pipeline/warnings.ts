@@ -1,7 +1,7 @@
 /** What a person should know of one job in the plan of a pipeline. Pure. */
 import type { Stage } from "../../client/requests/downstream.ts";
-import { hasCalendar } from "../../client/view/runs.ts";
-import { isChosenWithoutCalendar, repeatsIn } from "../../client/view/stage.ts";
+import { hasCalendar } from "../../client/facts/schedule.ts";
+import { isChosenWithoutCalendar, repeatsIn } from "../../client/requests/stage.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { requestedJobs } from "./rerun.ts";
 

@@ -1,9 +1,9 @@
 /** The backfills and retries of a job, with what the jobs after it have made of them. Pure. */
 import type { RequestStatus } from "../../api/status.ts";
-import { knownLedger, shownRequests } from "../../client/view/requests.ts";
-import type { Seen } from "../../client/view/runs.ts";
-import { isOpenIn } from "../../domain/requests/adopt.ts";
-import { findRequest, isCancellable, isOpenRequest } from "../../domain/requests/request.ts";
+import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { isOpenIn } from "../../domain/after/adopt.ts";
+import { findRequest, isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 
 export interface Listed extends RequestStatus {

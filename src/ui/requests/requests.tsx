@@ -1,12 +1,13 @@
 /** The backfills and retries on the page of a job, and the dialog that cancels one. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
-import { readLedger } from "../../client/cluster.ts";
+import { readLedger } from "../../client/cluster/ask.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import { lacksQueue, progressText } from "../../client/view/requests.ts";
-import { cancellationOf } from "../../domain/manual/queued-request.ts";
-import { isOpenRequest } from "../../domain/requests/request.ts";
+import { lacksQueue } from "../../client/facts/requests.ts";
+import { progressText } from "../../client/advice/requests.ts";
+import { cancellationOf } from "../../domain/requests/queued-request.ts";
+import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { askButton, Question } from "../actions/question.tsx";
 import { mayChange } from "../actions/rights.ts";

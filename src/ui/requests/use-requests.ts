@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
-import { knownLedger, jobsAfter } from "../../client/view/requests.ts";
-import type { Seen } from "../../client/view/runs.ts";
+import { knownLedger, jobsAfter } from "../../client/facts/requests.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { listedRequests, type Listed } from "./listed.ts";

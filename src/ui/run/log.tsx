@@ -8,7 +8,7 @@ import { hasReason } from "../../kube/errors.ts";
 import { setQuery, view } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
-import { exitText } from "../../client/view/exit.ts";
+import { exitText } from "../../client/text/exit.ts";
 import type { Run } from "../runs/runs.ts";
 import { downloadLog } from "./download.ts";
 import { Lines } from "./lines.tsx";

@@ -1,6 +1,6 @@
 /** One run: what happened to it, its log, and the events of its Job and pods. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { foldTries } from "../../client/view/tries.ts";
+import { foldTries } from "../../client/facts/tries.ts";
 import { RunActions } from "../actions/actions.tsx";
 import { useCluster } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";

@@ -1,9 +1,9 @@
 /** Which container's log a person wants to see, and where the rest of it is. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
-import { kubectlIn } from "../../client/reader.ts";
-import { logLink } from "../../client/view/log-link.ts";
-import { endOf } from "../../domain/history/past-run.ts";
+import { kubectlIn } from "../../client/text/reader.ts";
+import { logLink } from "../../client/facts/log-link.ts";
+import { endOf } from "../../domain/ledger/lines.ts";
 import { jobWithLog, type Run } from "../runs/runs.ts";
 
 /** Stays the same when the container starts again. */

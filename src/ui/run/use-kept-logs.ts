@@ -1,6 +1,6 @@
 import { useEffect, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { FailedLog } from "../../domain/history/failed-log.ts";
+import type { FailedLog } from "../../domain/formats/history.ts";
 import { resources } from "../../kube/kinds.ts";
 import { historyIn } from "../cluster/histories.ts";
 import { useMirror } from "../cluster/use-mirror.ts";

@@ -2,9 +2,9 @@
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
-import { missedRun } from "../../domain/history/past-run.ts";
+import { missedRun } from "../../domain/ledger/lines.ts";
 import { present } from "../../base/present.ts";
-import { isExternal } from "../../domain/manual/manual.ts";
+import { isExternal } from "../../domain/ledger/run-kind.ts";
 import type { Run, State } from "./run.ts";
 
 /** @param known what the history has already */

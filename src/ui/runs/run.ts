@@ -1,11 +1,11 @@
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
-import type { Forecast } from "../../client/view/forecast.ts";
-import type { Manual } from "../../domain/manual/manual.ts";
-import { OUTCOMES, type PastRun } from "../../domain/history/past-run.ts";
+import type { Forecast } from "../../client/forecast/forecast.ts";
+import type { Manual } from "../../domain/formats/run.ts";
+import { OUTCOMES, type PastRun } from "../../domain/formats/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
-import { isDone, type OutcomeState } from "../../domain/open-times/outcome.ts";
-import { isLostInRestore } from "../../domain/restore/review.ts";
+import { isDone, type OutcomeState } from "../../domain/history/outcome.ts";
+import { isLostInRestore } from "../../domain/ledger/lines.ts";
 
 export const STATES = [...OUTCOMES, "Running", "Waiting", "Planned"] as const;
 export type State = (typeof STATES)[number];

@@ -4,28 +4,33 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
-import { activeExternalJobs, type ExternalJob } from "../../domain/ledger/external-jobs.ts";
-import { outcomesOf } from "../../domain/open-times/outcome.ts";
-import { conditionOf, healthOf } from "../../domain/status/condition-of.ts";
+import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
+import type { ExternalJob, Run as LedgerRun } from "../../domain/formats/run.ts";
+import { outcomesOf } from "../../domain/history/outcome.ts";
+import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
-import { addRuns, type History } from "../../domain/history/history.ts";
-import { activeRuns, type Ledger, type Run as LedgerRun } from "../../domain/ledger/ledger.ts";
-import { isExternal, kindOfRun, manualKindOf, triggeredJob } from "../../domain/manual/manual.ts";
-import { isResolution, runsOfLines, type PastRun } from "../../domain/history/past-run.ts";
+import { addRuns } from "../../domain/history/history.ts";
+import type { History } from "../../domain/formats/history.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { isExternal, kindOfRun, triggeredJob } from "../../domain/ledger/run-kind.ts";
+import { isResolution } from "../../domain/ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../../domain/formats/past-run.ts";
 import { triesOf } from "../../domain/history/tries.ts";
 import { isPaused, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { present } from "../../base/present.ts";
-import { requestedOf } from "../../domain/manual/requested.ts";
+import { requestedOf } from "../../domain/requests/requested.ts";
 import { waitingTriggers, waitOf, whyWaiting } from "../../client/view/waiting.ts";
-import { hasCalendar, waitingTries } from "../../client/view/runs.ts";
+import { hasCalendar } from "../../client/facts/schedule.ts";
+import { waitingTries } from "../../client/facts/runs.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { lastIn, passedTo, standsBack } from "../../client/view/fleet.ts";
+import { lastIn, passedTo, standsBack } from "../../client/advice/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
 import { scheduleOf, dueAtOf } from "./schedule.ts";
-import { nextScheduledTime } from "../../client/view/moved.ts";
-import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/view/forecast.ts";
-import { openBackfills } from "../../client/view/requests.ts";
+import { nextScheduledTime } from "../../client/facts/moved.ts";
+import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/forecast/forecast.ts";
+import { openBackfills } from "../../client/facts/requests.ts";
 
 export type { Run, State } from "./run.ts";
 
@@ -121,7 +126,7 @@ function withTries({ metadata: { name } }: LockedCronJob, runs: readonly Run[]):
   return runs.map((run) => {
     const its = tries.get(run.job ?? "");
     if (its === undefined) return run;
-    const manual = manualKindOf(name, its.first);
+    const manual = kindOfRun({ job: its.first }, name);
     const requested = manual && runs.find(({ job }) => job === its.first)?.requested;
     return { ...run, try: its, ...present({ manual, requested }) };
   });
@@ -146,7 +151,7 @@ const elsewhere = (tick: number, message: string): Run => ({
 });
 
 function pastRun(object: LockedCronJob, { outcome, ...run }: PastRun): Run {
-  const manual = kindOfRun(object.metadata.name, run);
+  const manual = kindOfRun(run, object.metadata.name);
   return { ...run, state: outcome, ...present({ manual, message: saidOf(object, run) }) };
 }
 

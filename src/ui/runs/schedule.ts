@@ -1,9 +1,9 @@
 /** The calendar of a LockedCronJob, as far as the page can know it. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { hasHiddenTimes, scheduleSpecOf } from "../../client/view/runs.ts";
+import { hasHiddenTimes, scheduleSpecOf } from "../../client/facts/schedule.ts";
 import { parseSpec, type Schedule } from "../../domain/schedule/index.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { hasHiddenMoves, movedTimeOf } from "../../client/view/moved.ts";
+import { hasHiddenMoves, movedTimeOf } from "../../client/facts/moved.ts";
 import { parseTime } from "../../base/text.ts";
 
 /** Its schedule, and the same without spec.excludes. */

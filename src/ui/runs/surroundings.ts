@@ -1,7 +1,7 @@
 /** The jobs and ledgers of the page, for a forecast. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { SeenNamed, Surroundings } from "../../client/view/forecast.ts";
+import type { SeenNamed, Surroundings } from "../../client/forecast/forecast.ts";
 import { namesAfter } from "../../domain/after/graph.ts";
 import { ledgerOf, type Cluster } from "../cluster/cluster.ts";
 

@@ -1,9 +1,8 @@
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Kept } from "../../domain/history/object.ts";
-import { EMPTY } from "../../domain/history/history.ts";
-import type { Ledger } from "../../domain/ledger/ledger.ts";
+import { type Kept, EMPTY } from "../../domain/formats/history.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { runsOf, type Run } from "./runs.ts";

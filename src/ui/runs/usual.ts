@@ -1,4 +1,4 @@
-import { runsOfLines } from "../../domain/history/past-run.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
 
 /** How long runs usually take, seconds. */
 export interface Usual {

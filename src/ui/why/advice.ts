@@ -1,10 +1,10 @@
 /** What to do about a run. */
 import { Reason } from "../../api/reasons.ts";
-import { actionsFor, type Action } from "../../client/view/actions.ts";
-import { todoOf } from "../../client/view/meaning.ts";
+import { actionsFor, type Action } from "../../client/advice/actions.ts";
+import { todoOf } from "../../client/text/meaning.ts";
 import { waitOf } from "../../client/view/waiting.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { conditionOf } from "../../domain/status/condition-of.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
 import { obstacleOf, type Asked } from "./explain.ts";
 
 /** In place of the manual's advice, which names commands for which the page has buttons. */

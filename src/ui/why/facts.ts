@@ -2,12 +2,12 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, rfc3339 } from "../../base/text.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
-import { changesText, requesterText } from "../../client/view/requested.ts";
-import { isExternal } from "../../domain/manual/manual.ts";
+import { changesText, requesterText } from "../../client/text/requested.ts";
+import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Asked } from "./explain.ts";
-import { hasHiddenMoves, isMoved, movedTimeOf } from "../../client/view/moved.ts";
+import { hasHiddenMoves, isMoved, movedTimeOf } from "../../client/facts/moved.ts";
 
 export interface Fact {
   readonly name: string;

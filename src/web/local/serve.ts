@@ -6,7 +6,7 @@ import { systemClock } from "../../base/clock.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { createSkewMeter } from "../../kube/transport/clock-skew.ts";
 import { createKubeTransport, loadKubeConfig, withProxies } from "../../kube/index.ts";
-import { seesAll } from "../../client/cluster.ts";
+import { seesAll } from "../../client/cluster/ask.ts";
 import { readFiles } from "../files.ts";
 import { accessByToken, newToken } from "./guard.ts";
 import { listen, startServer, TIMEOUT_MS } from "../server.ts";

@@ -1,8 +1,8 @@
 /** Who may use the page in the cluster. Only the cookie of a verified login counts, and no header that a proxy could set. */
 import type { IncomingMessage } from "node:http";
 import type { Clock, Timers } from "../../base/clock.ts";
-import type { AboutLogin } from "../../client/about.ts";
-import { seesAll } from "../../client/cluster.ts";
+import type { AboutLogin } from "../../client/text/about.ts";
+import { seesAll } from "../../client/cluster/ask.ts";
 import type { Transport } from "../../kube/index.ts";
 import type { Logger } from "../../telemetry/logger.ts";
 import type { Access } from "../server.ts";

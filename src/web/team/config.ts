@@ -3,7 +3,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
-import { mistakeInTemplate } from "../../client/view/log-link.ts";
+import { mistakeInTemplate } from "../../client/facts/log-link.ts";
 import { quote } from "../../base/text.ts";
 
 const text = v.pipe(v.string("write a text"), v.nonEmpty("write a text"));

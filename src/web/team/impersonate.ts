@@ -1,7 +1,7 @@
 /** The API server as one person sees it: with the groups of the login, for as long as that lasts, and within a share of this replica. */
 import { PERSON_EXTRA, UI_GROUP_PREFIX, UI_USER } from "../../api/names.ts";
 import type { Clock, Timers } from "../../base/clock.ts";
-import { LOGIN_REQUIRED } from "../../client/about.ts";
+import { LOGIN_REQUIRED } from "../../client/text/about.ts";
 import { impersonationOf } from "../../kube/auth/identity.ts";
 import { hasReason, type Transport } from "../../kube/index.ts";
 import type { Logger } from "../../telemetry/logger.ts";

@@ -1,7 +1,7 @@
 /** What these suites share: a lab with two replicas and a webhook, and a healthy LockedCronJob that sets the pace. */
 import { afterAll, beforeAll, expect } from "vitest";
 import { resources } from "../../../src/kube/kinds.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { LEAP_SIGNAL } from "../../../tools/lab/faults.ts";
 import { PACE, paceBy } from "../../harness/pace.ts";
 import type { Replica } from "../../../tools/lab/replica.ts";

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { Clusters } from "../../../src/domain/fleet/sight.ts";
 import { standingOf } from "../../../src/domain/fleet/standing.ts";
 import type { FleetState } from "../../../src/domain/fleet/state.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import { problemOf } from "../../../src/client/view/problem.ts";
 import { stateOf } from "../../../src/client/view/state.ts";

@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { createHistoryBook } from "../../../src/controller/history/book.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { lineOf } from "../../../src/domain/history/past-run.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { lineOf } from "../../../src/domain/formats/past-run.ts";
 import { historyIn } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { ObjectKey } from "../../../src/kube/resources.ts";

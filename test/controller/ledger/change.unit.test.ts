@@ -3,8 +3,8 @@ import { DONE_UNTIL_ANNOTATION, RESUME_ANNOTATION } from "../../../src/api/names
 import { Reason } from "../../../src/api/reasons.ts";
 import { rebase, resetFailures, resume } from "../../../src/controller/ledger/change.ts";
 import { parseSchedule, parseSpec, specText } from "../../../src/domain/schedule/index.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { runOfLine } from "../../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { runOfLine } from "../../../src/domain/formats/past-run.ts";
 import { backfill } from "../../domain/gates/world.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import { aLedger, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";

@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import { initLedger } from "../../../src/controller/ledger/make.ts";
-import type { LedgerState } from "../../../src/domain/decide/index.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { LedgerState } from "../../../src/domain/decide/types.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aContext, aRecord } from "../../builders/context.ts";
 import {
   aJobView,

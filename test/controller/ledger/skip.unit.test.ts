@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import type { DecisionTo } from "../../../src/controller/step.ts";
 import { recordMiss } from "../../../src/controller/ledger/change.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import {
   aJobView,

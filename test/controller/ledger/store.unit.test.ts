@@ -6,8 +6,8 @@ import { createClocks } from "../../../src/controller/clocks.ts";
 import { createLedgerStore, type LedgerStore } from "../../../src/controller/ledger/store.ts";
 import { withAttemptsOf } from "../../../src/controller/caches/caches.ts";
 import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aClient, notFound } from "../../builders/client.ts";
 import {
   aLedger,

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import { createWatchdog, type Watchdog } from "../../../src/controller/locks/watchdog.ts";
 import { rankOf } from "../../../src/domain/replicas/election.ts";
-import { claim } from "../../../src/domain/ledger/claim.ts";
-import { endRun } from "../../../src/domain/ledger/end.ts";
-import { newLedger, recordStarted, type Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { claim } from "../../../src/domain/runs/claim.ts";
+import { endRun } from "../../../src/domain/runs/end.ts";
+import { newLedger, type Ledger } from "../../../src/domain/formats/ledger.ts";
+import { recordStarted } from "../../../src/domain/ledger/ledger.ts";
 import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aLockedCronJob } from "../../../tools/samples/objects.ts";

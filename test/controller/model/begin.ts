@@ -1,7 +1,7 @@
 import { API_VERSION, LAUNCH_FINALIZER, LEDGER_KIND } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { buildJob } from "../../../src/domain/job/build.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
 import { activeLimit } from "../../../src/domain/ledger/ledger.ts";
 import { aJob, aLedger, anAttempt, aRun } from "../../../tools/samples/objects.ts";

@@ -1,8 +1,9 @@
 /** Moves in words, for the schedule that leads to a violation. */
 import { ATTEMPT_ANNOTATION } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
-import { parseLedger, type ParsedLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
+import { parseLedger, type ParsedLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import type { Process, Request } from "./types.ts";
 
 const parsed = new WeakMap<StoredRecord, ParsedLedger>();

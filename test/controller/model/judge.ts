@@ -1,8 +1,9 @@
 /** What must hold in the end, judged on a state. What must never happen is judged where it would, in api-server.ts. */
 import { LAUNCH_FINALIZER } from "../../../src/api/names.ts";
 import type { ObjectMeta } from "../../../src/api/types.ts";
-import { runOfLine } from "../../../src/domain/history/past-run.ts";
-import { hasUnsettled, type Run } from "../../../src/domain/ledger/ledger.ts";
+import { runOfLine } from "../../../src/domain/formats/past-run.ts";
+import { hasUnsettled } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
 import { HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { ledgerOf } from "./describe.ts";

@@ -1,7 +1,7 @@
 /** What the ledgers have said of ticks that they did not launch, and whether they had a right to. */
 import { Reason } from "../../../src/api/reasons.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { runOfLine } from "../../../src/domain/history/past-run.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { runOfLine } from "../../../src/domain/formats/past-run.ts";
 import { HOUR } from "../../../tools/samples/objects.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";

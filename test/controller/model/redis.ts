@@ -1,5 +1,6 @@
 /** Redis as one node that always answers. */
-import { isLater, type Position } from "../../../src/domain/restore/mark.ts";
+import { isLater } from "../../../src/domain/restore/mark.ts";
+import type { Position } from "../../../src/domain/formats/mark.ts";
 import { once } from "./memo.ts";
 import type { Cluster, Request } from "./types.ts";
 

@@ -5,7 +5,8 @@
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { hasUnsettled, withClaims } from "../../../src/domain/ledger/ledger.ts";
-import { isLater, parseMark, type Position } from "../../../src/domain/restore/mark.ts";
+import { isLater } from "../../../src/domain/restore/mark.ts";
+import { parseMark, type Position } from "../../../src/domain/formats/mark.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
 import { aSecondLater, blame, may, type Move } from "./move.ts";

@@ -2,7 +2,7 @@
 import { API_VERSION, LEDGER_KIND } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import { aLedger, aStartedRun } from "../../../tools/samples/objects.ts";
 import { once } from "./memo.ts";
 import type { Rival, Cluster } from "./types.ts";

@@ -5,9 +5,11 @@ import {
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { StoredRecord, ObjectMeta } from "../../../src/api/types.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
-import { mustStay, type Ledger, type Run } from "../../../src/domain/ledger/ledger.ts";
-import { parseMark } from "../../../src/domain/restore/mark.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { mustStay } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
+import { parseMark } from "../../../src/domain/formats/mark.ts";
 import { ledgerOf } from "./describe.ts";
 import type { Request, Tamper } from "./types.ts";
 

@@ -10,7 +10,7 @@ import { createMemory } from "../../../src/controller/marks/memory.ts";
 import { createMutexStore } from "../../../src/controller/mutexes/store.ts";
 import { createJobStore } from "../../../src/controller/runs/jobs.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import type { KubeClient } from "../../../src/kube/index.ts";
 import type { Known, Redis, Remembered, Request, WatchEvent } from "./types.ts";
 

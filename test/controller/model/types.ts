@@ -1,8 +1,8 @@
 /** The world of the model: plain immutable values, so that a state can be kept, compared and gone back to. */
 import type { Job, StoredRecord, LockedCronJob } from "../../../src/api/types.ts";
 import type { ElectionOutcome } from "../../../src/controller/interfaces.ts";
-import type { AttemptFate } from "../../../src/domain/decide/index.ts";
-import type { Mark } from "../../../src/domain/restore/mark.ts";
+import type { AttemptFate } from "../../../src/domain/decide/types.ts";
+import type { Mark } from "../../../src/domain/formats/mark.ts";
 
 /** What a replica asks of the world. Between asking and being answered anything else may happen. */
 export type Request =

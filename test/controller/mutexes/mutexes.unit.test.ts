@@ -6,7 +6,8 @@ import { createMutexSweep } from "../../../src/controller/mutexes/sweep.ts";
 import { lockMutexes } from "../../../src/controller/mutexes/take.ts";
 import type { MutexRecord } from "../../../src/controller/interfaces.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { conflict, rejected } from "../../builders/client.ts";
 import { aContext, aRecord, aStepInput } from "../../builders/context.ts";
 import {

@@ -13,7 +13,7 @@ import { createSetbacks } from "../../../src/controller/health/setbacks.ts";
 import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
 import type { Fleet } from "../../../src/domain/fleet/interfaces.ts";
 import { viewOf, type JobView } from "../../../src/domain/job/job.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aKubeError } from "../../builders/client.ts";
 import { aContext, aRecord } from "../../builders/context.ts";
 import { aLedger, at, MINUTE } from "../../../tools/samples/objects.ts";

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
 import { abandon } from "../../../src/controller/runs/abandon.ts";
 import { finish, lookForJob, neverBegan } from "../../../src/controller/runs/end.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import { aJobView, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { finish } from "../../../src/controller/runs/end.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { pastRunsOf } from "../../../src/domain/status/last-runs.ts";
 import { aJobView, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";

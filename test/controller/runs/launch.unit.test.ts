@@ -5,7 +5,7 @@ import type { Context } from "../../../src/controller/context.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import { errorOfAnswer } from "../../../src/kube/errors.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aContext, aRecord, aStepInput, ledgersInto } from "../../builders/context.ts";
 import {
   aJobView,

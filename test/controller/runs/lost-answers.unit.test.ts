@@ -4,7 +4,7 @@ import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
 import { finish } from "../../../src/controller/runs/end.ts";
 import { recordJob } from "../../../src/controller/runs/record.ts";
 import { Reason } from "../../../src/api/reasons.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { noAnswer } from "../../../src/kube/errors.ts";
 import { aContext, aRecord, aStepInput } from "../../builders/context.ts";
 import { aJobView, aLedger, anAttempt, aRun, NOON } from "../../../tools/samples/objects.ts";

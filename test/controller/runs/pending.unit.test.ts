@@ -5,7 +5,7 @@ import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import { lookAtPods } from "../../../src/controller/runs/pending.ts";
 import { templateHash } from "../../../src/domain/job/build.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
 import {
   aJobView,

@@ -9,8 +9,8 @@ import { createStatusWriter } from "../../../src/controller/status/writer.ts";
 import type { TemplateVerdict } from "../../../src/domain/status/conditions.ts";
 import { rankOf } from "../../../src/domain/replicas/election.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { troublesOf } from "../../../src/client/view/troubles.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { troublesOf } from "../../../src/client/facts/troubles.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aRecord } from "../../builders/context.ts";
 import {

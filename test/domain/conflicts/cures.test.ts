@@ -2,7 +2,9 @@
 import { expect, it } from "vitest";
 import { readCalendar } from "../../../src/calendars/read.ts";
 import { neededUpTo } from "../../../src/domain/after/needs.ts";
-import { conflictsIn, conflictText, type Spec } from "../../../src/domain/conflicts/index.ts";
+import { conflictsIn } from "../../../src/domain/wiring/conflicts.ts";
+import { conflictText } from "../../../src/domain/conflicts/text.ts";
+import type { Spec } from "../../../src/domain/conflicts/rule.ts";
 import { listTimes } from "../../../src/domain/ledger/backlog.ts";
 import { doubtsIn, parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
 import { factsOf } from "./examples.ts";

@@ -1,6 +1,7 @@
 /** For each rule, specs that break it, and near ones that do not. */
 import type { JobTemplate } from "../../../src/api/types.ts";
-import type { CONFLICT_RULES, ConflictFacts, Spec } from "../../../src/domain/conflicts/index.ts";
+import type { CONFLICT_RULES } from "../../../src/domain/wiring/conflicts.ts";
+import type { ConflictFacts, Spec } from "../../../src/domain/conflicts/rule.ts";
 import { templateFactsOf } from "../../../src/domain/conflicts/template.ts";
 import { specWith } from "../../../src/domain/takeover/reference.ts";
 

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { COORDINATION_FIELDS } from "../../../src/api/spec/coordination.ts";
 import { RULES } from "../../../src/cli/commands/lint/rules.ts";
-import { conflictsIn } from "../../../src/domain/conflicts/index.ts";
+import { conflictsIn } from "../../../src/domain/wiring/conflicts.ts";
 import { aLockedCronJob } from "../../../tools/samples/objects.ts";
 import { EXAMPLES, factsOf, type Example } from "./examples.ts";
 

@@ -1,11 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { cut } from "../../../src/base/text.ts";
-import {
-  CONFLICT_RULES,
-  conflictsIn,
-  conflictSummary,
-  conflictText,
-} from "../../../src/domain/conflicts/index.ts";
+import { CONFLICT_RULES, conflictsIn } from "../../../src/domain/wiring/conflicts.ts";
+import { conflictSummary, conflictText } from "../../../src/domain/conflicts/text.ts";
 import { EXAMPLES, factsOf, type RuleName } from "./examples.ts";
 
 describe.each(Object.keys(EXAMPLES) as RuleName[])("the rule %s", (name) => {

@@ -1,7 +1,7 @@
 /** A claim ahead of time, as a replica of release d0ec88d leaves it. */
 import { describe, expect, it } from "vitest";
-import { adopt, newestToken, withBegun } from "../../../src/domain/ledger/ahead.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { adopt, newestToken, withBegun } from "../../../src/domain/legacy/ahead.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import { mustStay } from "../../../src/domain/ledger/ledger.ts";
 import { check } from "../../builders/decisions.ts";
 import {

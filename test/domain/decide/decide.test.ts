@@ -1,7 +1,8 @@
 /** What is decided about ticks. What is decided about runs is in claims.test.ts and runs.test.ts. */
 import { describe, expect, it } from "vitest";
-import { decide } from "../../../src/domain/decide/index.ts";
-import { MAX_RUNS, type Run } from "../../../src/domain/ledger/ledger.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import { MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { parseSchedule, parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import {
   aJobView,

@@ -2,9 +2,10 @@
 import { expect, it } from "vitest";
 import { decisionsOf } from "../../../src/api/deprecated.ts";
 import type { DecisionRecord } from "../../../src/api/types.ts";
-import { endRun } from "../../../src/domain/ledger/end.ts";
-import { recordStarted, type Entry, type Ledger } from "../../../src/domain/ledger/ledger.ts";
-import type { Outcome } from "../../../src/domain/history/past-run.ts";
+import { endRun } from "../../../src/domain/runs/end.ts";
+import { recordStarted } from "../../../src/domain/ledger/ledger.ts";
+import type { Entry, Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Outcome } from "../../../src/domain/formats/past-run.ts";
 import { stopRequested } from "../../../src/client/requests/stop.ts";
 import { runsOfStatus } from "../../../src/ui/runs/from-status.ts";
 import {

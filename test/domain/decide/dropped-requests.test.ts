@@ -1,13 +1,13 @@
 /** Triggers and backfills that start no run: they were replaced, cancelled, stopped or taken before. */
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import { ledgerOf } from "../../../src/domain/decide/types.ts";
-import { runsOfLines } from "../../../src/domain/history/past-run.ts";
-import { digestOf } from "../../../src/domain/ledger/requests-done.ts";
-import { manualJobName, triggeredJob } from "../../../src/domain/manual/manual.ts";
-import { withReplaced } from "../../../src/domain/manual/replaced.ts";
-import { withRequestCancelled } from "../../../src/domain/requests/cancel.ts";
+import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
+import { digestOf } from "../../../src/domain/requests/taken.ts";
+import { manualJobName, triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
+import { withReplaced } from "../../../src/domain/requests/replaced.ts";
+import { withRequestCancelled } from "../../../src/domain/runs/cancel.ts";
 import { aLockedCronJob, NOON, aLedger, at } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/scene.ts";
 import { backfill } from "../gates/world.ts";

@@ -2,7 +2,7 @@
 import { describe, expect } from "vitest";
 import { RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
   aJobView,
   aLedger,

@@ -2,7 +2,7 @@
 import { describe, expect } from "vitest";
 import { DONE_UNTIL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { ConcurrencyPolicy } from "../../../src/api/types.ts";
-import { digestOf } from "../../../src/domain/ledger/requests-done.ts";
+import { digestOf } from "../../../src/domain/requests/taken.ts";
 import { aJobView, aLedger, aStartedRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { aSight } from "../../builders/fleet.ts";
 import { aMember, DRAINED, OTHER_IS_OFF, OWNED_BY_OTHER, type Member } from "./members.ts";

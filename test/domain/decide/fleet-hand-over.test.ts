@@ -1,7 +1,7 @@
 /** A cluster that cannot start a run passes it on. A pod that exists never moves (docs/fleet.md#a-cluster-is-lost). */
 import { describe, expect } from "vitest";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import {
   aJobView,
   anAttempt,

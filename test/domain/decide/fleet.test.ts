@@ -1,9 +1,10 @@
 /** In a fleet, a cluster acts only while it has the turn. */
 import { describe } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { nameOf } from "../../../src/domain/fleet/state.ts";
-import type { Turn } from "../../../src/domain/ledger/turn.ts";
+import type { Turn } from "../../../src/domain/formats/turn.ts";
 import { AS, aSight, EU, US } from "../../builders/fleet.ts";
 import {
   aJobView,

@@ -2,8 +2,8 @@
 import { describe, expect, it } from "vitest";
 import { heldByOther } from "../../builders/mutex-queues.ts";
 import { STOP_ANNOTATION } from "../../../src/api/names.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import {
   aJobView,
   aLedger,

@@ -1,7 +1,8 @@
 /** What is done with a Job that exists, by which replica, and from when. */
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION } from "../../../src/api/names.ts";
-import { decide, stepId } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import { stepId } from "../../../src/domain/decide/steps.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import {

@@ -1,7 +1,9 @@
 /** What is written into the ledger before any run starts: the ledger itself, an edit, a suspension, a claim ahead. */
 import { describe, expect, it } from "vitest";
 import { RESUME_ANNOTATION } from "../../../src/api/names.ts";
-import { clockSkewMessage, decide, ledgerTroubleOf } from "../../../src/domain/decide/index.ts";
+import { clockSkewMessage } from "../../../src/domain/replicas/clock.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import { ledgerTroubleOf } from "../../../src/domain/decide/ledger.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { aLockedCronJob, aRun, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import {

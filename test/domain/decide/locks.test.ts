@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { heldByOther } from "../../builders/mutex-queues.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import {
   aJobView,
   aLedger,

@@ -6,9 +6,9 @@ import {
   TRIGGER_POLICY_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
-import type { Decision } from "../../../src/domain/decide/index.ts";
+import type { Decision } from "../../../src/domain/decide/steps.ts";
 import { waitingTriggers } from "../../../src/client/view/waiting.ts";
-import { manualJobName } from "../../../src/domain/manual/manual.ts";
+import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
 import {
   aJobView,
   aLedger,

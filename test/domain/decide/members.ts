@@ -1,5 +1,5 @@
 /** The cluster eu-1 of a fleet, with what the voters say of the job. By default us-1 has the job too, and eu-1 goes first. */
-import { ledgerOf } from "../../../src/domain/decide/index.ts";
+import { ledgerOf } from "../../../src/domain/decide/types.ts";
 import { withNews } from "../../../src/domain/fleet/news.ts";
 import type { Clusters } from "../../../src/domain/fleet/sight.ts";
 import {
@@ -8,7 +8,7 @@ import {
   type Part,
   type Shared,
 } from "../../../src/domain/fleet/state.ts";
-import type { Turn } from "../../../src/domain/ledger/turn.ts";
+import type { Turn } from "../../../src/domain/formats/turn.ts";
 import { aLedger } from "../../../tools/samples/objects.ts";
 import { aSight, aState, EU, US } from "../../builders/fleet.ts";
 import { snapshotOf, type Given } from "./whole-decisions.ts";

@@ -1,6 +1,6 @@
 /** What a run with a Job needs next, until it is off the ledger. */
 import { describe, expect, it } from "vitest";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import type { Case } from "../../builders/decisions.ts";
 import {
   aJobView,

@@ -1,6 +1,6 @@
 /** A run whose Job was created: its record, its time limits, and the deletion of the Job. */
 import { describe, expect, it } from "vitest";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { aJobView, aRun, aStartedRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { backfill } from "../gates/world.ts";

@@ -2,9 +2,9 @@
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { check } from "../../builders/decisions.ts";
 import {
   aJobView,

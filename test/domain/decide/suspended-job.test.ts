@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Job } from "../../../src/api/types.ts";
 import { keptOfJob } from "../../../src/controller/caches/kept.ts";
 import { viewOf, type JobView } from "../../../src/domain/job/job.ts";
-import { conditionOf } from "../../../src/domain/status/condition-of.ts";
+import { conditionOf } from "../../../src/domain/objects/conditions.ts";
 import {
   aJob,
   aJobView,

@@ -1,7 +1,7 @@
 /** From which millisecond a run starts or is missed, and what the decision says about it. */
 import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
-import { decide } from "../../../src/domain/decide/index.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
 import {
   aJobView,
   aRun,

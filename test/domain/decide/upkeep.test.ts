@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
 import { releaseLedger } from "../../../src/controller/ledger/change.ts";
-import { decide, EXTENSIONS } from "../../../src/domain/decide/index.ts";
+import { decide, EXTENSIONS } from "../../../src/domain/wiring/decide.ts";
 import { upkeepOf } from "../../../src/domain/decide/upkeep.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { conflict } from "../../builders/client.ts";
 import { aContext, aRecord, aStepInput } from "../../builders/context.ts";
 import {

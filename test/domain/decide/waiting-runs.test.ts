@@ -1,6 +1,6 @@
 /** A run that is claimed, and waits for its mutexes or its Job. */
 import { describe, expect, it } from "vitest";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { waitersIn } from "../../../src/domain/ledger/mutex-queue.ts";
 import { aRun, aStartedRun, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { heldByOther } from "../../builders/mutex-queues.ts";

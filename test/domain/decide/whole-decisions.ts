@@ -1,9 +1,11 @@
 /** Cases that name every field of a decision, and the millisecond from which it is taken. */
 import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { isOfExtension, type Decision, type Snapshot } from "../../../src/domain/decide/index.ts";
+import { isOfExtension, type Decision } from "../../../src/domain/decide/steps.ts";
+import type { Snapshot } from "../../../src/domain/wiring/decide.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";

@@ -15,9 +15,8 @@ import {
   withoutDoubtOf,
   withSucceeded,
   withUnknownSpans,
-  type DoneSpans,
-  type SharedSpans,
-} from "../../../src/domain/periods/done.ts";
+} from "../../../src/domain/ledger/done-spans.ts";
+import type { DoneSpans, SharedSpans } from "../../../src/domain/formats/done-spans.ts";
 import { samples } from "../../../tools/ci/scope.ts";
 import { mulberry32 } from "../../builders/random.ts";
 

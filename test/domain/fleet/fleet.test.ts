@@ -20,8 +20,9 @@ import {
 import { withPart, withResults } from "../../../src/domain/fleet/tell.ts";
 import { turnEnded, turnTaken } from "../../../src/domain/fleet/turns.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
-import { digestOf } from "../../../src/domain/ledger/requests-done.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
+import { digestOf } from "../../../src/domain/requests/taken.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import { AS, aSight, aState, EU, US } from "../../builders/fleet.ts";
 import {

@@ -2,8 +2,8 @@ import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { pairRounds } from "../../../src/domain/after/rounds.ts";
-import { lineOf, type PastRun } from "../../../src/domain/history/past-run.ts";
-import { manualJobName } from "../../../src/domain/manual/manual.ts";
+import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
+import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
 import { at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { behind, statusIn, stepIn, type World } from "./world.ts";
 import {

@@ -1,9 +1,9 @@
 /** Decisions and the status with businessDays. 31 January 2027 is a Sunday. */
 import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { dueUpTo, lastDueTime } from "../../../src/client/view/moved.ts";
+import { dueUpTo, lastDueTime } from "../../../src/client/facts/moved.ts";
 import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { factsOf, statusIn, stepIn, type World } from "./world.ts";

@@ -3,18 +3,19 @@ import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Reason } from "../../../src/api/reasons.ts";
 import { describe as statusText } from "../../../src/cli/commands/status.ts";
 import { claimedRun } from "../../../src/domain/gates/candidates.ts";
-import { checkGates, GATES } from "../../../src/domain/gates/chain.ts";
+import { checkGates } from "../../../src/domain/gates/chain.ts";
 import type { Gate } from "../../../src/domain/gates/types.ts";
-import { EMPTY } from "../../../src/domain/history/history.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
-import { triggeredJob } from "../../../src/domain/manual/manual.ts";
+import { EMPTY } from "../../../src/domain/formats/history.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
+import { triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
 import { resolved } from "../../../src/domain/takeover/provider.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { aJobView, anAttempt, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { heldByOther } from "../../builders/mutex-queues.ts";
 import { backfill, behind, factsOf, statusIn, stepIn, type World } from "./world.ts";
+import { GATES } from "../../../src/domain/wiring/gates.ts";
 
 const trigger = { [TRIGGER_ANNOTATION]: "t1" };
 const manual = { id: "t0", kind: "trigger" } as const;
@@ -126,7 +127,11 @@ describe("while a reference is suspended, a claim of a time that the CronJob con
   const owner = resolved(facts.owner, { name: "report", jobs: [], lastStarted: NOON });
   const refusal = { reason: "Forbidden", message: "exceeded quota", retryAt: NOON, count: 1 };
   const answerTo = (fields: Partial<Run>) =>
-    checkGates(claimedRun(aRun({ tick: NOON, refusal, ...fields })), { ...facts, owner });
+    checkGates(
+      claimedRun(aRun({ tick: NOON, refusal, ...fields })),
+      { ...facts, owner },
+      GATES.all,
+    );
 
   it("is given up at once", () => {
     expect(answerTo({})).toMatchObject({ is: "skip", reason: "StartedByCronJob" });
@@ -140,7 +145,7 @@ describe("while a reference is suspended, a claim of a time that the CronJob con
 });
 
 describe("one more gate in the chain", () => {
-  const gates = GATES as Gate[];
+  const gates = GATES.all as Gate[];
   const count = gates.length;
   const forEver: Gate = () => ({
     is: "wait",

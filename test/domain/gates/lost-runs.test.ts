@@ -1,7 +1,8 @@
 /** A run that never starts is asked for by the job's own spec, or it is a problem for long enough that the alert fires. */
 import { describe, expect, it } from "vitest";
 import { problemOf } from "../../../src/client/view/problem.ts";
-import { withEntry, type Entry } from "../../../src/domain/ledger/ledger.ts";
+import { withEntry } from "../../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../../src/domain/formats/ledger.ts";
 import { missedAt } from "../../../src/domain/status/last-runs.ts";
 import { at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { factsOf, statusIn, stepIn, type World } from "./world.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
 import {
   blockerOf,

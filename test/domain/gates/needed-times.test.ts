@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { lastWithout, neededUpTo } from "../../../src/domain/after/needs.ts";
 import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
-import { isLeftOut } from "../../../src/domain/open-times/outcome.ts";
+import { isLeftOut } from "../../../src/domain/history/outcome.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/queue.ts";
 import { after, failure, follower, HOURLY, job, missed, success, upstreamOf } from "./pipeline.ts";

@@ -1,9 +1,10 @@
 /** Jobs with their results, and one that comes after them. */
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { timesFrom } from "../../../src/domain/after/graph.ts";
+import { timesFrom } from "../../../src/domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { upstreamFor } from "../../../src/domain/after/upstream.ts";
-import { lineOf, missedRun, type PastRun } from "../../../src/domain/history/past-run.ts";
+import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
+import { missedRun } from "../../../src/domain/ledger/lines.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import {
   aLedger,
@@ -15,7 +16,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 import type { World } from "./world.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 
 export const CREATED = NOON - 2.5 * HOUR;
 export const HOURLY = { schedule: "0 * * * *" };

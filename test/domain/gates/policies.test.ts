@@ -1,12 +1,13 @@
 /** The table of docs/run-policies.md: what each policy does to each kind of waiting run, before its claim and after it. */
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
-import type { Decision } from "../../../src/domain/decide/index.ts";
-import { withEndIfExhausted } from "../../../src/domain/ledger/backfill-end.ts";
-import { claim } from "../../../src/domain/ledger/claim.ts";
-import { endRun } from "../../../src/domain/ledger/end.ts";
-import type { Entry, Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
-import { manualJobName, type Manual } from "../../../src/domain/manual/manual.ts";
+import type { Decision } from "../../../src/domain/decide/steps.ts";
+import { withEndIfExhausted } from "../../../src/domain/requests/backfill-end.ts";
+import { claim } from "../../../src/domain/runs/claim.ts";
+import { endRun } from "../../../src/domain/runs/end.ts";
+import type { Entry, Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run, Manual } from "../../../src/domain/formats/run.ts";
+import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
 import { awaitedRun } from "../../../src/domain/status/overdue.ts";
 import { aLedger, aRun, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import { heldByOther } from "../../builders/mutex-queues.ts";

@@ -19,9 +19,10 @@ import {
   digestOf,
   withDropped,
   withRequest,
-} from "../../../src/domain/ledger/requests-done.ts";
-import { replacedIn } from "../../../src/domain/manual/replaced.ts";
-import { MAX_QUEUED, triggeredJob } from "../../../src/domain/manual/manual.ts";
+} from "../../../src/domain/requests/taken.ts";
+import { replacedIn } from "../../../src/domain/requests/replaced.ts";
+import { MAX_QUEUED } from "../../../src/domain/requests/annotations.ts";
+import { triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { backfill, behind, stepIn } from "./world.ts";
 

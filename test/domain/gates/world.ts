@@ -1,11 +1,11 @@
 /** One LockedCronJob, as `decide` and the status see it. By default it is one second after noon, and the run of noon is due. */
 import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import type { Snapshot } from "../../../src/domain/decide/index.ts";
-import type { Ledger, Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Snapshot } from "../../../src/domain/wiring/decide.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
-import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
-import { buildStatus } from "../../../src/domain/status/status.ts";
+import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
 import {
   aJobView,
   aLedger,
@@ -19,13 +19,13 @@ import { aSnapshot, present } from "../../builders/snapshot.ts";
 import { decideAccepted } from "../../builders/queue.ts";
 
 export interface World
-  extends Partial<Omit<StatusFacts, "ledger">>, Partial<Pick<Snapshot, "askedForMs">> {
+  extends Partial<Omit<ExtendedFacts, "ledger">>, Partial<Pick<Snapshot, "askedForMs">> {
   spec?: Partial<LockedCronJobSpec>;
   annotations?: Record<string, string>;
   ledger?: Partial<Ledger>;
 }
 
-export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {}): StatusFacts & {
+export function factsOf({ spec, annotations = {}, ledger, ...rest }: World = {}): ExtendedFacts & {
   ledger: Ledger;
 } {
   const conditions = [
@@ -59,7 +59,7 @@ export const statusIn = (world: World) => buildStatus(factsOf(world));
 /** The run of eleven o'clock is active. */
 export function behind(
   fields: Partial<Run> = {},
-): Pick<StatusFacts, "jobs"> & { ledger: Partial<Ledger> } {
+): Pick<ExtendedFacts, "jobs"> & { ledger: Partial<Ledger> } {
   const run = aStartedRun({ tick: NOON - HOUR, ...fields });
   const job = aJobView({ name: run.jobName, runId: run.runId, hasLaunchFinalizer: false });
   return { ledger: { runs: [run] }, jobs: [job] };

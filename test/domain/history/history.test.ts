@@ -1,15 +1,15 @@
 import { describe, expect, it } from "vitest";
-import { addRuns, EMPTY, type History } from "../../../src/domain/history/history.ts";
-import { addMissed, type Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { addRuns } from "../../../src/domain/history/history.ts";
+import { EMPTY, type History } from "../../../src/domain/formats/history.ts";
+import { addMissed } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { addPast, isBatch, newIn } from "../../../src/domain/ledger/lines.ts";
 import {
-  addPast,
-  isBatch,
   lineOf,
-  newIn,
   runOfLine,
   type Past,
   type PastRun,
-} from "../../../src/domain/history/past-run.ts";
+} from "../../../src/domain/formats/past-run.ts";
 import { aDecision, aLedger, HOUR, NOON } from "../../../tools/samples/objects.ts";
 
 const FAILED: PastRun = {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { beyondHistory } from "../../../src/domain/decide/upkeep.ts";
 import { triesOf } from "../../../src/domain/history/tries.ts";
-import { triggeredJob } from "../../../src/domain/manual/manual.ts";
+import { triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import {
   aJobView,
   aLedger,

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { LAUNCH_FINALIZER } from "../../../src/api/names.ts";
 import type { Job, PodTemplate } from "../../../src/api/types.ts";
-import type { Changes } from "../../../src/domain/job/container-changes.ts";
+import type { Changes } from "../../../src/domain/formats/changes.ts";
 import { buildJob, occasionOf } from "../../../src/domain/job/build.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
 import { aJob, aJobView, aLockedCronJob, aRun, at, NOON } from "../../../tools/samples/objects.ts";

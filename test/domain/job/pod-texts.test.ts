@@ -7,7 +7,7 @@ import {
   isKubeletError,
   workOf,
 } from "../../../src/domain/history/failed-log.ts";
-import { backlogText } from "../../../src/client/view/backlog.ts";
+import { backlogText } from "../../../src/client/text/backlog.ts";
 import { whyNotKept } from "../../../src/domain/history/container-log.ts";
 import { JOB_LABEL, podTrouble, whyPodsAreGone } from "../../../src/domain/job/pods.ts";
 import { aLockedCronJob } from "../../../tools/samples/objects.ts";

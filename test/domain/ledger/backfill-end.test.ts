@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { mergeRequests, withRequests } from "../../../src/domain/fleet/requests.ts";
 import { NEW } from "../../../src/domain/fleet/state.ts";
-import { withEnd, withRequest } from "../../../src/domain/ledger/requests-done.ts";
+import { withEnd, withRequest } from "../../../src/domain/requests/taken.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import { aLedger, aRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
 

@@ -10,8 +10,8 @@ import {
   withUndecided,
 } from "../../../src/domain/ledger/backlog.ts";
 import { join } from "../../../src/domain/fleet/tell.ts";
-import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
 import { aLedger, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 

@@ -1,23 +1,21 @@
 /** Each change of the ledger, with all that it changes and nothing else. */
 import { describe, expect, it } from "vitest";
-import { adopt, newestToken, withBegun } from "../../../src/domain/ledger/ahead.ts";
-import { claim, remember } from "../../../src/domain/ledger/claim.ts";
-import { cursorOf } from "../../../src/domain/ledger/requests-done.ts";
-import { endRun, nameTaken, releaseKept } from "../../../src/domain/ledger/end.ts";
+import { adopt, newestToken, withBegun } from "../../../src/domain/legacy/ahead.ts";
+import { claim, remember } from "../../../src/domain/runs/claim.ts";
+import { cursorOf } from "../../../src/domain/requests/taken.ts";
+import { endRun, nameTaken, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   grant,
   keepWaiting,
   leap,
   mustStay,
-  newLedger,
   recordStarted,
   skipTo,
   stopRun,
   withEntry,
-  type Ledger,
-  type Run,
 } from "../../../src/domain/ledger/ledger.ts";
-import type { Manual } from "../../../src/domain/manual/manual.ts";
+import { newLedger, type Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run, Manual } from "../../../src/domain/formats/run.ts";
 import {
   aDecision,
   aJobView,

@@ -1,8 +1,10 @@
 /** How tries, slots and the queue for mutexes change the ledger. */
 import { describe, expect, it } from "vitest";
-import { claim, waitingTimes, type Claim } from "../../../src/domain/ledger/claim.ts";
-import { endRun, type Ending } from "../../../src/domain/ledger/end.ts";
-import { grant, needs, type Ledger, type Run } from "../../../src/domain/ledger/ledger.ts";
+import { claim, waitingTimes, type Claim } from "../../../src/domain/runs/claim.ts";
+import { endRun, type Ending } from "../../../src/domain/runs/end.ts";
+import { grant, needs } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import {
   aDecision,
   aLedger,

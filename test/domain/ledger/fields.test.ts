@@ -1,7 +1,11 @@
 /** Each field of a stored ledger is checked before anything relies on it. */
 import { describe, expect, it } from "vitest";
-import { parseLedger, parseTerms, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import {
+  parseLedger,
+  parseTerms,
+  serializeLedger,
+} from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { aDecision, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 import { aRequest } from "../../builders/queue.ts";
 

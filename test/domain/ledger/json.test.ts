@@ -1,7 +1,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import { LEDGER_VERSION, recordStarted } from "../../../src/domain/ledger/ledger.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { LEDGER_VERSION } from "../../../src/domain/formats/ledger.ts";
+import { recordStarted } from "../../../src/domain/ledger/ledger.ts";
 import { aDecision, aLedger, aRun, aStartedRun } from "../../../tools/samples/objects.ts";
 
 const full = aLedger({

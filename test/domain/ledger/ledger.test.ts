@@ -1,6 +1,6 @@
-import { claim, type Claim } from "../../../src/domain/ledger/claim.ts";
+import { claim, type Claim } from "../../../src/domain/runs/claim.ts";
 import { describe, expect, it } from "vitest";
-import { closeRun, endRun } from "../../../src/domain/ledger/end.ts";
+import { closeRun, endRun } from "../../../src/domain/runs/end.ts";
 import {
   activeRuns,
   addAttempt,
@@ -12,9 +12,9 @@ import {
   recordRefusal,
   recordStarted,
   settle,
-  type Ledger,
-  type Run,
 } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import {
   aDecision,
   aLedger,

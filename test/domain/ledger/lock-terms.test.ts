@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { LockSpec } from "../../../src/api/types.ts";
-import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import { endRun, releaseKept } from "../../../src/domain/ledger/end.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { endRun, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   activeRuns,
   findRun,
@@ -9,7 +9,7 @@ import {
   isOver,
   keepWaiting,
 } from "../../../src/domain/ledger/ledger.ts";
-import { claim } from "../../../src/domain/ledger/claim.ts";
+import { claim } from "../../../src/domain/runs/claim.ts";
 import {
   holderOf,
   holderText,

@@ -1,9 +1,10 @@
 import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { lineOf, type PastRun } from "../../../src/domain/history/past-run.ts";
-import { buildJob, occasionWithPeriod } from "../../../src/domain/job/build.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { lastSuccessBefore, withSuccess } from "../../../src/domain/ledger/period.ts";
+import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
+import { buildJob } from "../../../src/domain/job/build.ts";
+import { occasionWithPeriod } from "../../../src/domain/runs/occasion.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { lastSuccessBefore, withSuccess } from "../../../src/domain/history/last-success.ts";
 import { periodStart } from "../../../src/domain/periods/period.ts";
 import { periodsOfAsked } from "../../../src/domain/requests/accept.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";

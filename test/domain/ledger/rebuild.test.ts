@@ -6,7 +6,7 @@ import {
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import { viewOf, type JobView } from "../../../src/domain/job/job.ts";
-import { rebuildLedger } from "../../../src/domain/ledger/rebuild.ts";
+import { rebuildLedger } from "../../../src/domain/restore/rebuild.ts";
 import { MAX_REQUESTS, MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
 import {
   aJob,

@@ -3,8 +3,8 @@ import { describe, expect, it } from "vitest";
 import { RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobStatus } from "../../../src/api/types.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import { rebuildLedger, type Remains } from "../../../src/domain/ledger/rebuild.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { rebuildLedger, type Remains } from "../../../src/domain/restore/rebuild.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import {
   aJobView,

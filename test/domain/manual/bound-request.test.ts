@@ -2,9 +2,9 @@ import { expect, it } from "vitest";
 import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
 import { triggerAnnotations, type Annotations } from "../../../src/client/requests/manual-runs.ts";
 import { backfillAnnotations } from "../../../src/client/requests/queue.ts";
-import { requesterText } from "../../../src/client/view/requested.ts";
-import { boundUser } from "../../../src/domain/manual/bound-request.ts";
-import { requestedOf, userAnnotations } from "../../../src/domain/manual/requested.ts";
+import { requesterText } from "../../../src/client/text/requested.ts";
+import { boundUser } from "../../../src/domain/requests/bound-request.ts";
+import { requestedOf, userAnnotations } from "../../../src/domain/requests/requested.ts";
 import { aLockedCronJob, NOON } from "../../../tools/samples/objects.ts";
 
 const UID = "0b1e6c52-7d0e-4a53-9d55-2f6f1c0e8a11";

@@ -1,11 +1,11 @@
 import { expect, it } from "vitest";
 import { TRIGGER_ANNOTATION, TRIGGER_BY_ANNOTATION } from "../../../src/api/names.ts";
-import { EMPTY } from "../../../src/domain/history/history.ts";
-import { endRun, nameTaken } from "../../../src/domain/ledger/end.ts";
-import { COLUMNS, lineOf, runOfLine, type PastRun } from "../../../src/domain/history/past-run.ts";
-import { requestedOf, requestManagers } from "../../../src/domain/manual/requested.ts";
+import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { endRun, nameTaken } from "../../../src/domain/runs/end.ts";
+import { COLUMNS, lineOf, runOfLine, type PastRun } from "../../../src/domain/formats/past-run.ts";
+import { requestedOf, requestManagers } from "../../../src/domain/requests/requested.ts";
 import { KubeError } from "../../../src/kube/errors.ts";
-import { withUser } from "../../../src/client/cluster.ts";
+import { withUser } from "../../../src/client/cluster/ask.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
 import {

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { OpenState } from "../../../src/api/status.ts";
-import { addPast, missedRun } from "../../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { addPast, missedRun } from "../../../src/domain/ledger/lines.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
   closed,
   countOf,
@@ -11,13 +11,16 @@ import {
   openAt,
   opened,
   periodsOf,
-  type OpenRange,
-  type SharedTimes,
-} from "../../../src/domain/open-times/list.ts";
-import { withOpenTimes } from "../../../src/domain/open-times/record.ts";
-import { withResolution } from "../../../src/domain/open-times/resolve.ts";
-import { merged } from "../../../src/domain/open-times/shared.ts";
-import { listOfStatus, openCount, openTimesStatus } from "../../../src/domain/open-times/status.ts";
+} from "../../../src/domain/ledger/open-times.ts";
+import type { OpenRange, SharedTimes } from "../../../src/domain/formats/open-times.ts";
+import { withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
+import { withResolution } from "../../../src/domain/requests/resolve.ts";
+import { merged } from "../../../src/domain/periods/open-times/shared.ts";
+import {
+  listOfStatus,
+  openCount,
+  openTimesStatus,
+} from "../../../src/domain/requests/open-times-status.ts";
 import { periodsToRetry } from "../../../src/domain/requests/open-times.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { diceOf } from "../../simulation/plan.ts";

@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import type { PastRun } from "../../../src/domain/history/past-run.ts";
-import { asRanges } from "../../../src/domain/open-times/list.ts";
+import type { PastRun } from "../../../src/domain/formats/past-run.ts";
+import { asRanges } from "../../../src/domain/ledger/open-times.ts";
 import { coverage } from "../../../src/domain/periods/coverage.ts";
-import { withCheckedList } from "../../../src/domain/periods/open-times.ts";
+import { withCheckedList } from "../../../src/domain/periods/open-times/covered.ts";
 import { notKnownText } from "../../../src/client/requests/retry-coverage.ts";
-import { periodRows } from "../../../src/client/view/periods.ts";
-import { periodEntry, periodsSummary } from "../../../src/client/view/proof.ts";
+import { periodRows } from "../../../src/client/periods/rows.ts";
+import { periodEntry, periodsSummary } from "../../../src/client/periods/proof.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 
 const hour = (count: number) => NOON + count * HOUR;

@@ -1,11 +1,13 @@
 /** The cursor of periods, and the fields in which release 0.3.0 has the same facts. */
 import { describe, expect, it } from "vitest";
-import { addPast, type PastRun } from "../../../src/domain/history/past-run.ts";
+import { addPast } from "../../../src/domain/ledger/lines.ts";
+import type { PastRun } from "../../../src/domain/formats/past-run.ts";
 import { putBack } from "../../../src/domain/ledger/backlog.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { withCursor } from "../../../src/domain/periods/cursor-record.ts";
 import { previousTime } from "../../../src/domain/periods/period.ts";
-import { markOf, markText, parseMark } from "../../../src/domain/restore/mark.ts";
+import { markOf } from "../../../src/domain/restore/mark.ts";
+import { markText, parseMark } from "../../../src/domain/formats/mark.ts";
 import { aLedger, aLockedCronJob, aRun } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/queue.ts";
 import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";

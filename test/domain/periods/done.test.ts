@@ -1,10 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { addPast, type PastRun } from "../../../src/domain/history/past-run.ts";
-import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { needsOlderLines, withOpenTimes } from "../../../src/domain/open-times/record.ts";
+import { addPast } from "../../../src/domain/ledger/lines.ts";
+import type { PastRun } from "../../../src/domain/formats/past-run.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { needsOlderLines, withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
 import { coverage } from "../../../src/domain/periods/coverage.ts";
-import { MAX_DONE_SPANS, SPAN_LISTS } from "../../../src/domain/periods/done.ts";
+import { MAX_DONE_SPANS } from "../../../src/domain/ledger/done-spans.ts";
+import { SPAN_LISTS } from "../../../src/domain/formats/done-spans.ts";
 import { aLedger, aLockedCronJob, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
 
 const hour = (count: number) => NOON + count * HOUR;

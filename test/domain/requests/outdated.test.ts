@@ -1,9 +1,9 @@
 /** Which times of a later job open when its part of a request with `--downstream` is cancelled. */
 import { expect, it } from "vitest";
 import type { Upstreams } from "../../../src/domain/after/upstream.ts";
-import { toRanges } from "../../../src/domain/ledger/period-ranges.ts";
-import { asRanges } from "../../../src/domain/open-times/list.ts";
-import { withRequestCancelled } from "../../../src/domain/requests/cancel.ts";
+import { toRanges } from "../../../src/domain/formats/period-ranges.ts";
+import { asRanges } from "../../../src/domain/ledger/open-times.ts";
+import { withRequestCancelled } from "../../../src/domain/runs/cancel.ts";
 import { aRequest, hour, hourly } from "../../builders/queue.ts";
 import { after, job, QUEUE, success, upstreamOf } from "../gates/pipeline.ts";
 

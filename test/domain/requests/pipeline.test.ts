@@ -4,11 +4,11 @@ import { graphTrouble, MAX_UPSTREAM } from "../../../src/domain/after/graph.ts";
 import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
 import { listTimes } from "../../../src/domain/ledger/backlog.ts";
-import { toRanges } from "../../../src/domain/ledger/period-ranges.ts";
-import { manualJobName } from "../../../src/domain/manual/manual.ts";
-import { asRanges } from "../../../src/domain/open-times/list.ts";
+import { toRanges } from "../../../src/domain/formats/period-ranges.ts";
+import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
+import { asRanges } from "../../../src/domain/ledger/open-times.ts";
 import { whyCancelled } from "../../../src/domain/requests/cancel.ts";
-import { partOfFollower } from "../../../src/domain/requests/downstream.ts";
+import { partOfFollower } from "../../../src/domain/after/downstream.ts";
 import { HOUR } from "../../../tools/samples/objects.ts";
 import { aRequest, hour, hourly } from "../../builders/queue.ts";
 import {
@@ -23,6 +23,7 @@ import {
   upstreamOf,
 } from "../gates/pipeline.ts";
 import { stepIn } from "../gates/world.ts";
+import { jobsBefore } from "../../../src/domain/after/upstream.ts";
 
 const requested = (name: string, n: number, token = 9) => ({
   ...success(hour(n)),
@@ -83,7 +84,7 @@ describe("a job with inherited times", () => {
     const why = whyCancelled(
       mail.owner,
       { ...request, source: "Upstream" },
-      { ok: true, jobs: [upstreamOf(first, rate, mail)] },
+      jobsBefore({ ok: true, jobs: [upstreamOf(first, rate, mail)] }),
     );
     expect(why?.cause).toBe("it was cancelled in load");
   });

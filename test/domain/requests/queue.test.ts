@@ -1,14 +1,14 @@
 /** What the ledger keeps of a request, from its acceptance until it is forgotten. */
 import { describe, expect, it } from "vitest";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
   periodAfter,
   periodAt,
   periodsIn,
   toRanges,
-} from "../../../src/domain/ledger/period-ranges.ts";
+} from "../../../src/domain/formats/period-ranges.ts";
 import { whyFull, withAccepted, withLaterTimes } from "../../../src/domain/requests/accept.ts";
-import { isOpenIn } from "../../../src/domain/requests/adopt.ts";
+import { isOpenIn } from "../../../src/domain/after/adopt.ts";
 import { withRequestEnded, withTimeSkipped } from "../../../src/domain/requests/end.ts";
 import type { AskedBackfill } from "../../../src/domain/requests/open.ts";
 import {

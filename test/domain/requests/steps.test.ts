@@ -1,8 +1,8 @@
 /** The steps for a request that start no Job. */
 import { describe, expect, it } from "vitest";
-import { decide } from "../../../src/domain/decide/index.ts";
-import { lineOf } from "../../../src/domain/history/past-run.ts";
-import { withRequestCancelled } from "../../../src/domain/requests/cancel.ts";
+import { decide } from "../../../src/domain/wiring/decide.ts";
+import { lineOf } from "../../../src/domain/formats/past-run.ts";
+import { withRequestCancelled } from "../../../src/domain/runs/cancel.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { aRequest, hour } from "../../builders/queue.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { timesBetween } from "../../../src/domain/after/needs.ts";
 import { resultsOf } from "../../../src/domain/after/results.ts";
-import { lineOf } from "../../../src/domain/history/past-run.ts";
+import { lineOf } from "../../../src/domain/formats/past-run.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import { fromMark } from "../../../src/domain/restore/succession.ts";
 import { aLedger, aLockedCronJob, at } from "../../../tools/samples/objects.ts";

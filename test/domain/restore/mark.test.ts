@@ -1,22 +1,17 @@
 import { describe, expect, it } from "vitest";
 import { TAKEN_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import { lossOf } from "../../../src/domain/decide/restore.ts";
-import { parseLedger, serializeLedger } from "../../../src/domain/ledger/json.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import {
-  futureIn,
-  markOf,
-  markText,
-  parseMark,
-  parseToken,
-} from "../../../src/domain/restore/mark.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { futureIn, markOf } from "../../../src/domain/restore/mark.ts";
+import { markText, parseMark, parseToken } from "../../../src/domain/formats/mark.ts";
 import {
   digestOf,
   MAX_DONE,
   afterTaken,
   wasDoneBefore,
   withRequest,
-} from "../../../src/domain/ledger/requests-done.ts";
+} from "../../../src/domain/requests/taken.ts";
 import {
   aLedger,
   aLockedCronJob,

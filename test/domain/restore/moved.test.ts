@@ -1,7 +1,7 @@
 /** The job counts from five. Its source has each hour, and now runs it a day later. */
 import { expect, it } from "vitest";
 import { resultsOf } from "../../../src/domain/after/results.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { reopenedAnchor } from "../../../src/domain/restore/moved.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob } from "../../../tools/samples/objects.ts";

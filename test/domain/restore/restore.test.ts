@@ -9,11 +9,13 @@ import {
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, ObjectMeta } from "../../../src/api/types.ts";
 import { backlogOf } from "../../../src/domain/ledger/backlog.ts";
-import { firstLedger, type Origins } from "../../../src/domain/ledger/first.ts";
+import { firstLedger, type Origins } from "../../../src/domain/restore/first.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import { activeRuns, type Ledger } from "../../../src/domain/ledger/ledger.ts";
-import { activeTraces, markOf, type Mark } from "../../../src/domain/restore/mark.ts";
-import { wasDoneBefore } from "../../../src/domain/ledger/requests-done.ts";
+import { activeRuns } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { activeTraces, markOf } from "../../../src/domain/restore/mark.ts";
+import type { Mark } from "../../../src/domain/formats/mark.ts";
+import { wasDoneBefore } from "../../../src/domain/requests/taken.ts";
 import { asRestored, holdRequests, moveForward } from "../../../src/domain/restore/restore.ts";
 import { inherit, isToInherit } from "../../../src/domain/restore/succession.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";

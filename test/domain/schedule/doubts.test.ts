@@ -1,7 +1,7 @@
 /** Schedules of other systems, and valid ones that hardly mean what their authors think. */
 import { describe, expect, test } from "vitest";
 import { doubtOf, parseSchedule } from "../../../src/domain/schedule/index.ts";
-import { inWords } from "../../../src/client/view/schedule.ts";
+import { inWords } from "../../../src/client/text/schedule.ts";
 import { MISTAKES } from "../../../tools/crd/schedule-rules.ts";
 import { NOON } from "../../../tools/samples/objects.ts";
 import { mulberry32 } from "../../builders/random.ts";

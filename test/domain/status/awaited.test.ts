@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
 import type { Standing } from "../../../src/domain/fleet/standing.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import { waitersIn, type MutexState } from "../../../src/domain/ledger/mutex-queue.ts";
 import {
   awaitedRequest,

@@ -6,10 +6,9 @@ import { problemOf } from "../../../src/client/view/problem.ts";
 import { graphTrouble } from "../../../src/domain/after/graph.ts";
 import { MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
 import { parseSpec, type CalendarResult } from "../../../src/domain/schedule/index.ts";
-import { conditionOf, healthOf } from "../../../src/domain/status/condition-of.ts";
-import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
+import { conditionOf, healthOf } from "../../../src/domain/objects/conditions.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
-import { buildStatus } from "../../../src/domain/status/status.ts";
+import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
 import {
   aJobView,
   aLedger,
@@ -21,12 +20,12 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 
-type Given = Partial<StatusFacts> & { spec?: Parameters<typeof aLockedCronJob>[0] };
+type Given = Partial<ExtendedFacts> & { spec?: Parameters<typeof aLockedCronJob>[0] };
 const NOW = NOON + 40_000;
 
 function seen({ spec, ...given }: Given) {
   const owner = given.owner ?? aLockedCronJob(spec);
-  const facts: StatusFacts = {
+  const facts: ExtendedFacts = {
     owner,
     now: NOW,
     lock: { quorum: true, message: "" },

@@ -1,13 +1,13 @@
 /** Ready follows from the outcome. */
 import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { standsStillAt, type StatusFacts } from "../../../src/domain/status/conditions.ts";
+import { standsStillAt } from "../../../src/domain/status/conditions.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { awaitedRun } from "../../../src/domain/status/overdue.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
-import { buildStatus } from "../../../src/domain/status/status.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { aStanding } from "../../builders/fleet.ts";
 import {
   aDecision,
@@ -22,7 +22,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 
-type Given = Partial<Omit<StatusFacts, "ledger">> & {
+type Given = Partial<Omit<ExtendedFacts, "ledger">> & {
   spec?: Partial<LockedCronJobSpec>;
   ledger?: Partial<Ledger> | null;
   resumedAt?: number;
@@ -30,7 +30,13 @@ type Given = Partial<Omit<StatusFacts, "ledger">> & {
 };
 
 /** The run of noon is not decided, 30 seconds after its time. */
-function facts({ spec, ledger, resumedAt = NOON - HOUR, told, ...rest }: Given = {}): StatusFacts {
+function facts({
+  spec,
+  ledger,
+  resumedAt = NOON - HOUR,
+  told,
+  ...rest
+}: Given = {}): ExtendedFacts {
   const since = { status: "False", lastTransitionTime: at(resumedAt) } as const;
   const conditions = [
     { type: "Suspended", reason: "NotSuspended", message: "", ...since },

@@ -3,8 +3,8 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../../src/api/types.
 import { MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
 import { resultsOf } from "../../../src/domain/after/results.ts";
 import { specText, tzdataVersion, type Schedule } from "../../../src/domain/schedule/index.ts";
-import { ledgerTroubleOf } from "../../../src/domain/decide/index.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { ledgerTroubleOf } from "../../../src/domain/decide/ledger.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import {
   aDecision,
   aJobView,

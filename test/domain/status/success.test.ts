@@ -3,15 +3,14 @@ import { Reason } from "../../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { problemOf } from "../../../src/client/view/problem.ts";
 import { stateOf } from "../../../src/client/view/state.ts";
-import { endRun } from "../../../src/domain/ledger/end.ts";
+import { endRun } from "../../../src/domain/runs/end.ts";
 import { miss, recordStarted } from "../../../src/domain/ledger/ledger.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
-import { conditionOf } from "../../../src/domain/status/condition-of.ts";
-import type { StatusFacts } from "../../../src/domain/status/conditions.ts";
+import { conditionOf } from "../../../src/domain/objects/conditions.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
-import { buildStatus } from "../../../src/domain/status/status.ts";
+import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
 import { checkSuccess } from "../../../src/domain/status/success.ts";
-import { troublesOf } from "../../../src/client/view/troubles.ts";
+import { troublesOf } from "../../../src/client/facts/troubles.ts";
 import {
   aDecision,
   aJobView,
@@ -38,11 +37,11 @@ function aHistory(spec: Partial<LockedCronJobSpec> = {}) {
   const owner = aLockedCronJob(spec);
   const world = {
     ledger: aLedger({ schedule: specText(owner.spec) }),
-    jobs: [] as StatusFacts["jobs"],
+    jobs: [] as ExtendedFacts["jobs"],
     now: CREATED,
-    more: {} as Partial<StatusFacts>,
+    more: {} as Partial<ExtendedFacts>,
   };
-  const facts = (): StatusFacts => ({
+  const facts = (): ExtendedFacts => ({
     ...world,
     owner,
     schedule: parseSpec(owner.spec, "team/report"),

@@ -5,7 +5,7 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Lease } from "../../../src/api/types.ts";
-import type { Run } from "../../../src/domain/ledger/ledger.ts";
+import type { Run } from "../../../src/domain/formats/run.ts";
 import {
   pauseOf,
   suspensionOf,

@@ -1,6 +1,6 @@
 /** Each time that a cluster says of a LockedCronJob that something is wrong. */
 import { resources } from "../../../src/kube/kinds.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { conditionOf } from "../../../tools/lab/lab.ts";
 import { openStream } from "../../../tools/lab/stream.ts";
 import { NAMESPACE, type Member } from "../../../tools/lab/fleet.ts";

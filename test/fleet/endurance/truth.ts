@@ -1,7 +1,7 @@
 /** Whether the reasons that the clusters gave were true, by what was done to them. A reason that is not named here never is. */
 import { Reason } from "../../../src/api/reasons.ts";
 import { REQUEST_BOUND_MS } from "../../../src/domain/replicas/request-bound.ts";
-import type { Entry } from "../../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../../src/domain/formats/ledger.ts";
 import { OVERDUE_MS } from "../../../src/domain/status/overdue.ts";
 import { rfc3339 } from "../../../src/base/text.ts";
 import {

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
-import type { Entry } from "../../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../../src/domain/formats/ledger.ts";
 import {
   aDecision,
   aJob,

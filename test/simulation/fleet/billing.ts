@@ -6,7 +6,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
 import type { Job, JobTemplate, StoredRecord } from "../../../src/api/types.ts";
 import { rfc3339 } from "../../../src/base/text.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { Order } from "../../../src/fleet/names.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { MINUTE } from "../../../tools/samples/objects.ts";

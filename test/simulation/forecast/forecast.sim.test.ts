@@ -1,6 +1,6 @@
 /** `make simulate FORECAST=1` compares many more forecasts. */
 import { expect, it } from "vitest";
-import type { forecastOf } from "../../../src/client/view/forecast.ts";
+import type { forecastOf } from "../../../src/client/forecast/forecast.ts";
 import { IS_QUICK } from "../../../tools/ci/scope.ts";
 import { playAll } from "../families.ts";
 import { judgeForecasts } from "./judge.ts";

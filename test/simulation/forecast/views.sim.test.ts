@@ -1,8 +1,8 @@
 /** What the commands and the page say of the next run, beside what the operator then does. */
 import { expect, it } from "vitest";
-import { comingTimes, knownTimes } from "../../../src/client/view/coming-times.ts";
-import { forecastOf, forecastText } from "../../../src/client/view/forecast.ts";
-import { EMPTY } from "../../../src/domain/history/history.ts";
+import { comingTimes, knownTimes } from "../../../src/client/facts/coming-times.ts";
+import { forecastOf, forecastText } from "../../../src/client/forecast/forecast.ts";
+import { EMPTY } from "../../../src/domain/formats/history.ts";
 import { rowOf } from "../../../src/ui/grid/rows.ts";
 import { planOf } from "../../../src/ui/next/plan.ts";
 import { barsText, notesOf } from "../../../src/ui/next/words.ts";

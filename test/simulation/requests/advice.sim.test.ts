@@ -2,8 +2,8 @@
 import { expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { API_EVICTION } from "../../../src/domain/job/pods.ts";
-import { serializeLedger } from "../../../src/domain/ledger/json.ts";
-import { withLastLine } from "../../../src/domain/ledger/period.ts";
+import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { withLastLine } from "../../../src/domain/ledger/lines.ts";
 import { pastRunsOf } from "../../../src/domain/status/last-runs.ts";
 import { historyIn, objectWith } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";

@@ -1,6 +1,6 @@
 /** What alerts for a job is a listed problem. test/chart/alerts.test.ts shows when each alert fires. */
 import { expect, it } from "vitest";
-import { parseWritten } from "../../../src/client/view/runs.ts";
+import { parseWritten } from "../../../src/client/facts/schedule.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { aCondition } from "../../builders/in-fleet.ts";

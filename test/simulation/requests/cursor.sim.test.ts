@@ -1,7 +1,7 @@
 /** Periods join, whatever becomes of the lines, the Ledger object and the LockedCronJob. */
 import { describe, expect, it } from "vitest";
-import { lineOf, runsOfLines } from "../../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { lineOf, runsOfLines } from "../../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { at, failAt, MINUTELY, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 

@@ -1,12 +1,12 @@
 /** How the operator records a Job that others have created from the CronJob. */
 import { describe, expect, it } from "vitest";
 import type { Job } from "../../../src/api/types.ts";
-import { EMPTY } from "../../../src/domain/history/history.ts";
-import { runsOfLines } from "../../../src/domain/history/past-run.ts";
+import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
 import { USUAL, withFailure, create } from "./by-hand.ts";
 import { openOf, statesOf } from "./open-times.ts";
-import { type World } from "./world.ts";
+import type { World } from "./world.ts";
 
 const exists = (w: World, name = "again") => w.api.find("jobs", w.keyOf(name)) !== undefined;
 

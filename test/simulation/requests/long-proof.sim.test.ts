@@ -1,8 +1,8 @@
 /** Spans far longer than the History are proven, by the command and by the calendar of the page. */
 import { expect, it } from "vitest";
 import { rfc3339 } from "../../../src/base/text.ts";
-import { runsOfLines } from "../../../src/domain/history/past-run.ts";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
+import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { periodsOfSheet, ticksWith } from "../../../src/ui/periods/periods.ts";
 import { sheetNamed } from "../../../src/ui/periods/sheet.ts";
 import { withJobs, type World } from "./world.ts";

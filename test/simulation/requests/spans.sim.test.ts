@@ -1,7 +1,7 @@
 /** The proof and the commands where the history has lost its lines, and `confirm --from --to`. */
 import { describe, expect, it } from "vitest";
-import type { Ledger } from "../../../src/domain/ledger/ledger.ts";
-import type { DoneSpans } from "../../../src/domain/periods/done.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { DoneSpans } from "../../../src/domain/formats/done-spans.ts";
 import { failAt, MINUTELY, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 

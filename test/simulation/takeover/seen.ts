@@ -2,7 +2,7 @@
 import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION, TICK_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import type { Span } from "../judge/faults.ts";
 import { nothingSeen, type Fault, type Subject } from "../judge/seen.ts";
 import type { Stage } from "../world/stage.ts";

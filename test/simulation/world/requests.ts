@@ -5,14 +5,14 @@ import {
   QUEUED_REQUEST_PREFIX,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
-import { ownLedger } from "../../../src/client/cluster.ts";
+import { ownLedger } from "../../../src/client/cluster/ask.ts";
 import { backfillRequested } from "../../../src/client/requests/backfill.ts";
 import { runRequested } from "../../../src/client/requests/manual-runs.ts";
 import { backfillAnnotations } from "../../../src/client/requests/queue.ts";
 import { retryRequested } from "../../../src/client/requests/retry.ts";
-import { runsOfLines } from "../../../src/domain/history/past-run.ts";
-import { Refusal, type Change } from "../../../src/domain/manual/change.ts";
-import { manualJobName } from "../../../src/domain/manual/manual.ts";
+import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
+import { Refusal, type Change } from "../../../src/domain/requests/change.ts";
+import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
 import { has } from "../judge/model.ts";
 import type { Request, Subject } from "../judge/seen.ts";
 import type { Act } from "../plan.ts";

@@ -8,8 +8,9 @@ import {
 } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
 import type { JobTemplate } from "../../../src/api/spec/job.ts";
-import type { Ledger, Run as LedgerRun } from "../../../src/domain/ledger/ledger.ts";
-import { healthOf } from "../../../src/domain/status/condition-of.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import type { Run as LedgerRun } from "../../../src/domain/formats/run.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { isManual } from "../judge/model.ts";
 import { entryOfLine, type Run, type Seen, type Subject, type Wait } from "../judge/seen.ts";
 import { imageOf } from "../takeover/seen.ts";

@@ -3,7 +3,7 @@ import { appendFileSync } from "node:fs";
 import { join } from "node:path";
 import { keyOf } from "../../../src/api/names.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
-import type { Entry } from "../../../src/domain/ledger/ledger.ts";
+import type { Entry } from "../../../src/domain/formats/ledger.ts";
 import { manifest } from "../../lab/lab.ts";
 import { anchorOf, jobsOfAll, partsOf, scheduleOf } from "../../lab/fleet-checker.ts";
 import { NAMESPACE, openFleetLab, type FleetLab } from "../../lab/fleet.ts";

@@ -1,5 +1,5 @@
 /** A CronJob as a LockedCronJob, and the other way round. */
-import { timesFrom } from "../../../domain/after/graph.ts";
+import { timesFrom } from "../../../domain/schedule/spec.ts";
 import {
   API_VERSION,
   BACKFILL_ANNOTATION,
@@ -36,7 +36,7 @@ import {
   lossOf,
   type Loss,
 } from "./fields.ts";
-import { LAST_APPLIED } from "../../../domain/manual/managers.ts";
+import { LAST_APPLIED } from "../../../domain/requests/managers.ts";
 
 export type Fields = Record<string, unknown>;
 

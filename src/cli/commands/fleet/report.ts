@@ -1,7 +1,7 @@
 /** What is right and wrong in a fleet, from the answers of its votes. Pure. */
 import { keyOf, splitKey, type Key } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { MAX_CLOCK_SKEW_MS } from "../../../domain/decide/index.ts";
+import { MAX_CLOCK_SKEW_MS } from "../../../domain/replicas/clock.ts";
 import {
   MUTEX_KEY,
   nameOf,
@@ -16,7 +16,7 @@ import { clustersIn as idsIn, createRoster, SILENT_MS } from "../../../fleet/mem
 import { newest } from "../../../fleet/paxos/acceptor.ts";
 import type { Data } from "../../../fleet/paxos/answers.ts";
 import type { StoredRegisters } from "./votes.ts";
-import { fleetCommand } from "../../../client/reader.ts";
+import { fleetCommand } from "../../../client/text/reader.ts";
 
 /** What one vote knows of the fleet. */
 export interface Answer {

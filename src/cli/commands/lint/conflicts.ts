@@ -1,7 +1,8 @@
 /** Fields that defeat each other, by the rules of the operator. Some rules need the other jobs, so they run after the last file. */
 import { splitKey } from "../../../api/names.ts";
-import { conflictsIn, conflictText, type Spec } from "../../../domain/conflicts/index.ts";
-import type { NamedSpec } from "../../../domain/conflicts/rule.ts";
+import { conflictsIn } from "../../../domain/wiring/conflicts.ts";
+import { conflictText } from "../../../domain/conflicts/text.ts";
+import type { Spec, NamedSpec } from "../../../domain/conflicts/rule.ts";
 import { templateFactsOf, type TemplateFacts } from "../../../domain/conflicts/template.ts";
 import { fullName } from "../../../domain/ledger/lock-terms.ts";
 import type { Manifest, Path } from "../../manifests/manifests.ts";

@@ -2,7 +2,7 @@
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { duration } from "../../../base/text.ts";
 import { atOffsetMismatch, parseSpec } from "../../../domain/schedule/index.ts";
-import { inWords, movesInWords } from "../../../client/view/schedule.ts";
+import { inWords, movesInWords } from "../../../client/text/schedule.ts";
 import { JOB, parseSubject, schedulePath, type Subject } from "./rules.ts";
 import type { Report } from "./schema.ts";
 import { hasTime, listTimes } from "../../../domain/ledger/backlog.ts";

@@ -3,17 +3,17 @@ import { GROUP, keyOf, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { jobTime } from "../../../client/time/local.ts";
-import { conditionOf, healthOf } from "../../../domain/status/condition-of.ts";
+import { conditionOf, healthOf } from "../../../domain/objects/conditions.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
-import { scheduleSpecOf } from "../../../client/view/runs.ts";
+import { scheduleSpecOf } from "../../../client/facts/schedule.ts";
 import { problemOf, blockIn } from "../../../client/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
 import { ago, messageOf, span } from "../../../base/text.ts";
-import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../../../client/view/fleet.ts";
+import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../../../client/advice/fleet.ts";
 import { imagesOf, withReference } from "../../../domain/takeover/reference.ts";
 import { hasReason } from "../../../kube/errors.ts";
-import { readStarts } from "../../../client/cluster.ts";
+import { readStarts } from "../../../client/cluster/ask.ts";
 import {
   withCluster,
   lockedCronJobs,
@@ -33,8 +33,8 @@ import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
-import { lastDueTime } from "../../../client/view/moved.ts";
-import { forecastOf, forecastText, type Forecast } from "../../../client/view/forecast.ts";
+import { lastDueTime } from "../../../client/facts/moved.ts";
+import { forecastOf, forecastText, type Forecast } from "../../../client/forecast/forecast.ts";
 import { objectKey } from "../../../kube/resources.ts";
 
 export const list: CommandSpec = {

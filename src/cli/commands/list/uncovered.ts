@@ -5,7 +5,7 @@ import { hasReason } from "../../../kube/errors.ts";
 import type { KubeClient, Selection } from "../../../kube/index.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { objectKey } from "../../../kube/resources.ts";
-import { commandFor } from "../../../client/reader.ts";
+import { commandFor } from "../../../client/text/reader.ts";
 
 const MOST_NAMED = 10;
 

@@ -2,8 +2,9 @@
 import { keyOf, splitKey } from "../../../api/names.ts";
 import type { Lease, StoredRecord } from "../../../api/types.ts";
 import { rankOf } from "../../../domain/replicas/election.ts";
-import { parseLedger } from "../../../domain/ledger/json.ts";
-import { isOver, type Run } from "../../../domain/ledger/ledger.ts";
+import { parseLedger } from "../../../domain/formats/ledger-json.ts";
+import { isOver } from "../../../domain/ledger/ledger.ts";
+import type { Run } from "../../../domain/formats/run.ts";
 import { holderOf, holderText, mutexLockKey } from "../../../domain/ledger/lock-terms.ts";
 import { isLive, namespacesOf, REPLICAS, runsIn } from "../../../domain/replicas/replica.ts";
 import { undefinedIfForbidden } from "../../../kube/errors.ts";

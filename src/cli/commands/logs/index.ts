@@ -1,15 +1,17 @@
 /** `lockedcron logs`: what the containers of one run have written. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
-import { readTemplate } from "../../../client/template.ts";
-import { needsLookup, runNamed } from "../../../client/time/run.ts";
+import { readTemplate } from "../../../client/facts/template.ts";
+import { needsLookup, runNamed } from "../../../client/periods/named-run.ts";
 import { LOG_RIGHTS, whyNotKept } from "../../../domain/history/container-log.ts";
-import { tailOf, type FailedLog } from "../../../domain/history/failed-log.ts";
+import { tailOf } from "../../../domain/history/failed-log.ts";
+import type { FailedLog } from "../../../domain/formats/history.ts";
 import { viewOf } from "../../../domain/job/job.ts";
-import { triggeredJob } from "../../../domain/manual/manual.ts";
-import { hasStarted, runsOfLines, type PastRun } from "../../../domain/history/past-run.ts";
+import { triggeredJob } from "../../../domain/ledger/run-kind.ts";
+import { hasStarted } from "../../../domain/ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../../../domain/formats/past-run.ts";
 import { waitingTriggers, whyWaiting, waitText } from "../../../client/view/waiting.ts";
-import type { Seen } from "../../../client/view/runs.ts";
+import type { Seen } from "../../../client/facts/records.ts";
 import { pendingRuns } from "../../../client/view/awaited.ts";
 import { formatInstant, parseInstant } from "../../../domain/schedule/index.ts";
 import { ago, parseTime } from "../../../base/text.ts";
@@ -22,7 +24,7 @@ import {
   noFleet,
   otherRuns,
   passedTo,
-} from "../../../client/view/fleet.ts";
+} from "../../../client/advice/fleet.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { withCluster, type Cluster } from "../../cluster/cluster.ts";
 import { jobsOf } from "../../cluster/jobs.ts";
@@ -36,7 +38,7 @@ import {
 import { historyOf } from "../history.ts";
 import { followLogs, printLogs, whyLogIsGone, whyNoLog } from "./output.ts";
 import { CLUSTER, NAME, RUN } from "../../framework/flags.ts";
-import { commandFor } from "../../../client/reader.ts";
+import { commandFor } from "../../../client/text/reader.ts";
 
 /** How often to look whether a run has started, ms. */
 const LOOK_MS = 1_000;

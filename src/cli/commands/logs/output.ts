@@ -12,7 +12,7 @@ import { resources } from "../../../kube/kinds.ts";
 import { jobs, type Cluster } from "../../cluster/cluster.ts";
 import type { Io } from "../../framework/command.ts";
 import { warningsIn } from "../../cluster/pods.ts";
-import { find } from "../../../client/find.ts";
+import { find } from "../../../client/facts/find.ts";
 
 /** How often to look for new pods, ms. */
 const LOOK_MS = 1_000;

@@ -3,7 +3,7 @@ import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
-import { clustersText, runners } from "../../../client/view/fleet.ts";
+import { clustersText, runners } from "../../../client/advice/fleet.ts";
 import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";

@@ -22,7 +22,7 @@ import {
   type Step,
 } from "./state.ts";
 import { failIfRefused, tryJob } from "./trial.ts";
-import { commandFor } from "../../../client/reader.ts";
+import { commandFor } from "../../../client/text/reader.ts";
 
 /** The controller of CronJobs may just be starting a run. Nothing tells when it has seen that the CronJob is suspended. */
 const SETTLE_MS = 10_000;

@@ -1,13 +1,13 @@
 /** The writes that both directions of a copy have. */
 import { DONE_UNTIL_ANNOTATION, KIND } from "../../../api/names.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
-import { retryConflicts } from "../../../client/cluster.ts";
+import { retryConflicts } from "../../../client/cluster/ask.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
 import { asOther as convert, type Converted } from "../convert/kinds.ts";
 import { lostOfTemplate } from "./lost.ts";
 import { appliersOf, edit, releaseFields } from "./managers.ts";
 import type { Move, Step } from "./state.ts";
-import { commandFor } from "../../../client/reader.ts";
+import { commandFor } from "../../../client/text/reader.ts";
 
 export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
 

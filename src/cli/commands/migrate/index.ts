@@ -2,7 +2,7 @@
  * `lockedcron migrate`: CronJobs in use become LockedCronJobs, or the other way round. No scheduled time runs twice. Each step
  * looks at the cluster again, so that the command can be stopped and repeated.
  */
-import { Refusal } from "../../../domain/manual/change.ts";
+import { Refusal } from "../../../domain/requests/change.ts";
 import { withCluster } from "../../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Mistake } from "../../framework/command.ts";
 import { printManifests } from "./manifests.ts";

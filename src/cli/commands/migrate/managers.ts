@@ -4,14 +4,10 @@
  */
 import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import { rfc3339 } from "../../../base/text.ts";
-import {
-  isApplier,
-  managersOf,
-  owns,
-  type ManagedFields,
-} from "../../../domain/manual/managers.ts";
+import { isApplier } from "../../../domain/requests/managers.ts";
+import { managersOf, owns, type ManagedFields } from "../../../domain/objects/managed-fields.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
-import { retryConflicts } from "../../../client/cluster.ts";
+import { retryConflicts } from "../../../client/cluster/ask.ts";
 import { change, cronJobs, FIELD_MANAGER } from "../../cluster/cluster.ts";
 import type { Move } from "./state.ts";
 

@@ -11,7 +11,7 @@ import { asOther } from "./hand-over.ts";
 import { planOf, wayOf, type Wish } from "./plan.ts";
 import { referenceIn, referenceTo } from "./reference.ts";
 import type { Subject } from "./select.ts";
-import { underWay } from "../../../client/view/move.ts";
+import { underWay } from "../../../client/advice/move.ts";
 
 export async function printManifests(
   client: KubeClient,

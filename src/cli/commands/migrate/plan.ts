@@ -12,7 +12,7 @@ import { isOurField, releaseFields } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { giveBack, refer, referAgain, referenceIn } from "./reference.ts";
 import type { Move, Pair, Step } from "./state.ts";
-import { commandFor, kubectlIn } from "../../../client/reader.ts";
+import { commandFor, kubectlIn } from "../../../client/text/reader.ts";
 
 export type Way = "reference" | "copy";
 

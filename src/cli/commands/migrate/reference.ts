@@ -4,7 +4,7 @@ import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import { ConditionType, Reason } from "../../../api/reasons.ts";
-import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
@@ -17,8 +17,8 @@ import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
 import { failIfRefused, tryJob } from "./trial.ts";
-import { kubectlIn } from "../../../client/reader.ts";
-import { underWay } from "../../../client/view/move.ts";
+import { kubectlIn } from "../../../client/text/reader.ts";
+import { underWay } from "../../../client/advice/move.ts";
 
 export const REMOVE_FROM_GIT =
   "If a reference is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.";

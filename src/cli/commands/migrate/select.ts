@@ -8,7 +8,7 @@ import type { KubeClient, Selection } from "../../../kube/index.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
 import { hasTaken, referenceIn } from "./reference.ts";
 import type { Pair } from "./state.ts";
-import { find } from "../../../client/find.ts";
+import { find } from "../../../client/facts/find.ts";
 
 /** One job to move. */
 export interface Subject extends Pair {

@@ -1,12 +1,12 @@
 /** What a move has to know of the cluster, and wait for. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ConditionType } from "../../../api/reasons.ts";
-import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { viewOf } from "../../../domain/job/job.ts";
-import { parseLedger } from "../../../domain/ledger/json.ts";
+import { parseLedger } from "../../../domain/formats/ledger-json.ts";
 import { parseTime } from "../../../base/text.ts";
 import { handOverAt } from "../../../domain/ledger/backlog.ts";
-import { Refusal } from "../../../domain/manual/change.ts";
+import { Refusal } from "../../../domain/requests/change.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import type { ResourceType } from "../../../kube/index.ts";

@@ -3,7 +3,7 @@ import type { CronJob } from "../../../api/cron-job.ts";
 import { ConditionType } from "../../../api/reasons.ts";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
 import { trialJob } from "../../../domain/job/trial.ts";
-import { conditionOf } from "../../../domain/status/condition-of.ts";
+import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { resolved } from "../../../domain/takeover/provider.ts";
 import { isAllowed } from "../../../kube/auth/rights.ts";
 import { refusalOfJob } from "../../../kube/dry-run.ts";

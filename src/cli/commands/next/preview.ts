@@ -4,7 +4,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../../api/types.ts";
 import { runsOut } from "../../../calendars/report.ts";
 import { graphTrouble, originOf, type SpecOf } from "../../../domain/after/graph.ts";
 import { listTimes } from "../../../domain/ledger/backlog.ts";
-import { newLedger } from "../../../domain/ledger/ledger.ts";
+import { newLedger } from "../../../domain/formats/ledger.ts";
 import { previousTime } from "../../../domain/periods/period.ts";
 import {
   isManual,

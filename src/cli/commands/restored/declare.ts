@@ -4,10 +4,10 @@ import type { Lease, ObjectMeta } from "../../../api/types.ts";
 import { messageOf } from "../../../base/text.ts";
 import { isAtWork } from "../../../client/view/presence.ts";
 import { hasReason, undefinedIfGone } from "../../../kube/errors.ts";
-import { readReplicas } from "../../../client/cluster.ts";
+import { readReplicas } from "../../../client/cluster/ask.ts";
 import { leases, type Cluster } from "../../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
-import { command } from "../../../client/reader.ts";
+import { command } from "../../../client/text/reader.ts";
 
 export async function declareRestore(
   cluster: Cluster,

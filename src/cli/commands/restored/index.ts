@@ -2,12 +2,12 @@
 import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { spanIn } from "../../../client/time/local.ts";
-import { pastTimes, runNamed } from "../../../client/time/run.ts";
+import { pastTimes, runNamed } from "../../../client/periods/named-run.ts";
 import { isTimeOfDay } from "../../../client/time/time-of-day.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
-import { Refusal, type Change } from "../../../domain/manual/change.ts";
+import { Refusal, type Change } from "../../../domain/requests/change.ts";
 import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
-import type { Records } from "../../../client/view/may-have-run.ts";
+import type { Records } from "../../../client/facts/records.ts";
 import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
 import {
@@ -38,7 +38,7 @@ import {
 } from "../../framework/flags.ts";
 import { carryOut } from "../../cluster/write.ts";
 import { objectKey } from "../../../kube/resources.ts";
-import { ownLedger } from "../../../client/cluster.ts";
+import { ownLedger } from "../../../client/cluster/ask.ts";
 import { recordsOf } from "../history.ts";
 
 export const restored: CommandSpec = {

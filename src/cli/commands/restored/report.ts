@@ -5,12 +5,14 @@ import { present } from "../../../base/present.ts";
 import { AWAITS_PERSON } from "../../../client/requests/restored.ts";
 import { rfc3339 } from "../../../base/text.ts";
 import { timeZoneOf } from "../../../client/time/local.ts";
-import { stretchesOf, type Records, type TimeState } from "../../../client/view/may-have-run.ts";
-import { rangeText } from "../../../client/view/requests.ts";
-import { needsReview, restoredAt, restoreStatus } from "../../../domain/restore/review.ts";
+import { stretchesOf, type TimeState } from "../../../client/view/may-have-run.ts";
+import type { Records } from "../../../client/facts/records.ts";
+import { rangeText } from "../../../client/advice/requests.ts";
+import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
+import { restoredAt } from "../../../domain/ledger/ledger.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { table } from "../../cluster/cluster.ts";
-import { commandFor, flagsNote } from "../../../client/reader.ts";
+import { commandFor, flagsNote } from "../../../client/text/reader.ts";
 
 /** One LockedCronJob in `--output json`. Times are RFC 3339. */
 export interface Entry {

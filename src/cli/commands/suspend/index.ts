@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { timeZoneOf } from "../../../client/time/local.ts";
-import { Refusal, refusalOf, type Change } from "../../../domain/manual/change.ts";
+import { Refusal, refusalOf, type Change } from "../../../domain/requests/change.ts";
 import {
   isNote,
   NOTE_FORM,
@@ -10,11 +10,11 @@ import {
   suspended,
   suspensionEnd,
 } from "../../../client/requests/suspend.ts";
-import { stillRunning } from "../../../client/view/fleet.ts";
+import { stillRunning } from "../../../client/advice/fleet.ts";
 import { isStopped } from "../../../domain/suspend/pause.ts";
 import type { Suspension } from "../../../domain/suspend/suspension.ts";
 import { isKubeError } from "../../../kube/errors.ts";
-import { readCurrent, refuseBesideCronJob } from "../../../client/cluster.ts";
+import { readCurrent, refuseBesideCronJob } from "../../../client/cluster/ask.ts";
 import { withCluster, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import {
   quote,

@@ -16,9 +16,9 @@ import {
   type Suspension,
 } from "../../../domain/suspend/suspension.ts";
 import { rfc3339 } from "../../../base/text.ts";
-import { stillRunning } from "../../../client/view/fleet.ts";
+import { stillRunning } from "../../../client/advice/fleet.ts";
 import { hasReason, isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
-import { retryConflicts } from "../../../client/cluster.ts";
+import { retryConflicts } from "../../../client/cluster/ask.ts";
 import { leases, listIn, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 

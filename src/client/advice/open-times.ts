@@ -1,0 +1,125 @@
+/** The open times of a job, in the words of the commands and the page. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import type { TimeRange } from "../../domain/formats/past-run.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import {
+  countOf,
+  currentList,
+  isRepeatable,
+  lastOf,
+  needsEachTime,
+  openAt,
+} from "../../domain/ledger/open-times.ts";
+import type { OpenRange, OpenTimes, SharedTimes } from "../../domain/formats/open-times.ts";
+import { listOfStatus } from "../../domain/requests/open-times-status.ts";
+import { timesText } from "../../domain/ledger/missed-text.ts";
+import { commandFor } from "../text/reader.ts";
+import { jobTime } from "../time/local.ts";
+import { choicesAfterManual, choicesFor, type Action } from "./actions.ts";
+import type { Seen } from "../facts/records.ts";
+
+export const openText = (count: number): string =>
+  `${count} scheduled ${count === 1 ? "time is" : "times are"} not done`;
+
+/** Such as `3 of the times from … to …`. */
+export const rangesText = (object: LockedCronJob, ranges: readonly OpenRange[]): string =>
+  timesText(
+    countOf(ranges),
+    jobTime(object, ranges[0]?.first ?? 0),
+    jobTime(object, Math.max(0, ...ranges.map(lastOf))),
+  );
+
+/**
+ * For an open time whose work may be done. Without a Job that may have finished, other runs may have done a part of it.
+ * @param isPartlyDone that is certain, so a retry would do that part twice
+ */
+export function choicesAt(
+  { first: tick, job, manualJob }: Pick<OpenRange, "first" | "job" | "manualJob">,
+  isPartlyDone = false,
+): Action[] {
+  if (manualJob !== undefined && !isPartlyDone) return choicesAfterManual(tick, manualJob);
+  return choicesFor(job ?? "", false).flatMap((action) => {
+    if (action.verb !== "retry") return { ...action, job, tick };
+    if (isPartlyDone) return [];
+    const purpose = job === undefined ? "retry it, if none of its work is done" : action.purpose;
+    return { ...action, purpose, job, tick };
+  });
+}
+
+/**
+ * For the open times that a retry has missed again because of a job before this one. That job has given the time up, or may be unable
+ * to run it: it did not exist then, or its schedule has lost the time.
+ * @param decisions of the ledger or the status
+ */
+export function giveUpActions(
+  list: SharedTimes | undefined,
+  decisions: readonly { tick: number; reason: string; job?: string | undefined }[],
+): Action[] {
+  const newest = new Map(decisions.map((entry) => [entry.tick, entry]));
+  const open = [...newest.values()].filter(({ tick }) => openAt(list, tick));
+  const skipped = open.filter(({ reason }) => reason === Reason.UpstreamSkipped);
+  const blocked = open.filter(
+    ({ reason, job }) => reason === Reason.UpstreamFailed && job !== undefined,
+  );
+  return [
+    ...skipped.map(({ tick }) => ({
+      purpose: "give it up, as a job before this one has",
+      verb: "skip",
+      tick,
+    })),
+    ...blocked.slice(0, 1).map(({ tick }) => ({
+      purpose: "give it up, if the jobs before it cannot be repaired",
+      verb: "skip",
+      tick,
+    })),
+  ];
+}
+
+export function openTimesActions({ status }: LockedCronJob): Action[] {
+  const { ranges = [] } = listOfStatus(status);
+  const doubt = ranges.find((range) => !isRepeatable(range));
+  return [
+    { purpose: "list each period", verb: "history", words: ["--periods"] },
+    ...giveUpActions(
+      { ranges },
+      decisionsOf(status).map(({ scheduledTime, reason, job }) => ({
+        tick: parseTime(scheduledTime),
+        reason,
+        job,
+      })),
+    ),
+    ...(ranges.some(isRepeatable)
+      ? [{ purpose: "retry all open times", verb: "retry", words: ["--all"] }]
+      : []),
+    ...(doubt ? choicesAt(doubt) : []),
+  ];
+}
+
+/** The one command for all open times. `retry --all` leaves out those in doubt, for which `status` has the choices. */
+export function openTimesCommand({ metadata, status }: LockedCronJob): string {
+  const { ranges = [], unknown } = listOfStatus(status);
+  return unknown === undefined && ranges.every(isRepeatable)
+    ? commandFor(metadata, "retry", "--all")
+    : commandFor(metadata, "status");
+}
+
+export const unknownTimesText = (
+  object: LockedCronJob,
+  { first, last, count }: TimeRange,
+): string =>
+  `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Backfill those that your own books lack. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
+
+/** @throws Refusal if the job keeps no list */
+export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenTimes {
+  const list = currentList(ledger);
+  if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
+  const why = needsEachTime(spec)
+    ? "its operator is of an older release, or has not recorded a run since the upgrade or the edit"
+    : "it has neither concurrencyPolicy Queue nor catchUp.policy All";
+  throw new Refusal(
+    `${metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,
+  );
+}

@@ -1,0 +1,163 @@
+/** Writes what people ask of a LockedCronJob (domain/requests), and reads what they need to know for it. */
+import type { CronJob } from "../../api/cron-job.ts";
+import { GROUP, NAME_LABEL, PLURAL } from "../../api/names.ts";
+import type { Job, Lease, LockedCronJob, StoredRecord } from "../../api/types.ts";
+import { systemClock, systemTimers } from "../../base/clock.ts";
+import { present } from "../../base/present.ts";
+import { parseLedger } from "../../domain/formats/ledger-json.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { queuedRequests } from "../../domain/requests/queued-request.ts";
+import { REPLICAS } from "../../domain/replicas/replica.ts";
+import { userAnnotations } from "../../domain/requests/requested.ts";
+import { requestsOf } from "../../domain/requests/taken.ts";
+import { patchOf, type Change } from "../../domain/requests/change.ts";
+import { asWritten, withReference } from "../../domain/takeover/reference.ts";
+import type { Annotations } from "../requests/manual-runs.ts";
+import { deployedAnnotation } from "../requests/next-deploy.ts";
+import { refuseBeside } from "../requests/suspend.ts";
+import type { Seen } from "../facts/records.ts";
+import { mayLag, startsOfJobs, withStarts } from "../view/starts.ts";
+import { hasReason, undefinedIfForbidden, undefinedIfGone } from "../../kube/errors.ts";
+import { resources } from "../../kube/kinds.ts";
+import { isAllowed, userOf } from "../../kube/auth/rights.ts";
+import { createClient } from "../../kube/client.ts";
+import type { Transport } from "../../kube/transport/transport.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+import { find } from "../facts/find.ts";
+
+/** @returns the new version */
+export async function writeChange(
+  client: KubeClient,
+  object: LockedCronJob,
+  body: NonNullable<Change["body"]>,
+  fieldManager: string,
+): Promise<LockedCronJob> {
+  const asked = await withUser(client, body.annotations, object.metadata.uid);
+  const annotations = { ...asked, ...deployedAnnotation(object, body) };
+  const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;
+  return client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
+}
+
+/** If the annotations of a patch ask for a manual run, they also get the name of the user. */
+export async function withUser(
+  client: KubeClient,
+  patch: Annotations,
+  uid?: string,
+): Promise<Annotations> {
+  const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
+  const asked = { metadata: { annotations: Object.fromEntries(set) } };
+  if (requestsOf(asked).length + queuedRequests(asked).length === 0) return patch;
+  return { ...patch, ...userAnnotations(asked, await userOf(client), uid) };
+}
+
+const MAX_TRIES = 5;
+
+/** Reads and writes an object again when another process has changed it in between. */
+export async function retryConflicts<T>(readAndWrite: () => Promise<T>): Promise<T> {
+  for (let tries = 1; ; tries++) {
+    try {
+      return await readAndWrite();
+    } catch (error) {
+      if (!hasReason(error, "Conflict") || tries >= MAX_TRIES) throw error;
+    }
+  }
+}
+
+/** undefined when it has none, or the person may not read it. */
+export async function readLedger(
+  client: KubeClient,
+  object: LockedCronJob,
+): Promise<Ledger | undefined> {
+  const named = { client, ...object.metadata };
+  return ownLedger(object, await undefinedIfForbidden(find(named, resources.ledgers)));
+}
+
+/** undefined when the record is not valid, or is that of an older LockedCronJob with the same name. */
+export function ownLedger({ metadata }: LockedCronJob, record?: StoredRecord): Ledger | undefined {
+  const parsed = parseLedger(record?.spec.contents);
+  return parsed.ok && parsed.ledger.owner === metadata.uid ? parsed.ledger : undefined;
+}
+
+export async function readSeen(
+  client: KubeClient,
+  { namespace, name }: { namespace: string; name: string },
+): Promise<Seen> {
+  const object = withReference(await client.get(resources.lockedCronJobs, { namespace, name }));
+  return { object, ledger: await readLedger(client, object) };
+}
+
+/** Reads the Jobs of those whose status may lag. @returns what adds their starts to one of the objects */
+export async function readStarts(
+  client: KubeClient,
+  objects: readonly LockedCronJob[],
+  now: number,
+): Promise<(object: LockedCronJob) => LockedCronJob> {
+  const lagging = objects.filter((object) => mayLag(object, now)).map(({ metadata }) => metadata);
+  const [first] = lagging;
+  if (first === undefined) return (object) => object;
+  const isNear = lagging.every(({ namespace }) => namespace === first.namespace);
+  const selection = {
+    namespace: isNear ? first.namespace : undefined,
+    labelSelector: lagging.length === 1 ? `${NAME_LABEL}=${first.name}` : NAME_LABEL,
+  };
+  // The status alone is good enough, for example for a person who may not list Jobs.
+  const { items } = await client
+    .list(resources.jobs, selection)
+    .catch(() => ({ items: [] as Job[] }));
+  const byName = Map.groupBy(items, ({ metadata }) => metadata.labels?.[NAME_LABEL]);
+  return (object) =>
+    mayLag(object, now)
+      ? withStarts(object, startsOfJobs(object, byName.get(object.metadata.name) ?? []))
+      : object;
+}
+
+/** As readStarts, for one object. */
+export const readCurrent = async (
+  client: KubeClient,
+  object: LockedCronJob,
+  now: number,
+): Promise<LockedCronJob> => (await readStarts(client, [object], now))(object);
+
+/** The Leases of all replicas; undefined when they cannot be read. One namespace would prove nothing: the operator may be in any. */
+export const readReplicas = (client: KubeClient): Promise<Lease[] | undefined> =>
+  client.list(resources.leases, REPLICAS).then(
+    ({ items }) => items,
+    () => undefined,
+  );
+
+/** @throws Refusal while a CronJob of the same name is active */
+export async function refuseBesideCronJob(
+  client: KubeClient,
+  object: LockedCronJob,
+): Promise<void> {
+  // A person who may not read CronJobs can still resume it.
+  refuseBeside(object, await readCronJob(client, object.metadata));
+}
+
+/** undefined when there is none, or the person may not read it. */
+const readCronJob = (
+  client: KubeClient,
+  place: { namespace: string; name: string },
+): Promise<CronJob | undefined> =>
+  undefinedIfForbidden(undefinedIfGone(client.get(resources.cronJobs, place)));
+
+/** The status of a reference lags behind an edit of its CronJob. A backfill right after it would warn of the old times, and run the new ones. */
+export async function withPresentSchedule(
+  client: KubeClient,
+  object: LockedCronJob,
+): Promise<LockedCronJob> {
+  const { metadata, status } = object;
+  if (status?.cronJob === undefined) return object;
+  const { timeZone: _, ...told } = status.cronJob;
+  const live = await readCronJob(client, { namespace: metadata.namespace, name: told.name });
+  if (live === undefined) return object;
+  const { schedule, timeZone } = live.spec;
+  const cronJob = { ...told, ...present({ schedule, timeZone }) };
+  return withReference({ ...asWritten(object), status: { ...status, cronJob } });
+}
+
+/** Whether the person may see the LockedCronJobs of all namespaces. */
+export function seesAll(transport: Transport): Promise<boolean> {
+  const client = createClient(transport, { clock: systemClock, timers: systemTimers });
+  return isAllowed(client, { namespace: "", verb: "list", group: GROUP, resource: PLURAL });
+}

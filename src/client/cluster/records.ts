@@ -1,0 +1,63 @@
+/** Reads the ledger and the history of a job from the API server. */
+import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
+import { addRuns } from "../../domain/history/history.ts";
+import type { Kept } from "../../domain/formats/history.ts";
+import { runsOfLines } from "../../domain/formats/past-run.ts";
+import { hasReason, undefinedIfForbidden } from "../../kube/errors.ts";
+import { resources } from "../../kube/kinds.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+import { ownLedger, readLedger, withPresentSchedule } from "./ask.ts";
+import { commandFor } from "../text/reader.ts";
+import type { Records, Seen, Readable } from "../facts/records.ts";
+import { find } from "../facts/find.ts";
+
+/**
+ * The newest runs are in the ledger. The History object gets them later.
+ * @param historyIn Node and browsers unpack that object in different ways
+ */
+export async function readKept(
+  client: KubeClient,
+  stored: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Kept & Seen> {
+  return readRuns(client, await withPresentSchedule(client, stored), historyIn);
+}
+
+/** The same without a look at the CronJob of a reference, for callers that need no schedule. */
+export async function readRuns(
+  client: KubeClient,
+  object: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Kept & Seen> {
+  const named = { client, ...object.metadata };
+  // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
+  const ledger = ownLedger(object, await find(named, resources.ledgers));
+  const kept = await historyIn(await find(named, resources.histories));
+  return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
+}
+
+/** For a request that cannot be checked without them. @param why for people who may not read them */
+export async function requireRecords(reading: Promise<Kept & Seen>, why: string): Promise<Records> {
+  const { object, ledger, runs } = await reading.catch((error: unknown) => {
+    if (!hasReason(error, "Forbidden")) throw error;
+    throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
+  });
+  if (ledger === undefined) {
+    throw new Error(
+      `the operator has no record of the runs of ${object.metadata.name}. See ${commandFor(object.metadata, "status")}`,
+    );
+  }
+  return { object, ledger, past: runsOfLines(runs) };
+}
+
+/** As much of the records as the person may read. */
+export async function readAllowed(
+  client: KubeClient,
+  object: LockedCronJob,
+  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+): Promise<Readable> {
+  const kept = await undefinedIfForbidden(readKept(client, object, historyIn));
+  return kept === undefined
+    ? { object, ledger: await readLedger(client, object) }
+    : { object: kept.object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
+}

@@ -1,0 +1,82 @@
+/** The rows after a span that answer for times of it. */
+import { endsPeriod, isResolution, passesPeriodOn } from "../../domain/ledger/lines.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import type { Records, Span } from "../facts/records.ts";
+import {
+  hasInheritedTimes,
+  oldScheduleUntil,
+  showsEditOfOrigin,
+  waitsForTimeOfSpan,
+} from "./followers.ts";
+import { recordsFrom } from "./gaps.ts";
+import type { PeriodRow } from "./row.ts";
+import { partIn } from "./spans.ts";
+
+const isOfDropped = (line: PastRun): boolean => !endsPeriod(line) && !passesPeriodOn(line);
+
+/**
+ * A daily job is suspended on 15 January, and edited on 2 February. The 18 dropped times have one line, in February, and January is
+ * not done until their period is. The row of 1 February in a faultless job also reaches into January, but has no time of it.
+ * @param next the place of the first row after the span
+ * @returns the places of those rows. Rows of backfills may lie before them
+ */
+export function laterRowsOfSpan(
+  records: Records,
+  rows: readonly PeriodRow[],
+  next: number,
+  span: Span,
+): number[] {
+  const reaching = rows.flatMap((row, place) =>
+    place >= next && !row.span && row.previous !== undefined && row.previous < span.to
+      ? { row, place, previous: row.previous }
+      : [],
+  );
+  if (reaching.length === 0) return [];
+  const answersForSpan = ruleFor(records, rows, next, span);
+  return reaching
+    .filter(({ row, previous }) => answersForSpan(row, previous))
+    .map(({ place }) => place);
+}
+
+function ruleFor(
+  records: Records,
+  rows: readonly PeriodRow[],
+  next: number,
+  span: Span,
+): (row: PeriodRow, previous: number) => boolean {
+  const last = rows[next - 1];
+  // The line of a skipped or dropped time may be gone with those before it.
+  if (last?.span) return (row) => partIn(records, row, span) !== undefined;
+  // No row names a time of the span, but the schedule from before an edit may have had one.
+  const isBeforeEdit =
+    span.to <= oldScheduleUntil(records) && recordsFrom(records, undefined) < span.to;
+  if (isBeforeEdit && (last?.tick ?? -Infinity) < span.from) return () => true;
+
+  // A person's word may have taken the place of that line in its row.
+  const dropped = records.past.filter(isOfDropped);
+  const isDropped = ({ tick, line }: PeriodRow): boolean =>
+    line !== undefined &&
+    (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
+  const firstDropped = rows.slice(next).find(isDropped);
+  const isOriginEdited = last !== undefined && showsEditOfOrigin(records, last);
+
+  return (row, previous) => {
+    if (waitsForTimeOfSpan(records, row, Math.max(previous, last?.tick ?? 0), span)) return true;
+    const hasSeveralTimes = row.line?.count !== undefined;
+    // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
+    if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records))) return true;
+    const hasRoomForTime =
+      next === 0 ||
+      hasSeveralTimes ||
+      rows.slice(0, next).some((one) => one.tick - (one.previous ?? 0) <= span.to - previous);
+    const hasUnnamedTimes = row.state === "Unknown" || hasSeveralTimes;
+    // A run that has waited with the dropped times has started after them.
+    const hasWaitedWithDropped =
+      firstDropped !== undefined && firstDropped.tick <= (row.line?.startedAt ?? Infinity);
+    const mayLackTimes =
+      (hasUnnamedTimes && previous < records.ledger.anchor) ||
+      isOriginEdited ||
+      hasWaitedWithDropped;
+    return hasRoomForTime && mayLackTimes;
+  };
+}

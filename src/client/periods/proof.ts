@@ -1,0 +1,215 @@
+/** The periods of a job as they are exported, by `history --periods` and by the page. */
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import { hasStarted } from "../../domain/ledger/lines.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
+import { contains, merged, overlaps, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
+import { isManual } from "../../domain/schedule/spec.ts";
+import { shownJobTime } from "../time/local.ts";
+import { manualWorkText } from "../advice/actions.ts";
+import { csvText } from "../text/csv.ts";
+import type { Records, Span } from "../facts/records.ts";
+import { dueUpTo, nextScheduledTime } from "../facts/moved.ts";
+import { isAccountedFor, type PeriodRow, type PeriodState } from "./rows.ts";
+import { isLeftToLaterRun } from "./row.ts";
+import { writtenTimes } from "../facts/schedule.ts";
+
+export interface PeriodEntry {
+  scheduled: string;
+  periodStart?: string;
+  state: PeriodState;
+  successes: number;
+  reason?: string;
+  job?: string;
+  /** Who has stopped, confirmed or skipped it, or else who asked for its run. */
+  person?: string;
+  /** The API server has checked that name. */
+  verified?: boolean;
+  note?: string;
+  /** When the pods of that Job could start. */
+  started?: string;
+  /** Failed pods and restarts inside that Job. Each may have done a part of the work. Absent if it is not known. */
+  podFailures?: number;
+  /** What the period lacks, if other runs have done a part of it: ISO 8601 intervals, with spaces between them. */
+  missing?: string;
+  /** The row stands for all the times of its period. It is this stored span, or a part of it: an ISO 8601 interval. */
+  span?: string;
+  /** The successes in that whole span. */
+  spanRuns?: number;
+}
+
+export const PERIOD_COLUMNS = [
+  "scheduled",
+  "periodStart",
+  "state",
+  "successes",
+  "reason",
+  "job",
+  "person",
+  "verified",
+  "note",
+  "started",
+  "podFailures",
+  "missing",
+  "span",
+  "spanRuns",
+] as const;
+
+const intervalOf = ({ from, to }: TimeSpan): string => `${rfc3339(from)}/${rfc3339(to)}`;
+
+export function periodEntry({
+  tick,
+  previous,
+  state,
+  successes,
+  line,
+  missing,
+  span,
+}: PeriodRow): PeriodEntry {
+  const {
+    unverifiedUser: person,
+    verifiedUser,
+    note,
+  } = (line?.reason === Reason.StopRequested ? line.stoppedBy : line?.requested) ?? {};
+  return present({
+    scheduled: rfc3339(tick),
+    periodStart: previous === undefined ? undefined : rfc3339(previous),
+    state,
+    successes,
+    reason: line?.reason === state ? undefined : line?.reason || undefined,
+    job: line?.job,
+    person,
+    verified: person === undefined ? undefined : verifiedUser !== undefined,
+    note,
+    started:
+      line?.job === undefined || line.startedAt === undefined ? undefined : rfc3339(line.startedAt),
+    podFailures: line?.podFailures,
+    missing: missing?.map(intervalOf).join(" "),
+    span: span && intervalOf(span),
+    spanRuns: span?.runs,
+  });
+}
+
+export const periodsCsv = (entries: readonly PeriodEntry[]): string =>
+  csvText([PERIOD_COLUMNS, ...entries.map((entry) => PERIOD_COLUMNS.map((name) => entry[name]))]);
+
+/** So many runs, rows or spans are named in one sentence. */
+const MOST_NAMED = 5;
+
+function someOf(names: readonly string[]): string {
+  const more = names.length - MOST_NAMED;
+  return names.slice(0, MOST_NAMED).join(", ") + (more > 0 ? ` and ${more} more` : "");
+}
+
+export const spansText = (object: LockedCronJob, spans: readonly TimeSpan[]): string =>
+  someOf(
+    spans.map(({ from, to }) => `${shownJobTime(object, from)} to ${shownJobTime(object, to)}`),
+  );
+
+/** undefined unless other runs have done a part of the period. */
+export const missingText = (
+  object: LockedCronJob,
+  { tick, missing }: PeriodRow,
+): string | undefined =>
+  missing &&
+  `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
+
+const counted = (count: number, noun: string): string =>
+  `${count} ${noun}${count === 1 ? "" : "s"}`;
+
+/** Such as `12 periods and 1 span`. */
+export function rowsText(rows: readonly (PeriodRow | undefined)[]): string {
+  const spans = rows.filter((row) => row?.span).length;
+  return [
+    rows.length > spans && counted(rows.length - spans, "period"),
+    spans > 0 && counted(spans, "span"),
+  ]
+    .filter(Boolean)
+    .join(" and ");
+}
+
+/** Such as `part of a span of 8760 runs`. How many of them lie in a part is not stored. undefined for the row of one time. */
+export function spanRunsText(row: PeriodRow): string | undefined {
+  const { span } = row;
+  if (span?.runs === undefined) return span && "a span";
+  return `${contains(spanOf(row), span) ? "" : "part of "}a span of ${counted(span.runs, "run")}`;
+}
+
+function storedText(object: LockedCronJob, rows: readonly PeriodRow[]): string | undefined {
+  const spans = [...new Set(rows.map(({ span }) => span))].flatMap((span) =>
+    span?.runs === undefined ? [] : `${spansText(object, [span])} (${counted(span.runs, "run")})`,
+  );
+  return spans.length === 0
+    ? undefined
+    : `The history lacks the single runs of a span. Stored as succeeded: ${someOf(spans)}.`;
+}
+
+/** Those that started in the span, or may have done the work of one of its rows. Successes first, because they may have doubled work. */
+function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], span: Span): string[] {
+  // Each run of such a job is a row.
+  if (isManual(object.spec)) return [];
+  const triggered = jobsOfTriggers(object.metadata.name, past);
+  // Friday is skipped, and Saturday, which has both days, is repaired by hand. So the proof of Friday names that run too.
+  const sharesHours = (time: number): boolean =>
+    [{ tick: time }, ...past.filter(({ tick }) => tick === time)].some((period) =>
+      rows.some((row) => overlaps(spanOf(row), spanOf(period))),
+    );
+  const isInSpan = ({ tick, mayHaveDone }: PastRun): boolean =>
+    (span.from <= tick && tick <= span.to) ||
+    (mayHaveDone !== undefined && sharesHours(mayHaveDone));
+  return past
+    .filter((line) => triggered.has(line.job ?? "") && hasStarted(line) && isInSpan(line))
+    .toSorted((a, b) => Number(b.outcome === "Succeeded") - Number(a.outcome === "Succeeded"))
+    .map(({ job, outcome }) => `${job} (${outcome})`);
+}
+
+/** The span has an end, and a scheduled time may still come before it. */
+export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): boolean {
+  const next = writtenTimes(object)?.next(dueUpTo(object, now)) ?? Infinity;
+  const told = parseTime(nextScheduledTime(object));
+  return to < Infinity && (told > now ? told : next) <= to;
+}
+
+/** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
+export function periodsSummary(
+  records: Records,
+  rows: readonly PeriodRow[],
+  span: Span,
+  now: number,
+): string {
+  if (rows.length === 0) return "No scheduled time of this span has come.\n";
+  const { object } = records;
+  const manual = manualRunsIn(records, rows, span);
+  const counts = [...Map.groupBy(rows, ({ state }) => state)].map(
+    ([state, some]) => `${some.length} ${state}`,
+  );
+  const left = rows.filter((row) => !isAccountedFor(row)).length;
+  const verdict =
+    left === 0
+      ? "Each is done once or closed"
+      : `${left} ${left === 1 ? "is" : "are"} neither done once nor closed`;
+  const periods = merged(rows.filter(({ previous }) => previous !== undefined).map(spanOf));
+  const repeated = merged(rows.flatMap((row) => row.repeated ?? []));
+  const restarted = rows
+    .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
+    .map(({ line }) => `${line?.job} (${line?.podFailures})`);
+  const lines = [
+    `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
+    periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
+    storedText(object, rows),
+    repeated.length > 0 && `Done more than once: ${spansText(object, repeated)}.`,
+    ...rows
+      .flatMap((row) => missingText(object, row) ?? manualWorkText(object, row) ?? [])
+      .slice(0, MOST_NAMED),
+    rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
+      "A time that was skipped or dropped by an edit waits until the run that gets its period has succeeded.",
+    manual.length > 0 &&
+      `Manual runs have no period, so the proof does not count these: ${someOf(manual)}.`,
+    restarted.length > 0 &&
+      `Pods have failed or restarted inside these Jobs, so their program may have run more than once: ${someOf([...new Set(restarted)])}.`,
+  ];
+  return lines.filter(Boolean).join("\n") + "\n";
+}

@@ -1,0 +1,101 @@
+/** The rows of the times that have a record of their own, or are due. */
+import { present } from "../../base/present.ts";
+import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
+import { isOfTrigger, requestOf, runsAtWork } from "../../domain/ledger/retries.ts";
+import { spannedLines, type SpannedLine } from "../../domain/legacy/lines.ts";
+import { lastOf, openAt, overlapping } from "../../domain/ledger/open-times.ts";
+import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
+import { outcomesOf } from "../../domain/history/outcome.ts";
+import { shownRanges } from "../../domain/requests/open-times-status.ts";
+import { withCoveredOutcomes } from "../../domain/periods/open-times/covered.ts";
+import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
+import type { Records, Span } from "../facts/records.ts";
+import { dueUpTo, toldTime } from "../facts/moved.ts";
+import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../facts/schedule.ts";
+import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
+
+/** Oldest first, and also those outside of the span. Each has the state of its own runs. */
+export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
+  const rows = recordedRows(records, span);
+  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
+  const mayBeBehind = !hasHiddenTimes(records.object) || toldTime(records.object) > 0;
+  // Until the operator has seen an edit, the times of the old schedule wait too.
+  for (const schedule of [writtenTimes(records.object), timesBeforeEdit(records)].filter(
+    (one) => one !== undefined,
+  ))
+    for (const row of dueRows(records, schedule, span, now))
+      // A follower that is behind may have a backfill here, and still has to run the times of an older schedule around it.
+      if (!rows.has(row.tick) || (mayBeBehind && rows.get(row.tick)?.state === "Done"))
+        rows.set(row.tick, row);
+  return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
+}
+
+function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
+  const { ledger } = records;
+  const facts = periodRecordsOf(records);
+  const rows = new Map<number, PeriodRow>();
+  const shown = { ranges: shownRanges(ledger) };
+  const newest = new Map(
+    spannedLines(facts)
+      .filter(({ line }) => line.spanFrom === undefined)
+      .map((one) => [one.line.tick, one]),
+  );
+  // An open time after the span may have the period of a skipped time in it.
+  const later = overlapping(ledger.openTimes?.ranges, { from: span.to, to: span.to }).map(lastOf);
+  const window = { ...span, to: Math.max(span.to, ...later), most: MOST_ROWS + later.length };
+  const outcomes = withCoveredOutcomes(outcomesOf(facts, window), facts);
+  for (const [tick, { state, line, successes, listed, manualJob }] of outcomes) {
+    const spanned = newest.get(tick);
+    // A cancelled backfill may have had a time that never was one of the job.
+    if (!listed && !spanned && line.job !== undefined) continue;
+    const previous = listed?.ms
+      ? tick - listed.ms
+      : (line.previous ?? (spanned && beginOfLast(spanned, facts.schedule)));
+    const isWaiting = listed !== undefined && openAt(shown, tick) === undefined;
+    rows.set(tick, {
+      tick,
+      previous,
+      state: isWaiting ? "Waiting" : state,
+      successes,
+      line,
+      ...present({ manualJob }),
+    });
+  }
+  const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(requestOf(retry)));
+  for (const [state, runs] of [
+    ["Waiting", tries],
+    ["Active", runsAtWork(ledger)],
+  ] as const)
+    for (const { tick, previous } of runs)
+      rows.set(tick, { tick, previous, state, successes: rows.get(tick)?.successes ?? 0 });
+  return rows;
+}
+
+/** Of a line with several times, the row has the last period. If an edit has removed those times, it stands for all of them. */
+function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number | undefined {
+  if (line.count === undefined || !hasTime(schedule, line.tick)) return begin;
+  const written = schedule.previous(line.tick);
+  return written === null ? begin : Math.max(written, begin ?? written);
+}
+
+/** The times that have come, and that the schedule has not decided. */
+function dueRows(
+  { object, ledger }: Records,
+  written: Schedule,
+  span: Span,
+  now: number,
+): PeriodRow[] {
+  const { from, schedule } = backlogOf(ledger, written);
+  const told = hasHiddenTimes(object) ? toldTime(object) : 0;
+  const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
+  const first = told > after ? told : schedule.next(after);
+  // The first one after the span may answer for times of it.
+  const to = Math.min(Math.max(span.to, first ?? 0), dueUpTo(object, now));
+  return listTimes(schedule, first, { to, most: MOST_ROWS }).map((tick) => ({
+    tick,
+    // The written schedule may have times before it that the job has never had.
+    previous: tick === told ? endOfLastPeriod(ledger) : undefined,
+    state: "Waiting",
+    successes: 0,
+  }));
+}

@@ -1,0 +1,58 @@
+/** A row of the proof. */
+import { Reason } from "../../api/reasons.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
+import type { OutcomeState } from "../../domain/history/outcome.ts";
+import { coverage, type Piece } from "../../domain/periods/coverage.ts";
+import type { PeriodRecords } from "../../domain/history/records.ts";
+import { ALL_TIME, type TimeSpan } from "../../domain/formats/span.ts";
+import type { Records } from "../facts/records.ts";
+import { writtenTimes } from "../facts/schedule.ts";
+
+/** `Repeated`: its period, or a part of it, was done more than once. */
+export type PeriodState = OutcomeState | "Repeated" | "Active" | "Waiting";
+
+export interface PeriodRow extends RunPeriod {
+  state: PeriodState;
+  successes: number;
+  /** The line that counts. */
+  line?: PastRun | undefined;
+  /** The Job of a manual run that may have done its work. */
+  manualJob?: string | undefined;
+  /** What its period lacks, if other runs have done a part of it. */
+  missing?: TimeSpan[] | undefined;
+  /** The parts of its period that were done more than once. */
+  repeated?: TimeSpan[] | undefined;
+  /** The row stands for all the times of its period, whose lines are gone. It is this stored span, or a part of it. */
+  span?: TimeSpan & { runs?: number };
+}
+
+/** One more than a report may have, so that a cut shows. */
+export const MOST_ROWS = MAX_LISTED_TIMES + 1;
+
+/** The time got no run because of a skip or an edit, here or in a job before this one. A later run may have its period. */
+export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean =>
+  line?.reason === Reason.SkipRequested ||
+  line?.reason === Reason.ScheduleChanged ||
+  line?.reason === Reason.UpstreamSkipped;
+
+/** Its own run is active, or has still to start. */
+export const isUnderWay = (row: PeriodRow): boolean =>
+  row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
+
+export const periodRecordsOf = ({ object, ledger, past }: Records): PeriodRecords => ({
+  owner: object,
+  ledger,
+  past,
+  schedule: writtenTimes(object),
+});
+
+const coverages = new WeakMap<Records, readonly Piece[]>();
+
+/** The coverage of all time. The rows, refusals and warnings of one command share it. */
+export function coverageOf(records: Records): readonly Piece[] {
+  const pieces = coverages.get(records) ?? coverage(periodRecordsOf(records), ALL_TIME);
+  coverages.set(records, pieces);
+  return pieces;
+}

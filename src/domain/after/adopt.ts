@@ -1,0 +1,141 @@
+/** A job adopts a request with `--downstream` from the ledgers of the jobs in its spec.after. Pure. */
+import { orNone, present } from "../../base/present.ts";
+import { namesAfter, originOf } from "./graph.ts";
+import type { Upstream } from "./progress.ts";
+import { resultsOf, type Results } from "./results.ts";
+import { earlierJobs, type Upstreams } from "./upstream.ts";
+import { lineOf, type PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { periodsIn, toRanges } from "../formats/period-ranges.ts";
+import type { PeriodFacts } from "../periods/facts.ts";
+import { isTaken } from "../requests/taken.ts";
+import { isUndecided } from "../requests/resolve.ts";
+import { decidedFor, TOO_MANY_TIMES, whyFull, withRefused } from "../requests/accept.ts";
+import { partOfFollower } from "./downstream.ts";
+import { withEndIfDone } from "../requests/end.ts";
+import { askedBackfills, unacceptedBackfills } from "../requests/open.ts";
+import { withOutdated } from "./outdated.ts";
+import {
+  asManual,
+  findRequest,
+  MAX_FIXED_TIMES,
+  MAX_OPEN_REQUESTS,
+  withStoredRequest,
+} from "../ledger/request-queue.ts";
+import type { RunRequest } from "../formats/request.ts";
+
+type Job = Pick<Results, "owner" | "ledger">;
+
+/** The request names the job, which has not adopted it. */
+function isOffered({ owner, ledger }: Job, request: RunRequest): boolean {
+  const { id, at, downstream } = request;
+  const { name, creationTimestamp } = owner.metadata;
+  if (downstream?.jobs.includes(name) !== true || at < Date.parse(creationTimestamp)) return false;
+  if (ledger === undefined) return true;
+  return (
+    at > (ledger.adoptsAfter ?? 0) &&
+    !findRequest(ledger, id) &&
+    !isTaken(owner, ledger, asManual(request))
+  );
+}
+
+/** The job has still to adopt or to finish this request of a job before it. */
+export const isOpenIn = (job: Job, request: RunRequest): boolean =>
+  findRequest(job.ledger, request.id)?.state === "Open" || isOffered(job, request);
+
+/** The oldest request that the job has to adopt. */
+export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRequest | undefined {
+  if (upstream?.ok !== true) return undefined;
+  return upstream.jobs
+    .flatMap(({ ledger }) => ledger?.requests?.filter((request) => isOffered(job, request)) ?? [])
+    .toSorted((a, b) => a.at - b.at)[0];
+}
+
+/** An earlier job that has still to accept or to adopt a request with `--downstream`, which then comes to this job. */
+export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
+  const earlier = earlierJobs(upstream.ok ? upstream.jobs : []);
+  return [...earlier.values()].find((job) => {
+    const { owner, ledger } = job;
+    const asked = ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner);
+    const before = namesAfter(owner.spec).flatMap(
+      (name) => earlier.get(name)?.ledger?.requests ?? [],
+    );
+    return asked.some(({ downstream }) => downstream) || before.some((one) => isOffered(job, one));
+  });
+}
+
+/** Each job before it has its part, if it gets one. */
+export function isReadyToAdopt(jobs: readonly Upstream[], request: RunRequest): boolean {
+  const earlier = earlierJobs(jobs);
+  const hasPart = (name: string): boolean =>
+    findRequest(earlier.get(name)?.ledger, request.id)?.downstream !== undefined;
+  return [...earlier.values()].every(
+    (job) =>
+      job.schedule !== undefined &&
+      !(isOffered(job, request) && namesAfter(job.owner.spec).some(hasPart)),
+  );
+}
+
+/** The commands refuse sooner. So a pipeline stays whole if several requests pass them at once. */
+const MAX_ADOPTED = 2 * MAX_OPEN_REQUESTS;
+
+export function withAdopted(
+  facts: PeriodFacts & { past: readonly PastRun[]; jobs: readonly Upstream[]; now: number },
+  { id, kind, at, requested, downstream: plan = { origin: "", jobs: [] }, ...range }: RunRequest,
+): Ledger {
+  const { owner, ledger, schedule, past, jobs, now } = facts;
+  const earlier = jobs.flatMap((job) => {
+    const { periods = [], token = 0, downstream } = findRequest(job.ledger, id) ?? {};
+    return downstream === undefined ? [] : { job, token, periods: periodsIn(periods) };
+  });
+  const all = earlierJobs(jobs);
+  const origin =
+    all.get(originOf(owner.metadata.name, (name) => (all.get(name)?.owner ?? owner).spec)) ??
+    resultsOf(owner, ledger, schedule, past.map(lineOf));
+  const dueUpTo = Math.max(schedule.unmovedAt(now), ledger.lastTick);
+  const { periods, token, upstream } = partOfFollower(
+    {
+      token: ledger.token,
+      schedule,
+      origin,
+      dueUpTo,
+      retried: kind === "Retry" ? facts : undefined,
+    },
+    earlier,
+  );
+  const claimed = ledger.runs
+    .filter(({ jobUID }) => jobUID === undefined)
+    .map(({ jobName }) => jobName);
+  const [from, to] = [periods[0]?.tick ?? range.from, periods.at(-1)?.tick ?? range.to];
+  const request: RunRequest = {
+    id,
+    kind,
+    source: "Upstream",
+    state: "Open",
+    at,
+    from,
+    to,
+    policy: "Forbid",
+    periods: toRanges(periods),
+    total: periods.length,
+    token,
+    upstream,
+    downstream: { origin: plan.origin, jobs: plan.jobs },
+    ...decidedFor(ledger, schedule, to),
+    ...present({ requested, claimed: orNone(claimed) }),
+  };
+  const refusal =
+    periods.length > MAX_FIXED_TIMES ? TOO_MANY_TIMES : whyFull(ledger, request, MAX_ADOPTED);
+  return refusal === undefined
+    ? withEndIfDone(withStoredRequest(ledger, request), id)
+    : withRefused(
+        withOutdated(
+          ledger,
+          request,
+          periods.filter(({ tick }) => !isUndecided(ledger, tick)),
+          { ok: true, jobs },
+        ),
+        { ...request, periods: [], remaining: periods.length },
+        refusal,
+      );
+}

@@ -1,0 +1,24 @@
+/** Where the next period of a job begins, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#periods). */
+import * as v from "valibot";
+import type { RunPeriod } from "./period-ranges.ts";
+import { number, openObject } from "./schema.ts";
+
+export interface PeriodCursor {
+  /** The end of the newest period that has started or was missed, ms. Absent before the first one. */
+  at?: number;
+  /** The newest time that a person has skipped, ms. While it is after `at`, no run has got its period. */
+  skipped?: number;
+  /** The periods of times up to `at` that still wait for their Job. */
+  waiting?: RunPeriod[];
+  /** The newest decided time that the cursor knows of. If the ledger has a later one, that was decided elsewhere, or its record is lost. */
+  lastTick: number;
+}
+
+export const CURSOR = openObject<PeriodCursor>()({
+  at: v.optional(number),
+  skipped: v.optional(number),
+  waiting: v.optional(
+    v.array(openObject<RunPeriod>()({ tick: number, previous: v.optional(number) })),
+  ),
+  lastTick: number,
+});

@@ -1,0 +1,76 @@
+/** What is done, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#done-spans). */
+import type { TimeSpan } from "./span.ts";
+
+export interface SucceededSpan extends TimeSpan {
+  /** The successes in all of it. */
+  runs: number;
+}
+
+export interface RepeatedSpan extends TimeSpan {
+  /** Nobody had asked for the repetition. */
+  isUnasked?: true;
+}
+
+/** Of a run that may have finished. */
+export interface DoubtfulSpan extends TimeSpan {
+  tick: number;
+  job: string;
+}
+
+/** Which lines of this ledger the spans have. Another writer may add lines, and leave the spans alone: see legacy/done.ts. */
+export interface Counted {
+  /** A hash of the newest line. Absent if lines may be lost. */
+  line?: number;
+  /** The spans have the result of each run up to this token, except those of `active`. */
+  token: number;
+  active?: number[];
+}
+
+/** Each list is oldest first. The others lie over `succeeded`, so that no span of it is split and loses its number of runs. */
+export interface DoneSpans {
+  succeeded?: SucceededSpan[];
+  again?: RepeatedSpan[];
+  confirmed?: TimeSpan[];
+  givenUp?: TimeSpan[];
+  /** These may overlap each other. */
+  inDoubt?: DoubtfulSpan[];
+  /** Its records are lost or beyond the bound. A backfill of it may be the second run, so only a person closes it. */
+  unknown?: TimeSpan[];
+  counted?: Counted;
+  /** Only in a fleet. */
+  learned?: LearnedSpans;
+}
+
+export const SPAN_LISTS = [
+  "succeeded",
+  "again",
+  "confirmed",
+  "givenUp",
+  "inDoubt",
+  "unknown",
+] as const;
+
+export type SpanLists = Pick<DoneSpans, (typeof SPAN_LISTS)[number]>;
+
+/** Only the spans that differ, and what their writer knew: the successes under a new confirmation, and the confirmations under a new result. */
+export interface SpansChange {
+  before: SpanLists;
+  after: SpanLists;
+}
+
+/** As the register of a fleet has them: see periods/done-shared.ts. */
+export interface SharedSpans {
+  spans: SpanLists;
+  /** A version vector: `at` of the newest change of each cluster, by its name. */
+  changes: Record<string, number>;
+}
+
+export interface OwnChange extends SpansChange {
+  /** ms. It grows with each change. */
+  at: number;
+}
+
+export interface LearnedSpans extends SharedSpans {
+  /** The changes of this ledger that `spans` lacks, oldest first. */
+  own?: OwnChange[];
+}

@@ -1,0 +1,80 @@
+/** The History object of a LockedCronJob. Its texts are CSV, packed with gzip and base64, which a shell can unpack. */
+import { kubectlIn } from "../../api/commands.ts";
+import * as v from "valibot";
+import { GROUP } from "../../api/names.ts";
+import type { HistoryObject } from "../../api/types.ts";
+import { fits, openObject, text } from "./schema.ts";
+import { OUTCOMES } from "./past-run.ts";
+
+export interface FailedLog {
+  job: string;
+  /** Empty: there is no log, and the text says why. */
+  container: string;
+  text: string;
+  /** Which pod of the run was evicted, and why. */
+  eviction?: string;
+}
+
+export interface History {
+  /** As past-run.ts makes them, oldest first. */
+  runs: readonly string[];
+  /** `2026-12-23` and a number for each of DAY_COLUMNS, oldest first. */
+  days: readonly string[];
+}
+
+export const EMPTY: History = { runs: [], days: [] };
+
+/** A number for each outcome, and how long the runs took together. */
+export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
+
+export interface Kept extends History {
+  /** Of the newest runs that failed, if the operator keeps them. */
+  logs: readonly FailedLog[];
+  /** Why the object cannot be read, and what to do. It must not be written then. */
+  problem?: string;
+}
+
+/** The text in base64 and gzip. Node and browsers have different ways. */
+export type Unpack = (packed: string) => Promise<string>;
+
+const NOTHING: Kept = { ...EMPTY, logs: [] };
+
+/** What is in the object; nothing if it cannot be read. It belongs to each LockedCronJob of its name, also without owners. */
+export async function readHistory(
+  object: HistoryObject | undefined,
+  unpack: Unpack,
+): Promise<Kept> {
+  if (object === undefined) return NOTHING;
+  const { runs, days, logs, ...others } = { ...object.spec };
+  const lines = async (text = ""): Promise<string[]> =>
+    text === "" ? [] : (await unpack(text)).split("\n").filter((line) => line !== "");
+  try {
+    const kept = {
+      runs: await lines(runs),
+      days: await lines(days),
+      logs: (await lines(logs)).map((line) => JSON.parse(line) as FailedLog),
+    };
+    const [unknown] = Object.keys(others);
+    if (unknown !== undefined) return unreadable(object, `spec.${unknown} is unknown`);
+    if (!kept.days.every((line) => DAY.test(line)))
+      return unreadable(object, "spec.days has an unknown line");
+    if (!fits(LOGS, kept.logs)) return unreadable(object, "spec.logs has an unknown line");
+    // Lines of runs are never changed. So an unknown one stays as it is.
+    return kept;
+  } catch {
+    return unreadable(object, "its texts cannot be unpacked");
+  }
+}
+
+const DAY = new RegExp(`^[^,]+(,-?[\\d.]+){${DAY_COLUMNS.length - 1}}$`);
+
+const LOGS = v.array(
+  openObject<FailedLog>()({ job: text, container: text, text, eviction: v.optional(text) }),
+);
+
+function unreadable({ metadata: { namespace, name } }: HistoryObject, why: string): Kept {
+  const problem =
+    `History ${namespace}/${name} cannot be read, and is kept: ${why}. If a newer release wrote it, upgrade. ` +
+    `Else begin a new one: ${kubectlIn(namespace, "delete", `histories.${GROUP}`, name)}`;
+  return { ...NOTHING, problem };
+}

@@ -1,0 +1,22 @@
+/** What release 0.3.0 stores in place of the cursor of periods. Only legacy/cursor.ts reads and writes it. Pure. */
+
+import * as v from "valibot";
+import { number, openObject, instant } from "./schema.ts";
+
+export interface OldLedgerFields {
+  /** The newest missed or skipped time, ms. */
+  lastMissed?: number;
+}
+
+export interface OldListFields {
+  /** The newest skipped time, with its period. A backfill of that time removes it. */
+  passedOn?: { tick: number; previous: number };
+}
+
+export const OLD_LEDGER_FIELDS = { lastMissed: v.optional(number) };
+
+export const OLD_LIST_FIELDS = {
+  passedOn: v.optional(
+    openObject<OldListFields["passedOn"]>()({ tick: instant, previous: instant }),
+  ),
+};

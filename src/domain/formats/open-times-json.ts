@@ -1,0 +1,85 @@
+/** The list of open times as JSON, in a ledger, a checkpoint and the register of a fleet. */
+import * as v from "valibot";
+import type { OpenState } from "../../api/status.ts";
+import type { Requested, TimeRange } from "./past-run.ts";
+import type {
+  Counted,
+  DoneSpans,
+  DoubtfulSpan,
+  LearnedSpans,
+  OwnChange,
+  RepeatedSpan,
+  SharedSpans,
+  SpanLists,
+  SucceededSpan,
+} from "./done-spans.ts";
+import type { TimeSpan } from "./span.ts";
+import { anyName, flag, instant, integer, number, openObject, text, texts } from "./schema.ts";
+import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./open-times.ts";
+import { OLD_LIST_FIELDS } from "./legacy-fields.ts";
+
+export const REQUESTED = openObject<Requested>()({
+  unverifiedUser: v.optional(text),
+  verifiedUser: v.optional(text),
+  tool: v.optional(text),
+  env: v.optional(texts),
+  args: v.optional(flag),
+  note: v.optional(text),
+});
+
+const RANGE = openObject<OpenRange>()({
+  first: instant,
+  ms: integer(0, Number.MAX_SAFE_INTEGER),
+  count: integer(1, Number.MAX_SAFE_INTEGER),
+  state: anyName<OpenState>(),
+  job: v.optional(text),
+  manualJob: v.optional(text),
+  isClaimed: v.optional(flag),
+});
+
+const ENDS = { from: number, to: number };
+const SPANS = v.optional(v.array(openObject<TimeSpan>()(ENDS)));
+
+const LISTS = {
+  succeeded: v.optional(v.array(openObject<SucceededSpan>()({ ...ENDS, runs: number }))),
+  again: v.optional(v.array(openObject<RepeatedSpan>()({ ...ENDS, isUnasked: v.optional(flag) }))),
+  confirmed: SPANS,
+  givenUp: SPANS,
+  inDoubt: v.optional(v.array(openObject<DoubtfulSpan>()({ ...ENDS, tick: number, job: text }))),
+  unknown: SPANS,
+};
+const SPAN_LISTS = openObject<SpanLists>()(LISTS);
+const VERSIONED = { spans: SPAN_LISTS, changes: v.record(text, number) };
+const OWN_CHANGE = openObject<OwnChange>()({ before: SPAN_LISTS, after: SPAN_LISTS, at: number });
+
+export const SHARED_SPANS = openObject<SharedSpans>()(VERSIONED);
+
+const DONE_SPANS = openObject<DoneSpans>()({
+  ...LISTS,
+  learned: v.optional(
+    openObject<LearnedSpans>()({ ...VERSIONED, own: v.optional(v.array(OWN_CHANGE)) }),
+  ),
+  counted: v.optional(
+    openObject<Counted>()({
+      line: v.optional(number),
+      token: number,
+      active: v.optional(v.array(number)),
+    }),
+  ),
+});
+
+const SHARED = {
+  ranges: v.optional(v.array(RANGE)),
+  unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
+  skips: v.optional(v.array(openObject<PlannedSkip>()({ tick: instant, by: REQUESTED }))),
+  ...OLD_LIST_FIELDS,
+  changes: v.optional(v.record(text, number)),
+};
+
+export const SHARED_TIMES = openObject<SharedTimes>()(SHARED);
+export const OPEN_TIMES = openObject<OpenTimes>()({
+  ...SHARED,
+  since: v.optional(instant),
+  lines: number,
+  done: v.optional(DONE_SPANS),
+});

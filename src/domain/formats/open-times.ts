@@ -1,0 +1,49 @@
+/** The stored list of the scheduled times that are not done (docs/design/launch.md#open-times). */
+import type { OpenState } from "../../api/status.ts";
+import type { Requested, TimeRange } from "./past-run.ts";
+import type { OldListFields } from "./legacy-fields.ts";
+import type { DoneSpans } from "./done-spans.ts";
+
+/** `count` periods of `ms` each, without a gap. The first one ends at `first`. A time without a period has 0 ms. */
+export interface OpenRange {
+  first: number;
+  ms: number;
+  count: number;
+  state: OpenState;
+  /** Of a run that may have finished, or that was at work on a result which is replaced. */
+  job?: string;
+  /** Of a manual run that may have done its work. */
+  manualJob?: string;
+  /** Only in a fleet: a cluster has claimed a new run of it. */
+  isClaimed?: true;
+}
+
+/** A scheduled time that a person has asked to leave out, and that is not decided yet. */
+export interface PlannedSkip {
+  tick: number;
+  by: Requested;
+}
+
+/** What the clusters of a fleet share of the list. */
+export interface SharedTimes extends OldListFields {
+  /** Oldest first. No range reaches into the next one. */
+  ranges?: OpenRange[];
+  /** Up to `count` further times in this span are open. The list had no room for them, or could not name them. */
+  unknown?: TimeRange;
+  /** Oldest first. */
+  skips?: PlannedSkip[];
+  /** Only in a fleet. A version vector: when each ledger has last changed the list, ms. */
+  changes?: Record<string, number>;
+}
+
+export interface OpenTimes extends SharedTimes {
+  /** Each time that has become open since then is listed, ms. Absent while the job does not need each time. */
+  since?: number;
+  /** `past.count` of the ledger when the list was last brought up to date. An older release adds lines, and leaves the list alone. */
+  lines: number;
+  /** Absent until the first line that this release writes. */
+  done?: DoneSpans;
+}
+
+/** So many times are named in one step: a month of minutes. */
+export const MAX_LISTED_TIMES = 50_000;

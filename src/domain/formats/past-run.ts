@@ -1,0 +1,226 @@
+/**
+ * Runs that are over, as lines of CSV. The ledger keeps the newest lines, and the history all of them (history.ts). People get
+ * the same lines from `lockedcron history`.
+ */
+import { orNone, present } from "../../base/present.ts";
+import { rfc3339 } from "../../base/text.ts";
+
+export interface PastRun {
+  /** The scheduled time, ms. */
+  tick: number;
+  outcome: Outcome;
+  /** Why it has this outcome; empty after a success. */
+  reason: string;
+  /** When its pods could start first, ms. */
+  startedAt?: number;
+  seconds?: number;
+  /** Of the container that failed. */
+  exitCode?: number;
+  /** Why that container ended, such as `OOMKilled`. */
+  exitReason?: string;
+  attempt?: number;
+  token?: number;
+  /** The replica that started it, or that recorded it as missed. */
+  replica: string;
+  job?: string;
+  /** So many scheduled times up to `tick` were missed together. */
+  count?: number;
+  /** The interval of `@every` when they were missed. */
+  intervalSeconds?: number;
+  /** Where its period began, ms. Releases up to 0.3.0 left it out for most scheduled successes: see legacy/lines.ts. */
+  previous?: number;
+  /** Of a manual run, a confirmation or a skip. */
+  requested?: Requested;
+  stoppedBy?: Requested;
+  /**
+   * The failed pods of its Job, plus the restarts of the program's containers. If pods were removed unseen, there may have been more,
+   * but 0 is certain. Absent: it is not known, as in each line of 0.3.0 and before.
+   */
+  podFailures?: number;
+  /** Of a manual run: the scheduled time whose work it may have done, ms. See history/manual-repairs.ts. */
+  mayHaveDone?: number;
+  /**
+   * Of an external Job. The line has it in the cell `job`, because 0.3.0 knows a trigger only by such a name. It would take
+   * `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
+   */
+  alias?: string;
+  /**
+   * A person has confirmed all from here to `tick`, ms, whatever times that has. The line has no `previous`, because a backfill of
+   * `tick` would get that whole span as its period.
+   */
+  spanFrom?: number;
+}
+
+/** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
+export interface Requested {
+  /** Everyone who may ask for a run can write any name. */
+  unverifiedUser?: string;
+  /** The same name, if the API server has checked it. */
+  verifiedUser?: string;
+  /** The field manager that wrote the request. A program chooses this name itself. */
+  tool?: string;
+  /** The names of the variables. */
+  env?: string[];
+  /** It had other arguments. */
+  args?: true;
+  /** Of a confirmation or a skip. */
+  note?: string;
+}
+
+/**
+ * Stopped: by the operator, or because its Job was deleted. Skipped: see `isSkipped`.
+ */
+export const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
+export type Outcome = (typeof OUTCOMES)[number];
+
+export interface TimeRange {
+  first: number;
+  last: number;
+  count: number;
+}
+
+/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
+export interface MayHaveRun extends TimeRange {
+  /** When they were recorded, ms. */
+  at: number;
+}
+
+export const COLUMNS = [
+  "scheduled",
+  "outcome",
+  "reason",
+  "started",
+  "seconds",
+  "exitCode",
+  "exitReason",
+  "attempt",
+  "token",
+  "replica",
+  "job",
+  "count",
+] as const;
+
+export function lineOf(run: PastRun): string {
+  const { tick, startedAt, outcome, seconds, exitCode, attempt, token, job, count } = run;
+  const period = run.previous === undefined ? "" : (tick - run.previous) / 1000;
+  const more = [
+    run.requested ? cellOf(run.requested) : "",
+    period,
+    run.stoppedBy ? cellOf(run.stoppedBy) : "",
+    run.intervalSeconds ?? "",
+    run.podFailures ?? "",
+    run.mayHaveDone === undefined ? "" : rfc3339(run.mayHaveDone),
+    run.alias === undefined ? "" : job,
+    run.spanFrom ?? "",
+  ];
+  return [
+    rfc3339(tick),
+    outcome,
+    word(run.reason),
+    startedAt === undefined ? "" : rfc3339(startedAt),
+    seconds,
+    exitCode,
+    word(run.exitReason),
+    attempt,
+    token,
+    word(run.replica),
+    run.alias ?? job,
+    count,
+    ...more.slice(0, more.findLastIndex((cell) => cell !== "") + 1),
+  ].join(",");
+}
+
+/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a confirmed span. As the query of a URL, a person has no comma and no line break. */
+function cellOf({
+  unverifiedUser: user,
+  verifiedUser,
+  tool,
+  env = [],
+  args,
+  note,
+}: Requested): string {
+  const query = new URLSearchParams(present({ user, tool, args: args && "changed", note }));
+  if (verifiedUser !== undefined) query.set("verified", "1");
+  for (const name of env) query.append("env", name);
+  return query.toString();
+}
+
+function requestedIn(cell: string): Requested {
+  const query = new URLSearchParams(cell);
+  const user = query.get("user") ?? undefined;
+  return present({
+    unverifiedUser: user,
+    verifiedUser: query.has("verified") ? user : undefined,
+    tool: query.get("tool") ?? undefined,
+    env: orNone(query.getAll("env")),
+    args: query.has("args") || undefined,
+    note: query.get("note") ?? undefined,
+  });
+}
+
+/** undefined for a line that this release cannot read. */
+export function runOfLine(line: string): PastRun | undefined {
+  const [scheduled = "", outcome, reason = "", started = "", ...rest] = line.split(",");
+  const [
+    seconds,
+    exitCode,
+    exitReason,
+    attempt,
+    token,
+    replica = "",
+    job,
+    count,
+    requested,
+    period,
+    stoppedBy,
+    interval,
+    podFailures,
+    mayHaveDone,
+    externalJob,
+    spanFrom,
+  ] = rest;
+  const tick = Date.parse(scheduled);
+  if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
+  return {
+    tick,
+    outcome,
+    reason,
+    replica,
+    ...present({
+      startedAt: started === "" ? undefined : Date.parse(started),
+      seconds: numberIn(seconds),
+      exitCode: numberIn(exitCode),
+      exitReason: exitReason === "" ? undefined : exitReason,
+      attempt: numberIn(attempt),
+      token: numberIn(token),
+      job: externalJob || job || undefined,
+      alias: externalJob ? job : undefined,
+      mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
+      spanFrom: numberIn(spanFrom),
+      count: numberIn(count),
+      intervalSeconds: numberIn(interval),
+      podFailures: numberIn(podFailures),
+      previous: period ? tick - 1000 * Number(period) : undefined,
+      requested: requested ? requestedIn(requested) : undefined,
+      stoppedBy: stoppedBy ? requestedIn(stoppedBy) : undefined,
+    }),
+  };
+}
+
+export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>
+  lines.flatMap((line) => runOfLine(line) ?? []);
+
+/** Reasons come from other programs, too. */
+const word = (text = ""): string => text.replaceAll(/[^\w.-]/g, "").slice(0, 63);
+
+const numberIn = (text = ""): number | undefined => (text === "" ? undefined : Number(text));
+
+const isOutcome = (text: unknown): text is Outcome =>
+  (OUTCOMES as readonly unknown[]).includes(text);
+
+/** The newest runs that are over. */
+export interface Past {
+  /** How many there were since the ledger was created. */
+  count: number;
+  lines: readonly string[];
+}

@@ -1,0 +1,56 @@
+/** Spans of time, in the form that programs get: after `from`, up to and including `to`. Pure. */
+import { bisect } from "../../base/bisect.ts";
+import type { RunPeriod } from "./period-ranges.ts";
+
+export interface TimeSpan {
+  /** Not included, ms. */
+  from: number;
+  to: number;
+}
+
+export const ALL_TIME: TimeSpan = { from: -Infinity, to: Infinity };
+
+/** A time without a known period, such as that of a first `@at`, stands for its own instant. */
+export const spanOf = ({ tick, previous = tick - 1 }: RunPeriod): TimeSpan => ({
+  from: previous,
+  to: tick,
+});
+
+export const overlaps = (one: TimeSpan, other: TimeSpan): boolean =>
+  one.from < other.to && other.from < one.to;
+
+export const contains = (outer: TimeSpan, inner: TimeSpan): boolean =>
+  outer.from <= inner.from && inner.to <= outer.to;
+
+/** Oldest first. Spans that touch or overlap become one. */
+export function merged(spans: readonly TimeSpan[]): TimeSpan[] {
+  const all: TimeSpan[] = [];
+  for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
+    const last = all.at(-1);
+    if (last !== undefined && from <= last.to) last.to = Math.max(last.to, to);
+    else all.push({ from, to });
+  }
+  return all;
+}
+
+/** @param sorted oldest first, and without overlap. Those at the ends of the span are cut */
+export function within<T extends TimeSpan>(sorted: readonly T[], span: TimeSpan): T[] {
+  const first = bisect(sorted, ({ to }) => to > span.from);
+  const end = bisect(sorted, ({ from }) => from >= span.to);
+  return sorted.slice(first, end).map((one) => ({
+    ...one,
+    from: Math.max(one.from, span.from),
+    to: Math.min(one.to, span.to),
+  }));
+}
+
+/** The parts of the span that none of the others has. */
+export function without(span: TimeSpan, others: readonly TimeSpan[]): TimeSpan[] {
+  const gaps: TimeSpan[] = [];
+  let { from } = span;
+  for (const other of within(merged(others), span)) {
+    gaps.push({ from, to: other.from });
+    from = other.to;
+  }
+  return [...gaps, { from, to: span.to }].filter((gap) => gap.from < gap.to);
+}

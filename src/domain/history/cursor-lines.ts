@@ -1,0 +1,14 @@
+/** What a line of the history does to the cursor of periods. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import { knownUpTo, movedTo, withSkip } from "../ledger/cursor.ts";
+import type { PeriodCursor } from "../formats/cursor.ts";
+
+export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
+  // A restore knows only that Friday was decided. Whether it was skipped is in the cursor of the checkpoint.
+  const isLost = line.reason === Reason.Restored && !hasStarted(line);
+  if (isLost || !isScheduled(line)) return cursor;
+  if (passesPeriodOn(line)) return withSkip(cursor, line);
+  return knownUpTo(movedTo(cursor, endsPeriod(line) ? line.tick : line.previous), line.tick);
+}

@@ -1,0 +1,62 @@
+/** What a line of the history adds to the done spans. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { hasStarted, isResolution } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import { stateOfLine } from "./outcome.ts";
+import {
+  doneParts,
+  isUncounted,
+  withConfirmed,
+  withDoubt,
+  withGivenUp,
+  withoutDoubtOf,
+  withoutUnknown,
+  withSucceeded,
+} from "../ledger/done-spans.ts";
+import type { DoneSpans } from "../formats/done-spans.ts";
+import { without, type TimeSpan } from "../formats/span.ts";
+
+export function isDoubtful(line: PastRun): boolean {
+  const state = stateOfLine(line);
+  return state === "InDoubt" || state === "MayHaveRun";
+}
+
+/** What the person who has asked for a run knew. */
+export interface Intent {
+  /** Nobody wanted this run to repeat work. Default: it is the first Job of a scheduled time. */
+  isUnasked?: boolean | undefined;
+  /** The person has found that an earlier run in doubt has not done the work. */
+  isChecked: boolean;
+}
+
+/** @param line not of a trigger */
+export function withResult(
+  before: DoneSpans,
+  line: PastRun,
+  span: TimeSpan,
+  { isUnasked = kindOfRun(line) === undefined, isChecked }: Intent,
+): DoneSpans {
+  const { tick, job, reason, outcome } = line;
+  if (reason === Reason.Confirmed) return withConfirmed(before, span);
+  if (reason === Reason.GivenUp) return withGivenUp(before, span);
+  const endsDoubt = isChecked ? hasStarted(line) : outcome === "Succeeded";
+  const done = endsDoubt ? withoutDoubtOf(before, span, isChecked) : before;
+  if (outcome !== "Succeeded")
+    return job !== undefined && isDoubtful(line) ? withDoubt(done, { ...span, tick, job }) : done;
+  if (stateOfLine(line) === "Confirmed" && doneParts(done, span).length === 0)
+    return withConfirmed(done, span);
+  // The schedule runs a period once, so this is the record that was missing.
+  const known = kindOfRun(line) === undefined ? withoutUnknown(done, span) : done;
+  return withSucceeded(known, span, isUnasked);
+}
+
+/**
+ * The spans do not have this line yet. A ledger that has lost versions may record the end of a Job a second time, which is no double.
+ * A run of the CronJob controller has no token, and an inherited one has an old token: those count unless their period is done.
+ */
+export const isNewResult = (done: DoneSpans, line: PastRun, span: TimeSpan): boolean =>
+  isUncounted(done, line.token) ||
+  isResolution(line) ||
+  !hasStarted(line) ||
+  without(span, doneParts(done, span)).length > 0;

@@ -1,0 +1,65 @@
+/** The newest success of a job, and the last one before a run, which its program is told of. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { rfc3339 } from "../../base/text.ts";
+import { withConfirmation } from "./doubt.ts";
+import { endOf, ROUNDING_MS, isLostInRestore, isUsual, isScheduled } from "../ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { restoredAt } from "../ledger/ledger.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+
+/** 0: there was none. It is not known after a restore, or if an older release or another cluster has raised `lastSuccess` alone. */
+function newestSuccess(ledger: Ledger): number | undefined {
+  const { succeeded, lastSuccess } = ledger;
+  if (restoredAt(ledger) > (lastSuccess ?? 0)) return undefined;
+  if (lastSuccess === undefined) return 0;
+  return succeeded?.at === lastSuccess ? succeeded.tick : undefined;
+}
+
+export function withSuccess(
+  ledger: Ledger,
+  run: Pick<Run, "tick" | "manual"> | undefined,
+  endedAt: number,
+): Ledger {
+  const { succeeded: _, ...rest } = ledger;
+  const at = Math.max(endedAt, ledger.lastSuccess ?? 0);
+  const own = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;
+  const before = newestSuccess(ledger);
+  const isKnown = before !== undefined || (own > 0 && own >= (ledger.lastLaunched ?? 0));
+  return {
+    ...rest,
+    lastSuccess: at,
+    ...(isKnown && { succeeded: { tick: Math.max(own, before ?? 0), at } }),
+  };
+}
+
+const lacksResult = ({ reason }: PastRun): boolean =>
+  isLostInRestore(reason) || reason === Reason.JobGone;
+
+/** The scheduled time of the newest success before that of a run; undefined when there is none, or it is not known. */
+export function lastSuccessBefore(
+  { owner, ledger }: { owner: LockedCronJob; ledger: Ledger },
+  { tick, previous }: Pick<Run, "tick" | "previous">,
+): number | undefined {
+  const newest = newestSuccess(ledger) ?? Infinity;
+  // A line begins with its time, so a launch need not parse those before the newest success.
+  const since = newest < tick ? rfc3339(newest) : "";
+  const lines = ledger.past?.lines.filter((line) => line > since);
+  const past = runsOfLines(lines).map((run) => withConfirmation(owner, run));
+  const successes = past.filter(
+    (run) => run.outcome === "Succeeded" && run.tick < tick && isUsual(run.requested),
+  );
+  const time = Math.max(newest < tick ? newest : 0, ...successes.map((run) => run.tick));
+  // The lines have all results since a scheduled run that is among them, unless some were lost or are in another cluster.
+  const hasNewest = past.some(
+    (run) => run.outcome === "Succeeded" && endOf(run) + ROUNDING_MS >= (ledger.lastSuccess ?? 0),
+  );
+  const hasAllSince = (run: PastRun): boolean =>
+    hasNewest && isScheduled(run) && endOf(run) > restoredAt(ledger);
+  const hasGap =
+    past.some((run) => run.tick > time && lacksResult(run)) ||
+    (previous !== undefined && past.every((run) => run.tick !== previous));
+  const isKnown = newest < tick || time === previous || (!hasGap && successes.some(hasAllSince));
+  return time > 0 && isKnown ? time : undefined;
+}

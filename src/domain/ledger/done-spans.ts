@@ -1,0 +1,152 @@
+/**
+ * What is done, as merged spans (docs/design/scheduling.md#done-spans). Only a success or a person closes an instant, so a forgotten
+ * case shows as a gap. Pure.
+ */
+import { orNone, present } from "../../base/present.ts";
+import { merged, overlaps, within, without, type TimeSpan } from "../formats/span.ts";
+import {
+  type DoneSpans,
+  type SpanLists,
+  SPAN_LISTS,
+  type SucceededSpan,
+  type RepeatedSpan,
+  type DoubtfulSpan,
+  type Counted,
+} from "../formats/done-spans.ts";
+
+/** Of all lists together. Each run writes the ledger, so it has to stay small. Each open range may lie between two spans. */
+export const MAX_DONE_SPANS = 400;
+
+/** An empty list is removed. */
+export function withLists(done: DoneSpans, lists: SpanLists): DoneSpans {
+  const next = { ...done, ...lists };
+  for (const name of SPAN_LISTS) if (next[name]?.length === 0) delete next[name];
+  return next;
+}
+
+const cut = <T extends TimeSpan>(list: readonly T[] = [], span: TimeSpan): T[] =>
+  list.flatMap((one) =>
+    overlaps(one, span) ? without(one, [span]).map((rest) => ({ ...one, ...rest })) : [one],
+  );
+
+const byBegin = (a: TimeSpan, b: TimeSpan): number => a.from - b.from;
+
+/** The parts of the span that a run or a person has done. */
+export const doneParts = (
+  { succeeded = [], confirmed = [] }: DoneSpans,
+  span: TimeSpan,
+): TimeSpan[] => merged([...within(succeeded, span), ...within(confirmed, span)]);
+
+export function withRuns(spans: readonly SucceededSpan[], span: SucceededSpan): SucceededSpan[] {
+  const sum = spans
+    .filter(({ from, to }) => from <= span.to && span.from <= to)
+    .reduce(
+      (a, b) => ({
+        from: Math.min(a.from, b.from),
+        to: Math.max(a.to, b.to),
+        runs: a.runs + b.runs,
+      }),
+      span,
+    );
+  return [
+    ...spans.filter(({ to }) => to < span.from),
+    sum,
+    ...spans.filter(({ from }) => from > span.to),
+  ];
+}
+
+/** A backfill on top of a double that nobody has asked for does not excuse it. */
+export function mergedRepeats(spans: readonly RepeatedSpan[]): RepeatedSpan[] {
+  const unasked = merged(spans.filter(({ isUnasked }) => isUnasked));
+  return [
+    ...unasked.map((span): RepeatedSpan => ({ ...span, isUnasked: true })),
+    ...merged(spans).flatMap((span) => without(span, unasked)),
+  ].toSorted(byBegin);
+}
+
+export function withSucceeded(done: DoneSpans, span: TimeSpan, isUnasked: boolean): DoneSpans {
+  const { succeeded = [], again = [], confirmed, givenUp } = done;
+  const repeats = doneParts(done, span).map((part) => ({
+    ...part,
+    ...(isUnasked && { isUnasked }),
+  }));
+  return withLists(done, {
+    succeeded: withRuns(succeeded, { from: span.from, to: span.to, runs: 1 }),
+    ...(repeats.length > 0 && { again: mergedRepeats([...again, ...repeats]) }),
+    ...(confirmed && { confirmed: cut(confirmed, span) }),
+    ...(givenUp && { givenUp: cut(givenUp, span) }),
+  });
+}
+
+/** The person has put the data right, whatever had happened to it. */
+export const withConfirmed = (done: DoneSpans, span: TimeSpan): DoneSpans =>
+  withLists(done, {
+    confirmed: merged([...(done.confirmed ?? []), span]),
+    again: cut(done.again, span),
+    givenUp: cut(done.givenUp, span),
+    inDoubt: cut(done.inDoubt, span),
+    unknown: cut(done.unknown, span),
+  });
+
+/** It closes what is not done, and excuses no double. */
+export const withGivenUp = (done: DoneSpans, span: TimeSpan): DoneSpans =>
+  withLists(done, {
+    givenUp: merged([...(done.givenUp ?? []), ...without(span, doneParts(done, span))]),
+    inDoubt: cut(done.inDoubt, span),
+    unknown: cut(done.unknown, span),
+  });
+
+export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>
+  withLists(done, { inDoubt: [...(done.inDoubt ?? []), doubt].toSorted(byBegin) });
+
+/**
+ * A time in doubt runs again. That says nothing of another time that overlaps it.
+ * @param isChecked a person has found that the work was not done. Otherwise this run may be its second one, so it is unknown
+ */
+export function withoutDoubtOf(done: DoneSpans, period: TimeSpan, isChecked: boolean): DoneSpans {
+  const { inDoubt: all = [] } = done;
+  const own = all.filter(({ tick }) => tick === period.to);
+  if (own.length === 0) return done;
+  const inDoubt = all.flatMap((one) => (own.includes(one) ? cut([one], period) : [one]));
+  const next = withLists(done, { inDoubt });
+  return isChecked ? next : withUnknownSpans(next, within(merged(own), period));
+}
+
+export const withUnknownSpans = (done: DoneSpans, spans: readonly TimeSpan[]): DoneSpans =>
+  withLists(done, { unknown: merged([...(done.unknown ?? []), ...spans]) });
+
+export const withoutUnknown = (done: DoneSpans, span: TimeSpan): DoneSpans =>
+  done.unknown === undefined ? done : withLists(done, { unknown: cut(done.unknown, span) });
+
+/** The oldest spans beyond the bound become one unknown span. */
+export function withinBound(done: DoneSpans): DoneSpans {
+  const all = SPAN_LISTS.flatMap((name): TimeSpan[] => done[name] ?? []);
+  if (all.length <= MAX_DONE_SPANS) return done;
+  const oldest = all.toSorted((a, b) => a.to - b.to).slice(0, 1 - MAX_DONE_SPANS);
+  const lists = SPAN_LISTS.map((name) => [
+    name,
+    (done[name] ?? []).filter((span) => !oldest.includes(span)),
+  ]);
+  const from = Math.min(...oldest.map((span) => span.from));
+  const to = Math.max(...oldest.map((span) => span.to));
+  return withUnknownSpans({ ...done, ...(Object.fromEntries(lists) as SpanLists) }, [{ from, to }]);
+}
+
+/** The spans lack the result of the run or the word with this token. */
+export const isUncounted = ({ counted }: DoneSpans, token: number | undefined): boolean =>
+  counted === undefined ||
+  (token !== undefined && (token > counted.token || counted.active?.includes(token) === true));
+
+/** @param active the tokens of the runs that have no line yet */
+export const withCounted = (
+  done: DoneSpans,
+  { line, token, active }: Required<Counted>,
+): DoneSpans => ({
+  ...done,
+  counted: present({
+    line,
+    token: Math.max(token, done.counted?.token ?? 0),
+    // A restored ledger may have a run whose result has come with the checkpoint.
+    active: orNone(active.filter((one) => isUncounted(done, one))),
+  }),
+});

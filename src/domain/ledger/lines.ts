@@ -1,0 +1,102 @@
+/** What a line of the history says of its run, and how a write adds one to the ledger. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import {
+  type PastRun,
+  type Past,
+  type Requested,
+  lineOf,
+  runsOfLines,
+} from "../formats/past-run.ts";
+import { present } from "../../base/present.ts";
+import { kindOfRun } from "./run-kind.ts";
+import type { Ledger } from "../formats/ledger.ts";
+
+/** The policy wants no run beside an active one, a backfill starts the time, or a job in spec.after or a person has left it out. */
+export const isSkipped = (reason: string): boolean =>
+  reason === Reason.JobAlreadyActive ||
+  reason === Reason.Backfill ||
+  reason === Reason.UpstreamSkipped ||
+  isSkippedByPerson(reason);
+
+export const isSkippedByPerson = (reason: string | undefined): boolean =>
+  reason === Reason.SkipRequested || reason === Reason.GivenUp;
+
+/** A person has skipped the time before its start, in this job or in one before it. So the next period begins at `previous`. */
+export const passesPeriodOn = ({ reason, job, previous }: PastRun): boolean =>
+  reason === Reason.SkipRequested ||
+  (reason === Reason.UpstreamSkipped && job === undefined && previous !== undefined);
+
+/** The line is no run, but a person's word on past times. `startedAt` is when it was recorded. */
+export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
+  reason === Reason.Confirmed || reason === Reason.GivenUp;
+
+/** It had a Job, or a person has done its work. */
+export const hasStarted = ({ outcome }: { outcome: string }): boolean =>
+  outcome !== "Missed" && outcome !== "Skipped";
+
+/** What the history has of scheduled times that did not run. */
+export function missedRun(
+  { tick, reason, replica }: Pick<PastRun, "tick" | "reason" | "replica">,
+  count: number,
+): PastRun {
+  const outcome = isSkipped(reason) ? "Skipped" : "Missed";
+  return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
+}
+
+/** A line of the history has its start and its duration in whole seconds, ms. */
+export const ROUNDING_MS = 2_000;
+
+/** When a run ended, ms. Without a known start, this is its scheduled time. */
+export const endOf = ({
+  tick,
+  startedAt = tick,
+  seconds = 0,
+}: Pick<PastRun, "tick" | "startedAt" | "seconds">): number => startedAt + seconds * 1000;
+
+/** The ledger stays small, because each run writes it. */
+const MAX_LINES = 10;
+
+/** The history gets so many runs at once. If a batch is lost, its runs are in the next one as well. */
+export const BATCH = 5;
+
+export function addPast(past: Past | undefined, run: PastRun, requested?: Requested): Past {
+  const { count = 0, lines = [] } = past ?? {};
+  const line = lineOf({ ...run, ...present({ requested }) });
+  return { count: count + 1, lines: [...lines, line].slice(-MAX_LINES) };
+}
+
+/** The runs that `after` has and `before` did not have. */
+export function newIn(before: Past | undefined, after: Past | undefined): string[] {
+  const added = (after?.count ?? 0) - (before?.count ?? 0);
+  return added > 0 ? (after?.lines.slice(-added) ?? []) : [];
+}
+
+/** Whether the runs that were added begin a batch. So the first run of all is in the history at once. */
+export function isBatch(before: Past | undefined, after: Past | undefined): boolean {
+  return Math.ceil((after?.count ?? 0) / BATCH) > Math.ceil((before?.count ?? 0) / BATCH);
+}
+
+/** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
+export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
+  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
+
+export const isScheduled = (line: PastRun): boolean =>
+  !isResolution(line) && kindOfRun(line) === undefined;
+
+/** The line that this write has added gets further facts. */
+export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
+  const { past } = ledger;
+  const [run] = runsOfLines(past?.lines.slice(-1));
+  if (past === undefined || run === undefined) return ledger;
+  return {
+    ...ledger,
+    past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, ...more })] },
+  };
+}
+
+/** A trigger with other variables or arguments may not have done the usual work. */
+export const isUsual = ({ env, args }: Requested = {}): boolean => (env ?? args) === undefined;
+
+/** With these reasons, the outcome of a run does not tell whether its work was done. */
+export const isLostInRestore = (reason: string | undefined): boolean =>
+  reason === Reason.Restored || reason === Reason.MayHaveRun;

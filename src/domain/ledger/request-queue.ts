@@ -1,0 +1,38 @@
+/**
+ * A backfill or a retry that the operator has accepted (docs/design/launch.md#requests). Its cursor is in `backfill` or `backfills` of
+ * the ledger, where older replicas, checkpoints and fleets know it. Pure.
+ */
+import type { Manual } from "../formats/run.ts";
+import type { RequestQueue, RunRequest } from "../formats/request.ts";
+
+/** So many requests of one job may be open. */
+export const MAX_OPEN_REQUESTS = 100;
+/** So many times of a request are fixed at once. */
+export const MAX_FIXED_TIMES = 1_000;
+/** Of the open requests as JSON, and again of those that have ended. etcd limits the size of a Ledger. */
+export const MAX_REQUESTS_SIZE = 200_000;
+
+export const asManual = ({ id }: { id: string }): Manual => ({ kind: "backfill", id });
+
+export const findRequest = (ledger: RequestQueue | undefined, id: string): RunRequest | undefined =>
+  ledger?.requests?.find((request) => request.id === id);
+
+export const isOpenRequest = ({ state }: Pick<RunRequest, "state">): boolean => state === "Open";
+
+/** It has times left, or a job after it may have some. */
+export const isCancellable = (request: RunRequest): boolean =>
+  isOpenRequest(request) || (request.downstream !== undefined && !request.downstream.isCancelled);
+
+/** Such as `retry 5f1c`. */
+export const requestName = ({ kind, id }: Pick<RunRequest, "kind" | "id">): string =>
+  `${kind.toLowerCase()} ${id}`;
+
+/** Adds the request, or replaces it in its place. */
+export function withStoredRequest<L extends RequestQueue>(ledger: L, request: RunRequest): L {
+  const { requests = [] } = ledger;
+  const place = requests.findIndex(({ id }) => id === request.id);
+  return {
+    ...ledger,
+    requests: place < 0 ? [...requests, request] : requests.with(place, request),
+  };
+}

@@ -1,0 +1,23 @@
+/** What the rules of periods are given. */
+import type { LockedCronJob } from "../../api/types.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { Schedule } from "../schedule/index.ts";
+
+/** What a write of the ledger knows beside its new version. */
+export interface TimesFacts {
+  /** undefined when the LockedCronJob is gone. */
+  owner: LockedCronJob | undefined;
+  /** The version that the write replaces. */
+  before: Ledger | undefined;
+  /** undefined when it is not valid. */
+  schedule: Schedule | undefined;
+}
+
+export interface PeriodFacts {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  schedule: Schedule;
+  /** Oldest first. Default: those of the ledger. */
+  past?: readonly PastRun[] | undefined;
+}

@@ -1,0 +1,47 @@
+/** Which scheduled time a manual run may do the work of (docs/design/scheduling.md#repairs-by-a-manual-run). Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { between, lastOf } from "../ledger/open-times.ts";
+import { isDone, outcomeAt } from "../history/outcome.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { isScheduled, isUsual } from "../ledger/lines.ts";
+import { cursorOfPeriods } from "./cursor-record.ts";
+
+interface Facts {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  schedule: Schedule | undefined;
+}
+
+/**
+ * The last time that had come when the run started, unless that time is done. Started on Saturday at 09:00, a program bills the same
+ * day as at 02:00. Once Sunday 02:00 has come, it bills Sunday, also if that run still waits.
+ */
+export function timeOfManualWork(
+  facts: Facts,
+  { tick: startedAt, requested }: Pick<PastRun, "tick" | "requested">,
+): number | undefined {
+  if (!isUsual(requested)) return undefined;
+  const { owner, ledger, schedule } = facts;
+  const past = runsOfLines(ledger.past?.lines);
+  const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
+  // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
+  const isTime = schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
+  const { at = 0, skipped = 0 } = cursorOfPeriods(ledger);
+  // The present schedule lacks the times from before an edit.
+  const recorded = [
+    isTime ? ledger.lastTick : 0,
+    ledger.lastLaunched ?? 0,
+    at,
+    skipped,
+    ...(ledger.carried ?? []),
+    ...past.filter(isScheduled).map(({ tick }) => tick),
+    ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
+    ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
+  ];
+  const known = Math.max(0, ...recorded.filter((tick) => tick <= latest));
+  const time = schedule?.lastDue(Math.max(known, ledger.anchor), startedAt) ?? known;
+  return time === 0 || isDone(outcomeAt({ owner, ledger, past }, time)) ? undefined : time;
+}

@@ -1,0 +1,132 @@
+/** What the runs of other scheduled times mean for a time that is not done. Pure. */
+import { present } from "../../../base/present.ts";
+import { looksUndone, manualRepairs } from "../../history/manual-repairs.ts";
+import type { PastRun } from "../../formats/past-run.ts";
+import type { Ledger } from "../../formats/ledger.ts";
+import {
+  between,
+  closed,
+  doubted,
+  lastOf,
+  openAt,
+  opened,
+  overlapping,
+  spanOfRange,
+} from "../../ledger/open-times.ts";
+import type { OpenRange, SharedTimes } from "../../formats/open-times.ts";
+import { isOpenState, stateOfLine, type TimeOutcome } from "../../history/outcome.ts";
+import { coverage, doneOf, isClosed, mayBeDone, type Piece } from "../coverage.ts";
+import type { PeriodRecords } from "../../history/records.ts";
+import { ALL_TIME, merged, overlaps, spanOf, within, type TimeSpan } from "../../formats/span.ts";
+
+type Lines = Pick<PeriodRecords, "owner" | "past" | "done">;
+
+/** Without the ledger, because it is its list that is being judged. */
+function piecesOf({ owner, past, done }: Lines, ranges: readonly OpenRange[]): Piece[] {
+  if (ranges.length === 0) return [];
+  const from = Math.min(...ranges.map((range) => spanOfRange(range).from));
+  return coverage({ owner, past, done }, { from, to: Math.max(...ranges.map(lastOf)) });
+}
+
+/**
+ * An open time of which any part may be done is in doubt. Saturday 02:00 has failed, and after an edit a backfill of Saturday 04:00
+ * has done 22 of its hours: a retry would bill them twice. An outdated time is meant to be done again.
+ */
+export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = ALL_TIME): T {
+  const ranges = overlapping(list.ranges, span).filter(({ state }) => state !== "Outdated");
+  const done = merged(piecesOf(lines, ranges).filter(mayBeDone));
+  return doubted(
+    list,
+    "InDoubt",
+    done.flatMap((part) => overlapping(ranges, part)),
+  );
+}
+
+/** An open time whose work a manual run may have done is in doubt, and names that Job. */
+export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly PastRun[]): T {
+  const doubts = [...manualRepairs(past)].flatMap(([tick, { job = "" }]): OpenRange[] => {
+    const open = openAt(list, tick);
+    if (open === undefined || !(looksUndone(open.state) || open.state === "InDoubt")) return [];
+    return [{ ...open, state: "InDoubt", manualJob: job }];
+  });
+  return opened(list, doubts);
+}
+
+/** Before a retry. Release 0.3.0 has listed some such times as failed, and so does a write that cannot read the History. */
+export function withCheckedList(ledger: Ledger, { owner, past }: Lines): Ledger {
+  const { openTimes: list } = ledger;
+  if (list?.ranges === undefined) return ledger;
+  const done = doneOf({ owner, past, ledger });
+  return { ...ledger, openTimes: withManualRepairs(withDoubts(list, { owner, past, done }), past) };
+}
+
+/** The times whose whole periods lie in these spans. */
+const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): OpenRange[] =>
+  merged(spans).flatMap(({ from, to }) =>
+    ranges.flatMap((range) => between([range], from + Math.max(1, range.ms), to)),
+  );
+
+/**
+ * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
+ * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
+ * @param span of the new line, which `lines` has and `earlier` lacks
+ */
+export function withoutCovered<T extends SharedTimes>(
+  list: T,
+  lines: Lines,
+  earlier: Lines,
+  span: TimeSpan,
+): T {
+  // The lines do not show why these times are open, so only their own run or a person closes them.
+  const ranges = overlapping(list.ranges, span).filter(
+    (range) =>
+      range.state !== "Outdated" &&
+      (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to) !== undefined),
+  );
+  const gaps = [
+    ...piecesOf(earlier, ranges).filter((piece) => !isClosed(piece)),
+    // The annotation that confirms a Job has closed its pieces before this line.
+    ...(earlier.done?.inDoubt ?? []).filter((doubt) => overlaps(doubt, span)),
+  ];
+  const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
+  const done = piecesOf(lines, ranges).filter(isClosed);
+  const confirmed = done.filter(({ is }) => is === "confirmed");
+  return coveredIn([...lacking, ...coveredIn(ranges, [span, ...confirmed])], done).reduce(
+    (next, range) => closed(next, range.first, lastOf(range)),
+    list,
+  );
+}
+
+/**
+ * A failed or missed time whose whole period others have closed gets the result of the last of them. Otherwise its followers would
+ * wait for a retry that is refused.
+ */
+export function withCoveredOutcomes(
+  outcomes: Map<number, TimeOutcome>,
+  records: PeriodRecords,
+): Map<number, TimeOutcome> {
+  const failed = [...outcomes.values()].filter(
+    ({ line, listed, successes }) =>
+      !listed && successes === 0 && line.previous !== undefined && isOpenState(stateOfLine(line)),
+  );
+  if (failed.length === 0) return outcomes;
+  const pieces = coverage(records, ALL_TIME);
+  const covered = failed.flatMap(({ line: own, state }): [number, TimeOutcome][] => {
+    const parts = within(pieces, spanOf(own));
+    const lines = parts.flatMap(({ line }) => line ?? []);
+    const newest = lines.reduce((a, b) => ((b.token ?? 0) > (a.token ?? 0) ? b : a), own);
+    // The failed run may have spoilt an older result. Where a list has closed the time, that counts.
+    const isRepetition =
+      isOpenState(state) && lines.some(({ token = 0 }) => token < (own.token ?? 0));
+    if (!parts.every(isClosed) || newest === own || isRepetition) return [];
+    // A follower copies a person's word for the whole period, so it must not get one that is for a part.
+    const givenUp = parts.filter(({ is }) => is === "givenUp");
+    if (givenUp.length > 0 && givenUp.length < parts.length) return [];
+    const line = inPlaceOf(own, newest);
+    return [[own.tick, { state: stateOfLine(line), line, successes: 0 }]];
+  });
+  return new Map([...outcomes, ...covered]);
+}
+
+const inPlaceOf = ({ tick, previous }: PastRun, line: PastRun): PastRun =>
+  present({ ...line, tick, previous, count: undefined });

@@ -1,0 +1,100 @@
+/** The periods of missed times that have no line of their own. Pure. */
+import { runsOfLines, type PastRun, type TimeRange } from "../../formats/past-run.ts";
+import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../../ledger/backlog.ts";
+import { ticksFrom } from "../../ledger/ledger.ts";
+import type { Ledger } from "../../formats/ledger.ts";
+import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts";
+import { backlogOfOldLine } from "../../legacy/missed.ts";
+import { endOfLastPeriod } from "../cursor-record.ts";
+import { previousTime } from "../period.ts";
+import type { TimesFacts } from "../facts.ts";
+import { asRanges, between, openAt, opened, periodsOf } from "../../ledger/open-times.ts";
+import { MAX_LISTED_TIMES, type OpenTimes } from "../../formats/open-times.ts";
+import { doneParts } from "../../ledger/done-spans.ts";
+import { spanOf, without, type TimeSpan } from "../../formats/span.ts";
+
+export interface NamedTimes {
+  /** Oldest first. */
+  periods: RunPeriod[];
+  /** The times that were too many to name, or that no schedule has any more. */
+  unknown?: TimeRange;
+}
+
+/** Where the period of a time began before this write. */
+export function beginBeforeWrite(
+  ledger: Ledger,
+  { owner, before, schedule }: TimesFacts,
+  tick: number,
+): number | undefined {
+  const records = before?.schedule === ledger.schedule ? before : ledger;
+  return owner && schedule && previousTime({ owner, ledger: records, schedule }, tick);
+}
+
+/** Times that were missed together have one line, so only the schedule of this moment can name them. The first begins at the cursor. */
+export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): NamedTimes {
+  const { tick, count = 1 } = line;
+  const backlog = backlogOfMiss(line, ledger, facts);
+  const { from = 0, schedule: times } = backlog ?? {};
+  if (times?.lastFire(from, tick) !== tick) {
+    const first = Math.floor(lastBefore(tick, ledger, facts) || (ledger.openTimes?.since ?? 0)) + 1;
+    return { periods: [], unknown: { first, last: tick, count } };
+  }
+  const unlisted = times.lastFire(from, tick, count < MAX_COUNTED ? count : MAX_LISTED_TIMES);
+  const periods = adjacentPeriods(
+    listTimes(times, times.next(unlisted ?? from), { to: tick }),
+    (first) => unlisted ?? beginBeforeWrite(ledger, facts, first),
+  );
+  if (count < MAX_COUNTED || unlisted === null) return { periods };
+  const first = times.next(from) ?? unlisted;
+  return { periods, unknown: { first, last: unlisted, count: times.countFires(from, unlisted) } };
+}
+
+/** The newest time before a miss that was decided apart from it; 0 if none is known. One write of a restore has several misses. */
+function lastBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
+  const missed = runsOfLines(past?.lines).filter(({ job }) => job === undefined);
+  const times = [before?.lastTick ?? 0, ...missed.map((line) => line.tick)];
+  return Math.max(0, ...times.filter((time) => time < tick));
+}
+
+function backlogOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): Backlog | undefined {
+  const { before, schedule } = facts;
+  if (schedule === undefined) return undefined;
+  const undecided = before && backlogOf(before, schedule);
+  const backlog =
+    undecided && undecided.from < line.tick ? undecided : backlogOfOldLine(schedule, line);
+  const from = backlog?.schedule.lastFire(backlog.from, lastBefore(line.tick, ledger, facts));
+  return backlog && { ...backlog, from: from ?? backlog.from };
+}
+
+/**
+ * Of the times that a job before it has missed together, a follower inherits only the last one. If its last time was Thursday, and the
+ * period of its next one begins on Saturday, then Friday and Saturday are open.
+ * @param fresh the lines of this write
+ */
+export function withTimesNotInherited(
+  list: OpenTimes,
+  fresh: readonly PastRun[],
+  ledger: Ledger,
+  { owner, before, schedule }: TimesFacts,
+): OpenTimes {
+  const { lastTick: tick, runs, turn } = ledger;
+  if (!owner || !before || !schedule?.origin || list.since === undefined || turn) return list;
+  const from = ticksFrom(before);
+  if (tick <= from || schedule.next(from) !== tick) return list;
+  const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
+  const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
+  if (end === undefined || end <= from) return list;
+  const { origin } = schedule;
+  const times = listTimes(origin, origin.next(from), { to: end - 1, most: MAX_LISTED_TIMES });
+  const periods = adjacentPeriods(
+    [...times, end],
+    (first) => endOfLastPeriod(before) ?? origin.previous(first) ?? undefined,
+  );
+  // A backfill may have done such a time already.
+  const lacksWork = (span: TimeSpan): boolean =>
+    without(span, doneParts(list.done ?? {}, span)).length > 0;
+  const unlisted = periods.filter(
+    (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
+  );
+  return opened(list, asRanges(unlisted, "Missed"));
+}

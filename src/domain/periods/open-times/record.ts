@@ -1,0 +1,194 @@
+/** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
+import { Reason } from "../../../api/reasons.ts";
+import type { OpenState } from "../../../api/status.ts";
+import { present } from "../../../base/present.ts";
+import { parseTime } from "../../../base/text.ts";
+import { mayHaveFinished } from "../../history/doubt.ts";
+import { hasStarted, isResolution, newIn, passesPeriodOn } from "../../ledger/lines.ts";
+import { runsOfLines, type PastRun } from "../../formats/past-run.ts";
+import type { Ledger } from "../../formats/ledger.ts";
+import { isOfTrigger } from "../../ledger/retries.ts";
+import { coverage, doneOf, isClosed } from "../coverage.ts";
+import { kindOfRun } from "../../ledger/run-kind.ts";
+import { spansAfter, spansBefore, spansNeedHistory, type DoneFacts } from "../done-record.ts";
+import { withSpansNoted } from "../done-shared.ts";
+import { withDoubts, withManualRepairs, withoutCovered } from "./covered.ts";
+import type { PeriodRecords } from "../../history/records.ts";
+import type { TimesFacts } from "../facts.ts";
+import { contains, spanOf, without } from "../../formats/span.ts";
+import { findRequest } from "../../ledger/request-queue.ts";
+import {
+  asRanges,
+  closed,
+  doubted,
+  needsEachTime,
+  openAt,
+  opened,
+  overlapping,
+  spanOfRange,
+  withoutSpan,
+  withUnknown,
+} from "../../ledger/open-times.ts";
+import type { OpenTimes } from "../../formats/open-times.ts";
+import { beginBeforeWrite, timesOfMiss, withTimesNotInherited, type NamedTimes } from "./missed.ts";
+import { isOpenState, stateOfLine } from "../../history/outcome.ts";
+import { withoutPastSkips, withRestOfSkipped } from "./skipped-period.ts";
+import { withChangeNoted, withClaimsNoted } from "./shared.ts";
+
+export interface WriteFacts extends DoneFacts {
+  now: number;
+}
+
+/** Only the History tells whether the period of a failed backfill was left out by a policy, or may have been done by a manual run. */
+export function needsOlderLines(ledger: Ledger, facts: TimesFacts): boolean {
+  if (spansNeedHistory(ledger, facts)) return true;
+  const { past, openTimes } = ledger;
+  if (openTimes === undefined) return false;
+  return runsOfLines(newIn(facts.before?.past, past)).some((line) => {
+    const { tick, previous, outcome } = line;
+    if (previous === undefined || outcome === "Succeeded" || !hasStarted(line)) return false;
+    const { state, ms } = openAt(openTimes, tick) ?? {};
+    const isPlainRetry = (state === "Failed" || state === "Missed") && ms === tick - previous;
+    return kindOfRun(line) !== undefined && !isPlainRetry;
+  });
+}
+
+export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
+  const { owner, before } = facts;
+  const isNeeded =
+    owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner.spec);
+  if (!isNeeded && ledger.openTimes === undefined) return ledger;
+  const [now, { count = 0, lines = [] } = {}] = [Math.floor(facts.now), ledger.past];
+  const { since = now, ...stored }: OpenTimes = ledger.openTimes ?? {
+    lines: before?.past?.count ?? 0,
+  };
+  const added = count - stored.lines;
+  const hasGap = added < 0 || added > lines.length;
+  const doneBefore = spansBefore(ledger, facts);
+  const done = doneBefore && spansAfter(doneBefore, ledger, facts);
+  let list: OpenTimes = {
+    ...stored,
+    ...present({ done }),
+    lines: count,
+    ...(isNeeded && { since: hasGap ? now : since }),
+  };
+  if (hasGap) list = doubted(list, "InDoubt");
+  const fresh = added > 0 ? runsOfLines(lines.slice(-added)) : [];
+  for (const line of fresh) list = withLine(list, line, ledger, facts);
+  list = withTimesNotInherited(list, fresh, ledger, facts);
+  if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
+    const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
+    const records = { owner, past, done: done ?? doneOf({ owner, past, ledger }) };
+    const earlier = { owner, past: past.slice(0, -fresh.length), done: doneBefore };
+    list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);
+    list = withManualRepairs(list, past);
+  }
+  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
+  return ledger.turn === undefined
+    ? next
+    : withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
+}
+
+const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>
+  past ?? runsOfLines(before?.past?.lines);
+
+/** What the line means for each open time that shares an instant with it. */
+function withOverlapJudged(
+  list: OpenTimes,
+  line: PastRun,
+  records: PeriodRecords,
+  earlier: PeriodRecords,
+): OpenTimes {
+  const { tick, previous, count = 1 } = line;
+  if (previous === undefined) return list;
+  const span = { from: tick - count * (tick - previous), to: tick };
+  const closes = line.outcome === "Succeeded" || isResolution(line);
+  return withDoubts(closes ? withoutCovered(list, records, earlier, span) : list, records, span);
+}
+
+function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
+  const { tick, job = "", previous } = line;
+  if (passesPeriodOn(line)) return list;
+  const run = facts.before?.runs.find(({ jobName }) => jobName === job);
+  const kind = kindOfRun(line);
+  const listed = openAt(list, tick);
+  const isTriggered = run
+    ? isOfTrigger(run.manual)
+    : kind === "trigger" || (kind === "retry" && (listed ?? previous) === undefined);
+  if (line.reason === Reason.Confirmed && previous !== undefined)
+    return doubted(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
+  if (isTriggered || isResolution(line)) return list;
+  const told = stateOfLine(line);
+  if (told === "Done")
+    return listed?.state === "Outdated" && listed.job === job ? list : withSuccess(list, line);
+  if (!isOpenState(told) || (list.since ?? listed) === undefined) return list;
+
+  const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";
+  const isRequest = kind !== undefined && !hasStarted(line);
+  if (isRequest && (listed !== undefined || !followsUpstream)) return list;
+  const { periods, unknown } = openedBy(list, line, ledger, facts);
+  const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
+  const state = isRequest ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
+  const ranges = asRanges(periods, state).map((range) =>
+    mayHaveFinished(line) ? { ...range, job } : range,
+  );
+  return opened(unknown ? withUnknown(list, unknown) : list, ranges);
+}
+
+function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): NamedTimes {
+  const { tick, count = 1 } = line;
+  if (count > 1) return timesOfMiss(line, ledger, facts);
+  const previous = beginOfOpen(list, line, facts) ?? beginBeforeWrite(ledger, facts, tick);
+  return { periods: [{ tick, previous }] };
+}
+
+function stateOfEnd(
+  told: OpenState,
+  { token = Infinity }: PastRun,
+  ledger: Ledger,
+  mayRepeat: boolean,
+): OpenState {
+  // After a restore, tokens go on from the clock. An older run may have succeeded in the versions that are lost.
+  if (token < (ledger.restore?.at ?? 0)) return "MayHaveRun";
+  return mayRepeat && told !== "MayHaveRun" ? "InDoubt" : told;
+}
+
+/** The period was not open, and the history has forgotten why. It has most likely succeeded. */
+function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts): boolean {
+  const { owner, before: ledger, schedule } = facts;
+  if (owner === undefined) return true;
+  const since = Math.min(list.since ?? 0, parseTime(owner.metadata.creationTimestamp));
+  return coverage(
+    { owner, ledger: ledger && { ...ledger, runs: [] }, past: olderLines(facts), schedule },
+    spanOf(line),
+  ).some(({ is, to }) => is === "unknown" && to > since);
+}
+
+/**
+ * Where the open period of the line's time begins. Saturday 02:00 is open with 24 hours, the job becomes hourly, and a backfill of that
+ * time fails. The other 23 hours stay in its period, unless they are done or open under other times.
+ */
+function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number | undefined {
+  const { tick, previous } = line;
+  const { owner } = facts;
+  const listed = openAt(list, tick);
+  if (listed === undefined) return previous;
+  const begin = tick - listed.ms;
+  if (previous === undefined || owner === undefined) return Math.min(begin, previous ?? begin);
+  if (previous <= begin) return previous;
+  const rest = { from: begin, to: previous };
+  const elsewhere = [
+    ...coverage({ owner, ledger: facts.before, past: olderLines(facts) }, rest).filter(isClosed),
+    ...withoutSpan(list.ranges, tick).map(spanOfRange),
+  ];
+  return without(rest, elsewhere).length === 0 ? previous : begin;
+}
+
+/** A success closes its own time if it had the whole open period. Each other time that it overlaps is in doubt until all of it is done. */
+function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
+  if (line.previous === undefined) return closed(list, line.tick);
+  const listed = openAt(list, line.tick);
+  const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
+  const rest = isWhole ? closed(list, line.tick) : list;
+  return doubted(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
+}

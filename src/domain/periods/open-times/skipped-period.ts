@@ -1,0 +1,39 @@
+/** What a skip leaves in the list of open times. Pure. */
+import { orNone } from "../../../base/present.ts";
+import { runsOfLines } from "../../formats/past-run.ts";
+import type { Ledger } from "../../formats/ledger.ts";
+import { cursorOfPeriods, endOfLastPeriod, takesBack } from "../cursor-record.ts";
+import { skippedPeriod } from "../../ledger/cursor.ts";
+import { withDoubts } from "./covered.ts";
+import type { TimesFacts } from "../facts.ts";
+import { spanOf } from "../../formats/span.ts";
+import { asRanges, opened, withList } from "../../ledger/open-times.ts";
+import type { OpenTimes } from "../../formats/open-times.ts";
+
+/**
+ * A month is skipped, the job becomes weekly, and a backfill of the skipped time does the last week. The next run then begins after
+ * that week, so the rest of the month is open.
+ */
+export function withRestOfSkipped(
+  list: OpenTimes,
+  { runs, past }: Ledger,
+  { owner, before }: TimesFacts,
+): OpenTimes {
+  if (list.since === undefined || owner === undefined || before === undefined) return list;
+  const skipped = skippedPeriod(cursorOfPeriods(before));
+  if (skipped === undefined) return list;
+  const end = runs.find((run) => takesBack(run, skipped))?.previous;
+  if (end === undefined || end <= skipped.previous) return list;
+  // The next run has got the whole month already.
+  if (endOfLastPeriod(before) !== skipped.previous) return list;
+  const rest = { tick: end, previous: skipped.previous };
+  const records = { owner, past: runsOfLines(past?.lines) };
+  return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
+}
+
+export function withoutPastSkips(ledger: Ledger): Ledger {
+  const { skips } = ledger.openTimes ?? {};
+  return skips === undefined
+    ? ledger
+    : withList(ledger, { skips: orNone(skips.filter(({ tick }) => tick > ledger.lastTick)) });
+}

@@ -1,0 +1,35 @@
+/** What a ledger knows of the times that people have skipped. Pure. */
+import { commandFor } from "../../../api/commands.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
+import { rfc3339 } from "../../../base/text.ts";
+import { passesPeriodOn } from "../../ledger/lines.ts";
+import { runsOfLines } from "../../formats/past-run.ts";
+import { backlogOf } from "../../ledger/backlog.ts";
+import type { Ledger } from "../../formats/ledger.ts";
+import type { Schedule } from "../../schedule/schedule.ts";
+import type { PlannedSkip } from "../../formats/open-times.ts";
+import { cursorOfPeriods } from "../cursor-record.ts";
+
+export const skipAt = ({ openTimes }: Ledger, tick: number): PlannedSkip | undefined =>
+  openTimes?.skips?.find((skip) => skip.tick === tick);
+
+/**
+ * A skip names an instant, so an edit of the hour or the zone can leave it without a run. It stays in the ledger until its time, and
+ * counts again if the edit is taken back.
+ */
+export function voidSkips(ledger: Ledger, current: Schedule | undefined): PlannedSkip[] {
+  const skips = ledger.openTimes?.skips;
+  if (skips === undefined || current === undefined || current.isIncomplete) return [];
+  const { from, schedule } = backlogOf(ledger, current);
+  return skips.filter(({ tick }) => schedule.lastFire(from, tick) !== tick);
+}
+
+export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip): string {
+  const time = rfc3339(tick);
+  return `the skip of ${time} is void, because the edited schedule lacks that time. If a run must still be left out, skip its new time. To remove the old skip: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
+}
+
+/** Without the History, only the newest skip and the last lines are known. */
+export const mayBeSkipped = (ledger: Ledger, tick: number): boolean =>
+  tick <= (cursorOfPeriods(ledger).skipped ?? 0) ||
+  runsOfLines(ledger.past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));

@@ -1,0 +1,171 @@
+/** Manual runs: one now (a trigger), or those of a past range again (a backfill). */
+import { parseJson } from "../../base/json.ts";
+import {
+  BACKFILL_ANNOTATION,
+  QUEUED_TRIGGER_PREFIX,
+  STOP_ANNOTATION,
+  TRIGGER_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+} from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { areChanges, type Changes } from "../formats/changes.ts";
+import { refusalOf } from "../job/container-changes.ts";
+import { isRecord } from "../../base/is-record.ts";
+import { parseInstant } from "../schedule/index.ts";
+import { createRecent } from "../../base/recent.ts";
+import { type Annotated, jobsNamedIn } from "../objects/annotations.ts";
+import type { Backfill, Rerun } from "../formats/request.ts";
+
+export type Parsed<T> = { ok: true; value: T } | { ok: false; message: string };
+
+export interface Trigger {
+  id: string;
+  /** Whether it obeys concurrencyPolicy, and waits for an active run. */
+  policy: "Obey" | "Override";
+  changes?: Changes;
+}
+
+const MAX_ID = 253;
+/** Of a request in JSON. It is parsed often, and the ledger keeps the changes of a trigger. */
+const MAX_JSON = 2_000;
+/** A word in braces, such as a GUID, is an id. */
+const LIKE_JSON = /^\s*\{(?![\w-]+\})/;
+const TRIGGER_FORM = `an id, or {"id": …, "policy": "Override", "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
+
+/** The trigger of the annotation that holds one at a time. */
+export function triggerOf({ metadata }: Annotated): Parsed<Trigger> | undefined {
+  const { [TRIGGER_ANNOTATION]: text, [TRIGGER_POLICY_ANNOTATION]: policy = "Obey" } =
+    metadata.annotations ?? {};
+  if (text === undefined || text === "") return undefined;
+  return isPolicy(policy)
+    ? parseTrigger(TRIGGER_ANNOTATION, text, policy)
+    : wrong(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
+}
+
+const isPolicy = (value: unknown): value is Trigger["policy"] =>
+  value === "Obey" || value === "Override";
+
+export function parseTrigger(
+  annotation: string,
+  text: string,
+  fallback: Trigger["policy"] = "Obey",
+): Parsed<Trigger> {
+  const fields = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
+  const { id, policy = fallback, user: _, ...changes } = fields;
+  // The values may be secret.
+  if (typeof id !== "string" || id === "" || !isPolicy(policy) || !areChanges(changes)) {
+    return wrong(annotation, "{…}", TRIGGER_FORM);
+  }
+  if (id.length > MAX_ID) {
+    return wrong(annotation, id.slice(0, 20) + "…", `an id of at most ${MAX_ID} characters`);
+  }
+  const hasChanges = Object.keys(changes).length > 0;
+  return { ok: true, value: { id, policy, ...(hasChanges ? { changes } : {}) } };
+}
+
+/** So many queued triggers are read at once. The others follow when these are removed. */
+export const MAX_QUEUED = 100;
+
+/** The names of the annotations of the triggers that are read, in their order. */
+export const queuedNames = (annotations: Readonly<Record<string, string>>): string[] =>
+  Object.keys(annotations)
+    .filter((name) => name.startsWith(QUEUED_TRIGGER_PREFIX))
+    .toSorted()
+    .slice(0, MAX_QUEUED);
+
+/** The triggers that have an annotation of their own, in the order of its name. */
+export function queuedTriggers({
+  metadata,
+}: Annotated): { annotation: string; trigger: Parsed<Trigger> }[] {
+  const { annotations = {} } = metadata;
+  return queuedNames(annotations).map((name) => ({
+    annotation: name,
+    trigger: parseTrigger(name, annotations[name] ?? ""),
+  }));
+}
+
+/** All triggers, each once. One whose changes the spec does not allow is not valid. */
+export function triggersOf(
+  owner: LockedCronJob,
+  isOpen = (_id: string): boolean => true,
+): Parsed<Trigger>[] {
+  const [single, queued] = [triggerOf(owner), queuedTriggers(owner)];
+  const isQueued =
+    single?.ok === true &&
+    queued.some(({ trigger }) => trigger.ok && trigger.value.id === single.value.id);
+  const all =
+    single === undefined || isQueued
+      ? queued
+      : [{ annotation: TRIGGER_ANNOTATION, trigger: single }, ...queued];
+  const open = all.filter(({ trigger }) => !trigger.ok || isOpen(trigger.value.id));
+  return open.map(({ annotation, trigger }) => {
+    const refusal = trigger.ok ? refusalOf(owner.spec, trigger.value.changes) : undefined;
+    return refusal === undefined
+      ? trigger
+      : { ok: false, message: `annotation ${annotation}: ${refusal}` };
+  });
+}
+
+/** The Jobs that people have asked to stop. Some may be over. */
+export const jobsToStop = (owner: Annotated): string[] => jobsNamedIn(owner, STOP_ANNOTATION);
+
+const BACKFILL_FORM =
+  '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';
+
+/** The annotation stays after the end of its backfill, and each decision reads it several times. */
+const parsedBackfills = createRecent<Backfill | undefined>(1_000);
+
+export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefined {
+  const text = metadata.annotations?.[BACKFILL_ANNOTATION];
+  if (text === undefined || text === "") return undefined;
+  if (text.length <= MAX_JSON && !parsedBackfills.has(text))
+    parsedBackfills.set(text, backfillOfFields(fieldsOf(text) ?? {}));
+  const value = parsedBackfills.get(text);
+  return value
+    ? { ok: true, value }
+    : wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
+}
+
+export function backfillOfFields(fields: Record<string, unknown>): Backfill | undefined {
+  const { id, from, to, policy = "Forbid", upstream, token, recorded, ...rest } = fields;
+  const [first, last] = [instantOf(from), instantOf(to)];
+  if (typeof id !== "string" || id === "" || id.length > MAX_ID) return undefined;
+  if (first === undefined || last === undefined || first > last) return undefined;
+  if (policy !== "Forbid" && policy !== "Allow") return undefined;
+  if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
+    return undefined;
+  const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
+  if (isToken(token)) value.token = token;
+  else if (token !== undefined) return undefined;
+  if (upstream === undefined) return value;
+  const reruns = Array.isArray(upstream)
+    ? upstream.map((one) => rerunOf(one, { from, to }))
+    : [undefined];
+  return reruns.every((one) => one !== undefined) ? { ...value, upstream: reruns } : undefined;
+}
+
+/** JSON may have 1e999, which the ledger could not store. */
+const isToken = (value: unknown): value is number => Number.isFinite(value);
+
+/** @param range that of the backfill, which is the default */
+function rerunOf(fields: unknown, range: Record<string, unknown>): Rerun | undefined {
+  const { name, token, ...times } = { ...range, ...(isRecord(fields) && fields) };
+  const [from, to] = [instantOf(times.from), instantOf(times.to)];
+  if (typeof name !== "string" || !isToken(token)) return undefined;
+  return from === undefined || to === undefined ? undefined : { name, token, from, to };
+}
+
+/** A request in JSON; undefined when it is not valid or too long. */
+export function fieldsOf(text: string): Record<string, unknown> | undefined {
+  if (text.length > MAX_JSON) return undefined;
+  const fields = parseJson(text);
+  return isRecord(fields) ? fields : undefined;
+}
+
+function instantOf(text: unknown): number | undefined {
+  return typeof text === "string" ? (parseInstant(text) ?? undefined) : undefined;
+}
+
+function wrong<T>(annotation: string, value: string, want: string): Parsed<T> {
+  return { ok: false, message: `annotation ${annotation} "${value}": write ${want}` };
+}

@@ -1,0 +1,46 @@
+/** What the operator's copy of a LockedCronJob keeps of its managedFields, about people and deploys. Pure. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { fieldAt } from "../../base/is-record.ts";
+import { parseJson } from "../../base/json.ts";
+import { present } from "../../base/present.ts";
+import { deployerOf, hasFieldsToRelease, isApplier, LAST_APPLIED } from "./managers.ts";
+import { managersOf, owns, type Path } from "../objects/managed-fields.ts";
+
+export interface DeployFacts {
+  hasFieldsToRelease?: true;
+  /** spec.suspend is true, and no deploy has written it. */
+  isSuspendedByHand?: true;
+  /** The field manager of the deploy that has written false there. */
+  resumedBy?: string;
+  /** It has a cronJobRef, and its manifest is known to state its concurrencyPolicy. */
+  statesPolicy?: true;
+}
+
+type Kept = LockedCronJob & { deploys?: DeployFacts };
+
+export const deploysOf = (owner: Kept | undefined): DeployFacts => owner?.deploys ?? {};
+
+/** @param object with its managedFields */
+export function deployFacts(object: LockedCronJob): Pick<Kept, "deploys"> {
+  if (managersOf(object).length === 0) return {};
+  const isSuspended = object.spec.suspend === true;
+  const deployer = deployerOf(object, ["spec", "suspend"]);
+  const deploys: DeployFacts = present({
+    hasFieldsToRelease: hasFieldsToRelease(object) || undefined,
+    isSuspendedByHand: (isSuspended && deployer === undefined) || undefined,
+    resumedBy: isSuspended ? undefined : deployer,
+    statesPolicy:
+      (object.spec.cronJobRef && isStated(object, ["spec", "concurrencyPolicy"])) || undefined,
+  });
+  return Object.keys(deploys).length === 0 ? {} : { deploys };
+}
+
+/**
+ * Whether the value of a field is known to come from a manifest, and not from the default of the CRD. Only server-side apply owns
+ * just what it has sent. `kubectl create`, Helm 3 and client-side apply own the defaults too, but the last one stores its manifest.
+ */
+function isStated(object: LockedCronJob, path: Path): boolean {
+  if (managersOf(object).some((entry) => isApplier(entry) && owns(entry, path))) return true;
+  const applied = parseJson(object.metadata.annotations?.[LAST_APPLIED] ?? "{}");
+  return fieldAt(applied, path) === fieldAt(object, path);
+}

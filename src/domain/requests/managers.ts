@@ -1,0 +1,100 @@
+/**
+ * Who owns the fields that people write (metadata.managedFields). Helm 4 refuses to change a field of another manager, and Flux
+ * removes those of kubectl. Both leave a field without a manager alone, unless the manifest states it. So on an object that a tool
+ * deploys, what a person has written loses its manager. Pure.
+ */
+import { PERSON_MANAGERS } from "../../api/managers.ts";
+import {
+  BACKFILL_BY_ANNOTATION,
+  DEPLOYED_ANNOTATION,
+  DONE_UNTIL_ANNOTATION,
+  QUEUED_REQUEST_PREFIX,
+  QUEUED_TRIGGER_PREFIX,
+  TRIGGER_BY_ANNOTATION,
+} from "../../api/names.ts";
+import { isRecord, valueAt } from "../../base/is-record.ts";
+import { fieldsOf } from "./annotations.ts";
+import type { Annotated } from "../objects/annotations.ts";
+import {
+  type ManagedFields,
+  type Path,
+  managersOf,
+  owns,
+  annotationPath,
+} from "../objects/managed-fields.ts";
+
+export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
+
+const isPerson = ({ manager, operation, subresource }: ManagedFields): boolean =>
+  operation === "Update" &&
+  subresource === undefined &&
+  Object.values<unknown>(PERSON_MANAGERS).includes(manager);
+
+/** It uses server-side apply. */
+export const isApplier = ({ operation, subresource }: ManagedFields): boolean =>
+  operation === "Apply" && subresource === undefined;
+
+/** It uses server-side apply, or it is Helm 3, whose release Helm 4 may continue with it. */
+const mayApply = (entry: ManagedFields): boolean => isApplier(entry) || entry.manager === "helm";
+
+/** The tool that has written a field from a manifest. */
+export const deployerOf = (object: Annotated, path: Path): string | undefined =>
+  managersOf(object).find(
+    (entry) => owns(entry, path) && (mayApply(entry) || owns(entry, annotationPath(LAST_APPLIED))),
+  )?.manager;
+
+/** No manifest has these annotations. Their manager tells the history which program has made a request. */
+const staysOwned = (field: string): boolean =>
+  field.startsWith(`f:${QUEUED_TRIGGER_PREFIX}`) ||
+  field.startsWith(`f:${QUEUED_REQUEST_PREFIX}`) ||
+  [TRIGGER_BY_ANNOTATION, BACKFILL_BY_ANNOTATION, DONE_UNTIL_ANNOTATION].some(
+    (name) => field === `f:${name}`,
+  );
+
+function ownedAnnotations({ fieldsV1 }: ManagedFields): Record<string, unknown> {
+  const owned = valueAt(fieldsV1, "f:metadata.f:annotations");
+  return isRecord(owned) ? owned : {};
+}
+
+/** Whether a deploy could conflict with what a person has written. */
+export function hasFieldsToRelease(object: Annotated): boolean {
+  const entries = managersOf(object);
+  const mayConflict = (entry: ManagedFields): boolean =>
+    owns(entry, ["spec"]) ||
+    owns(entry, ["metadata", "labels"]) ||
+    Object.keys(ownedAnnotations(entry)).some((field) => field !== "." && !staysOwned(field));
+  return entries.some(mayApply) && entries.filter(isPerson).some(mayConflict);
+}
+
+/** The managedFields in which no deploy conflicts with a person. */
+function releasedFields(object: Annotated): ManagedFields[] {
+  const entries = managersOf(object);
+  const deployed = annotationPath(DEPLOYED_ANNOTATION);
+  // The tool gets the annotation, so that its next deploy removes it.
+  const heir = entries.some((entry) => isPerson(entry) && owns(entry, deployed))
+    ? fieldsOf(object.metadata.annotations?.[DEPLOYED_ANNOTATION] ?? "")?.["manager"]
+    : undefined;
+  return entries.flatMap((entry) => {
+    const owned = ownedAnnotations(entry);
+    if (isPerson(entry)) {
+      const kept = Object.entries(owned).filter(([field]) => staysOwned(field));
+      const fieldsV1 = { "f:metadata": { "f:annotations": Object.fromEntries(kept) } };
+      return kept.length === 0 ? [] : { ...entry, fieldsV1 };
+    }
+    if (heir === undefined || !isApplier(entry) || entry.manager !== heir) return entry;
+    const metadata = {
+      ...(valueAt(entry.fieldsV1, "f:metadata") as object | undefined),
+      "f:annotations": { ...owned, [`f:${DEPLOYED_ANNOTATION}`]: {} },
+    };
+    return { ...entry, fieldsV1: { ...entry.fieldsV1, "f:metadata": metadata } };
+  });
+}
+
+/** The merge patch that releases the fields; undefined when there are none. It applies only to this version. */
+export function releasePatch(
+  object: Annotated & { metadata: { resourceVersion?: string | undefined } },
+): object | undefined {
+  if (!hasFieldsToRelease(object)) return undefined;
+  const { resourceVersion } = object.metadata;
+  return { metadata: { resourceVersion, managedFields: releasedFields(object) } };
+}

@@ -1,0 +1,123 @@
+/** status.openTimes and status.skips, and the list of a ledger that is rebuilt from them. Pure. */
+import type { OpenTimesStatus, SkipStatus } from "../../api/status.ts";
+import type { LockedCronJobStatus } from "../../api/types.ts";
+import { orNone, present } from "../../base/present.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
+import type { RepeatedSpan } from "../formats/done-spans.ts";
+import { contains, merged, type TimeSpan } from "../formats/span.ts";
+import { periodsLeft } from "./open.ts";
+import { isOpenRequest } from "../ledger/request-queue.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { countOf, lastOf, openAt, withoutSpan } from "../ledger/open-times.ts";
+import type { OpenRange, SharedTimes } from "../formats/open-times.ts";
+import { voidSkips } from "../periods/open-times/skips.ts";
+
+/** Each change of the status carries them. */
+const MOST_SHOWN = 20;
+
+/** Without the times that the schedule has still to finish: by their first Job, by a try of spec.retry, or by a backfill that it has left them to. */
+export function shownRanges(ledger: Ledger): OpenRange[] {
+  const { openTimes, requests = [] } = ledger;
+  if (openTimes?.ranges === undefined) return [];
+  const work = workUnderWay(ledger);
+  const scheduled = work.filter(
+    ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
+  );
+  const requested = requests.flatMap((request) => {
+    const { id, decided } = request;
+    if (decided === undefined) return [];
+    return [
+      ...work.filter(({ manual }) => manual?.id === id),
+      ...(isOpenRequest(request) ? periodsLeft(ledger, request) : []),
+    ].filter(({ tick }) => tick > decided && openAt(openTimes, tick)?.state === "Missed");
+  });
+  return [...scheduled, ...requested].reduce(
+    (ranges, { tick }) => withoutSpan(ranges, tick),
+    openTimes.ranges,
+  );
+}
+
+export const openCount = (ledger: Ledger, ranges = shownRanges(ledger)): number =>
+  countOf(ranges) + (ledger.openTimes?.unknown?.count ?? 0);
+
+/** With the repetitions next to it, because `confirm` closes all that share a period with it. */
+function unaskedDouble(again: readonly RepeatedSpan[]): TimeSpan | undefined {
+  const oldest = again.find(({ isUnasked }) => isUnasked);
+  return oldest && merged(again).find((span) => contains(span, oldest));
+}
+
+export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
+  const { since, unknown, done } = ledger.openTimes ?? {};
+  const ranges = shownRanges(ledger);
+  const count = openCount(ledger, ranges);
+  if (since === undefined && count === 0) return undefined;
+  const repeated = done?.again && unaskedDouble(done.again);
+  return present({
+    since: since === undefined ? undefined : rfc3339(since),
+    count,
+    oldest:
+      count === 0
+        ? undefined
+        : rfc3339(Math.min(ranges[0]?.first ?? Infinity, unknown?.first ?? Infinity)),
+    ranges: orNone(
+      ranges.slice(-MOST_SHOWN).map((range) =>
+        present({
+          first: rfc3339(range.first),
+          last: rfc3339(lastOf(range)),
+          count: range.count,
+          periodStart: range.ms === 0 ? undefined : rfc3339(range.first - range.ms),
+          state: range.state,
+          manualJob: range.manualJob,
+        }),
+      ),
+    ),
+    unknown: unknown && {
+      first: rfc3339(unknown.first),
+      last: rfc3339(unknown.last),
+      count: unknown.count,
+    },
+    repeated: repeated && { from: rfc3339(repeated.from), to: rfc3339(repeated.to) },
+  });
+}
+
+export function skipsStatus(
+  ledger: Ledger,
+  current: Schedule | undefined,
+): SkipStatus[] | undefined {
+  const withoutRun = voidSkips(ledger, current);
+  return orNone(
+    (ledger.openTimes?.skips ?? [])
+      .filter((skip) => !withoutRun.includes(skip))
+      .map(({ tick, by }) =>
+        present({ scheduledTime: rfc3339(tick), user: by.unverifiedUser, note: by.note }),
+      ),
+  );
+}
+
+export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): SharedTimes {
+  const ranges = (openTimes?.ranges ?? []).map(
+    ({ first, periodStart = first, count, state, manualJob }): OpenRange => ({
+      first: parseTime(first),
+      ms: Math.max(0, parseTime(first) - parseTime(periodStart)),
+      count: Math.max(1, count),
+      state,
+      ...present({ manualJob }),
+    }),
+  );
+  const { count = 0, oldest, unknown } = openTimes ?? {};
+  const hidden = count - countOf(ranges);
+  const last = Math.max(
+    parseTime(unknown?.last),
+    hidden > (unknown?.count ?? 0) ? (ranges[0]?.first ?? 0) - 1_000 : 0,
+  );
+  return present({
+    ranges: orNone(ranges),
+    unknown: hidden > 0 ? { first: parseTime(oldest), last, count: hidden } : undefined,
+    skips: skips?.map(({ scheduledTime, user, note }) => ({
+      tick: parseTime(scheduledTime),
+      by: present({ unverifiedUser: user, note }),
+    })),
+  });
+}

@@ -1,0 +1,52 @@
+/**
+ * The annotations `trigger` and `backfill` hold one request each. Only a replica that has seen two versions of the LockedCronJob
+ * knows that a request was replaced before the ledger had it, so its copy of the object keeps these requests until they are recorded. Pure.
+ */
+import type { LockedCronJob } from "../../api/types.ts";
+import { requestsOf } from "./taken.ts";
+import { asManual } from "../ledger/request-queue.ts";
+import { specText } from "../schedule/index.ts";
+import { backfillOf, triggerOf } from "./annotations.ts";
+import type { Backfill } from "../formats/request.ts";
+import type { Manual } from "../formats/run.ts";
+
+export interface Replaced {
+  request: Manual;
+  /** Only of a backfill. */
+  backfill?: Backfill;
+}
+
+type Remembering = LockedCronJob & { replaced?: readonly Replaced[] };
+
+/** The ledger remembers several times as many requests, so none is recorded twice. */
+const MAX_REPLACED = 100;
+
+export const replacedIn = ({ replaced = [] }: Remembering): readonly Replaced[] => replaced;
+
+/** @param known the version before */
+export function withReplaced(object: LockedCronJob, known: LockedCronJob | undefined): Remembering {
+  if (known?.metadata.uid !== object.metadata.uid) return object;
+  const [trigger, backfill] = [triggerOf(known), backfillOf(known)];
+  // After an edit of the schedule, a backfill that was complete would seem to have times left.
+  const before = replacedIn(known).filter(
+    (one) => !one.backfill || specText(known.spec) === specText(object.spec),
+  );
+  // To remove the annotation cancels a trigger, and a person who does so needs no record.
+  if (trigger?.ok === true && triggerOf(object) && trigger.value.id !== known.status?.lastTrigger) {
+    before.push({ request: { kind: "trigger", id: trigger.value.id } });
+  }
+  if (backfill?.ok === true && mayHaveRunsLeft(backfill.value, object, known)) {
+    before.push({ request: asManual(backfill.value), backfill: backfill.value });
+  }
+  if (before.length === 0) return object;
+  const asked = requestsOf(object);
+  const replaced = before.filter(
+    ({ request }) => !asked.some(({ kind, id }) => kind === request.kind && id === request.id),
+  );
+  return replaced.length === 0 ? object : { ...object, replaced: replaced.slice(-MAX_REPLACED) };
+}
+
+/** The ledger tells how many. If the same write has changed the schedule, only the status from before knows whether there were any. */
+const mayHaveRunsLeft = ({ id }: Backfill, object: LockedCronJob, known: LockedCronJob): boolean =>
+  specText(known.spec) === specText(object.spec) ||
+  known.status?.waiting?.some(({ request }) => request === id) === true;

@@ -1,0 +1,276 @@
+/**
+ * Which triggers and backfills were carried out. The ledger has the newest ids, and digests of the others. The LockedCronJob has
+ * the digests of its present requests, so that they stay with each copy of it. Pure.
+ */
+import {
+  TAKEN_ANNOTATION,
+  TRIGGER_BY_ANNOTATION,
+  TRIGGER_POLICY_ANNOTATION,
+} from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { hash32 } from "../../base/hash.ts";
+import {
+  queuedBackfills,
+  queuedRequests,
+  type AnyQueued,
+  type Resolution,
+  type Stopper,
+} from "./queued-request.ts";
+import { asManual, findRequest, isCancellable } from "../ledger/request-queue.ts";
+import { activeExternalJobs } from "../ledger/external-jobs.ts";
+import { MAX_REQUESTS } from "../ledger/ledger.ts";
+import type { BackfillProgress, Ledger } from "../formats/ledger.ts";
+import { aliasOf, manualJobName, triggeredJob } from "../ledger/run-kind.ts";
+import {
+  backfillOf,
+  fieldsOf,
+  queuedTriggers,
+  triggerOf,
+  triggersOf,
+  type Parsed,
+  type Trigger,
+} from "./annotations.ts";
+import type { Annotated } from "../objects/annotations.ts";
+import type { Backfill } from "../formats/request.ts";
+import type { Manual } from "../formats/run.ts";
+import type { Schedule } from "../schedule/index.ts";
+import { withListed } from "../ledger/backlog.ts";
+
+/** Each run writes the ledger, so it has to stay small. */
+export const MAX_DONE = 500;
+/** As our commands make them. No manifest brings such an id back. */
+const RANDOM_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
+const RANDOM = "_";
+
+export function digestOf({ kind, id }: Manual): string {
+  const bits = hash32(`${kind} ${id} 1`) * 2 ** 16 + (hash32(`${kind} ${id} 2`) >>> 16);
+  return `${RANDOM_ID.test(id) ? RANDOM : ""}${bits.toString(36)}`;
+}
+
+export function withDone(ledger: Ledger, digests: readonly string[]): Ledger {
+  const done = fewDone([...(ledger.done ?? []), ...digests]);
+  return done.length === 0 ? ledger : { ...ledger, done };
+}
+
+/** When the list is full, random ids leave it first. */
+export function fewDone(digests: readonly string[]): string[] {
+  const done = [...new Set(digests)];
+  while (done.length > MAX_DONE) {
+    const random = done.findIndex((digest) => digest.startsWith(RANDOM));
+    done.splice(Math.max(0, random), 1);
+  }
+  return done;
+}
+
+export const progressOf = (
+  { backfill, backfills = [] }: Ledger,
+  id: string,
+): BackfillProgress | undefined => [backfill, ...backfills].find((b) => b?.id === id);
+
+/** Up to where the runs of this backfill were started again, ms; undefined when none was. */
+export const cursorOf = (ledger: Ledger, id: string): number | undefined =>
+  progressOf(ledger, id)?.cursor;
+
+/** A state that a newer release has written is an end, too. */
+export const isFinal = ({ state = "Open" }: Partial<BackfillProgress> = {}): boolean =>
+  state !== "Open";
+
+const digestOfEnd = (id: string): string => digestOf({ kind: "backfill", id: `ended ${id}` });
+
+/**
+ * The backfill starts nothing any more, whatever the schedule is.
+ * @param ledger undefined for people who may not read it
+ */
+export function hasEnded(
+  owner: LockedCronJob,
+  ledger: Ledger | undefined,
+  { id, to }: Pick<Backfill, "id" | "to">,
+): boolean {
+  const progress = ledger && progressOf(ledger, id);
+  return (
+    isFinal(progress) ||
+    (progress?.cursor ?? -Infinity) >= to ||
+    takenIn(owner).includes(digestOfEnd(id))
+  );
+}
+
+export const hasRequest = (ledger: Ledger, { kind, id }: Manual): boolean =>
+  kind === "trigger" ? ledger.triggers?.includes(id) === true : cursorOf(ledger, id) !== undefined;
+
+/** The trigger is carried out, or the backfill is up to `cursor`. */
+export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
+  if (kind !== "trigger") return withProgress(ledger, { id, cursor, state: "Open" });
+  const all = [...(ledger.triggers ?? []), id];
+  return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, leaving(kind, all));
+}
+
+/** The backfill becomes the newest one, unless it has ended before. */
+export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger {
+  const [{ backfill, backfills = [] }, { id }] = [ledger, progress];
+  if (isFinal(progressOf(ledger, id))) return ledger;
+  const next = { ...ledger, backfill: progress };
+  if (backfill === undefined || backfill.id === id) return next;
+  const all = [...backfills.filter((b) => b.id !== id), backfill];
+  const ids = all.map((b) => b.id).filter((one) => findRequest(ledger, one)?.state !== "Open");
+  const gone = ids.slice(0, -MAX_REQUESTS);
+  return withDone(
+    { ...next, backfills: all.filter((b) => !gone.includes(b.id)) },
+    leaving("backfill", ids),
+  );
+}
+
+/** The cursor moves to the end of the range, because it is all that older replicas, checkpoints and fleets know. */
+export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">): Ledger {
+  const { cursor = to } = progressOf(ledger, id) ?? {};
+  const rest = cursor < to ? { cursor: to, last: cursor } : { cursor };
+  return withProgress(ledger, { id, ...rest, state: "Done" });
+}
+
+/** The digests of the ids that the ledger has no room for. */
+const leaving = (kind: Manual["kind"], ids: readonly string[]): string[] =>
+  ids.slice(0, -MAX_REQUESTS).map((id) => digestOf({ kind, id }));
+
+/** What the annotations `trigger` and `backfill` ask for. */
+export function singleRequests(owner: Annotated): Manual[] {
+  const asked = { trigger: triggerOf(owner), backfill: backfillOf(owner) };
+  return (["trigger", "backfill"] as const).flatMap((kind) => {
+    const request = asked[kind];
+    return request?.ok === true ? [{ kind, id: request.value.id }] : [];
+  });
+}
+
+/** What all its annotations ask for. */
+export function requestsOf(owner: Annotated): Manual[] {
+  const single = singleRequests(owner);
+  const queued = queuedTriggers(owner).flatMap(({ trigger }): Manual[] =>
+    trigger.ok ? [{ kind: "trigger", id: trigger.value.id }] : [],
+  );
+  const others = [...queued, ...queuedBackfills(owner).map(asManual)];
+  return [
+    ...single,
+    ...others.filter(({ kind, id }) => !single.some((one) => one.kind === kind && one.id === id)),
+  ];
+}
+
+const takenIn = ({ metadata }: LockedCronJob): string[] =>
+  metadata.annotations?.[TAKEN_ANNOTATION]?.split(",") ?? [];
+
+/** For a request whose id the ledger does not have. */
+export function wasDoneBefore(owner: LockedCronJob, ledger: Ledger, request: Manual): boolean {
+  const digest = digestOf(request);
+  return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
+}
+
+export const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
+  hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
+
+const dropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
+
+/** The request is recorded as missed. */
+export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
+  withDone(ledger, [request, dropped(request)].map(digestOf));
+
+export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
+  done?.includes(digestOf(dropped(request))) === true;
+
+/** The triggers that the ledger has not taken, in their order. */
+export const askedTriggers = (owner: LockedCronJob, ledger: Ledger): Parsed<Trigger>[] =>
+  triggersOf(owner, (id) => !isTaken(owner, ledger, { kind: "trigger", id }));
+
+export const openTriggers = (owner: LockedCronJob, ledger: Ledger): Trigger[] =>
+  askedTriggers(owner, ledger).flatMap((one) => (one.ok ? [one.value] : []));
+
+/** A trigger that may run beside others passes those that wait. */
+export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | undefined {
+  const open = openTriggers(owner, ledger);
+  return open.find(({ policy }) => policy === "Override") ?? open[0];
+}
+
+/**
+ * The schedule that a backfill follows. With `--downstream`, a job with inherited times follows their origin, and not its records. So
+ * it has the same periods, and records each time of a backfill that is cancelled there.
+ */
+export function scheduleFor(
+  { from, upstream, recorded }: Pick<Backfill, "from" | "upstream" | "recorded">,
+  times: Schedule,
+): Schedule {
+  const own = times.withRequested ?? times;
+  const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
+  const hasFrom = recorded === true || (schedule !== own && schedule.intervalSeconds !== null);
+  return hasFrom ? withListed([from], from, schedule) : schedule;
+}
+
+/** The ledger has the backfill, or knows that it has ended. */
+export function isAnswered(
+  owner: LockedCronJob,
+  ledger: Ledger,
+  asked: Backfill & { downstream?: true },
+): boolean {
+  const { id, to, downstream } = asked;
+  if (findRequest(ledger, id) !== undefined) return true;
+  // An older replica may have run all its times, and the jobs after it have still to adopt it.
+  if (hasEnded(owner, ledger, { id, to: downstream ? Infinity : to })) return true;
+  return cursorOf(ledger, id) === undefined && wasDoneBefore(owner, ledger, asManual(asked));
+}
+
+/** A copy of the LockedCronJob does not carry it out. */
+export const isResolved = (owner: LockedCronJob, ledger: Ledger, asked: Resolution): boolean =>
+  asked.uid !== owner.metadata.uid || wasDoneBefore(owner, ledger, asManual(asked));
+
+/** Each of its runs has its line. A ledger with a lower token may not know them yet. */
+function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: Stopper): boolean {
+  const { name } = owner.metadata;
+  const jobs = [
+    ...ledger.runs.map(({ jobName }) => jobName),
+    ...activeExternalJobs(ledger).map((job) => aliasOf(name, job.uid)),
+    ...(ledger.retries ?? []).map(({ id, tick }) =>
+      manualJobName(name, { kind: "retry", id }, tick),
+    ),
+    ...openTriggers(owner, ledger).map(({ id }) => triggeredJob(name, id)),
+  ];
+  return (
+    uid !== owner.metadata.uid || (ledger.token >= token && !jobs.some((job) => stop.includes(job)))
+  );
+}
+
+function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): boolean {
+  if ("action" in asked) return isResolved(owner, ledger, asked);
+  if ("stop" in asked) return hasStopped(owner, ledger, asked);
+  if ("id" in asked) return isAnswered(owner, ledger, asked);
+  const request = findRequest(ledger, asked.cancel);
+  if (request !== undefined) return !isCancellable(request);
+  return (
+    asked.uid !== owner.metadata.uid ||
+    isFinal(progressOf(ledger, asked.cancel)) ||
+    wasDoneBefore(owner, ledger, asManual({ id: asked.cancel }))
+  );
+}
+
+/**
+ * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays, and the
+ * end of the backfill. A queued request is removed, and so is the option of a trigger, which must not apply to the next one.
+ */
+export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
+  const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
+  const news = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
+  const changes: Record<string, string | null> = {};
+  const ended = taken.filter(
+    ({ kind, id }) => kind === "backfill" && isFinal(progressOf(ledger, id)),
+  );
+  const digests = [...taken.map(digestOf), ...ended.map(({ id }) => digestOfEnd(id))];
+  if (digests.some((digest) => !takenIn(owner).includes(digest)))
+    changes[TAKEN_ANNOTATION] = digests.join();
+  for (const { annotation, trigger } of queuedTriggers(owner)) {
+    if (trigger.ok && isTaken(owner, ledger, { kind: "trigger", id: trigger.value.id }))
+      changes[annotation] = null;
+  }
+  for (const { annotation, parsed } of queuedRequests(owner))
+    if (parsed.ok && isCarriedOut(owner, ledger, parsed.value)) changes[annotation] = null;
+  const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
+    owner.metadata.annotations ?? {};
+  // The command of release 3fed74e7 has left the option beside the name of its user.
+  const isSpent = (request: Manual): boolean =>
+    request.kind === "trigger" && (news.includes(request) || fieldsOf(by)?.id === request.id);
+  if (policy !== undefined && taken.some(isSpent)) changes[TRIGGER_POLICY_ANNOTATION] = null;
+  return changes;
+}

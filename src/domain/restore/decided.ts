@@ -1,0 +1,126 @@
+/** Which scheduled times a lost ledger had decided, and which of them still waited for their Job. Pure. */
+import { decisionsOf, type Decided } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import type { Mark } from "../formats/mark.ts";
+import { mayBeMoved, type Schedule } from "../schedule/index.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
+
+/** What one source shows of one version of the ledger. Any source may be out of date. */
+export interface DecidedTimes {
+  token: number;
+  /** The newest scheduled time that got its Job, ms. */
+  launched: number;
+  /** Each scheduled time up to this one is decided, except those in `open`, ms. */
+  until: number;
+  open: readonly number[];
+  /** The source lists every open time. The status and the Jobs do not. */
+  isComplete: boolean;
+}
+
+export function timesInLedger(ledger: Ledger): DecidedTimes {
+  const { token, lastLaunched = 0, lastTick, carried = [], runs } = ledger;
+  const claims = runs.filter(
+    ({ jobUID, manual, formerOwner }) => (jobUID ?? manual ?? formerOwner) === undefined,
+  );
+  const open = [...carried.filter((tick) => tick > lastTick), ...claims.map(({ tick }) => tick)];
+  return { token, launched: lastLaunched, until: ticksFrom(ledger), open, isComplete: true };
+}
+
+export function timesInMark({ token, launched, settled, gaps }: Mark): DecidedTimes {
+  return { token, launched, ...(gaps ?? { until: settled, open: [] }), isComplete: true };
+}
+
+export function timesInStatus(owner: LockedCronJob, schedule: Schedule | undefined): DecidedTimes {
+  const { token = 0, lastScheduleTime, active = [] } = owner.status ?? {};
+  const launched = parseTime(lastScheduleTime);
+  const until = Math.max(launched, ...closedInStatus(owner, schedule));
+  const claimed = active.flatMap(({ name, uid }) =>
+    uid === undefined && schedule !== undefined ? timeOfJob(owner, name, schedule, until) : [],
+  );
+  const open = [...claimed, ...putBackInStatus(owner)];
+  return { token, launched, until, open, isComplete: false };
+}
+
+/** The scheduled times that status.decisions shows as started or missed. */
+export function closedInStatus(owner: LockedCronJob, schedule: Schedule | undefined): number[] {
+  // An edit drops the times that the new schedule lacks, and keeps earlier times open. So such a miss decides no earlier time.
+  const isEditedAway = (told: Decided): boolean =>
+    told.reason === Reason.ScheduleChanged &&
+    (schedule === undefined || !hasTime(schedule, tickOf(told)));
+  return scheduledDecisions(owner)
+    .filter((told) => told.decision !== "Waiting" && !isEditedAway(told))
+    .map(tickOf);
+}
+
+const tickOf = ({ scheduledTime }: Decided): number => parseTime(scheduledTime);
+
+/** Only spec.businessDays makes a time due before it has come. */
+export const canBeDue = ({ spec }: LockedCronJob, tick: number, at: number): boolean =>
+  tick <= at + MAX_CLOCK_SKEW_MS || mayBeMoved(spec);
+
+function scheduledDecisions(owner: LockedCronJob): Decided[] {
+  const { metadata, status } = owner;
+  return decisionsOf(status).filter(
+    (told) =>
+      kindOfRun(told, metadata.name) === undefined &&
+      canBeDue(owner, tickOf(told), parseTime(told.time)),
+  );
+}
+
+/** Times that a suspension has put back. Other entries `Waiting` may belong to a backfill of a time that has run. */
+function putBackInStatus(owner: LockedCronJob): number[] {
+  const decisions = scheduledDecisions(owner);
+  const isClosedLater = (tick: number, index: number): boolean =>
+    decisions.slice(index).some((later) => later.decision !== "Waiting" && tickOf(later) >= tick);
+  return decisions.flatMap((told, index) => {
+    const isPutBack = told.decision === "Waiting" && told.reason === Reason.Suspended;
+    return isPutBack && !isClosedLater(tickOf(told), index) ? [tickOf(told)] : [];
+  });
+}
+
+/** The name of a Job has minutes or seconds since the epoch. Seconds reached this number in 2001, and minutes reach it in 3871. */
+const LEAST_SECONDS = 1e9;
+
+/**
+ * The scheduled time in the name of a Job; empty for a manual run.
+ * @param decided a later scheduled time, which gives the rhythm of `@every`
+ */
+function timeOfJob(
+  { metadata }: LockedCronJob,
+  job: string,
+  schedule: Schedule,
+  decided: number,
+): number[] {
+  const digits = /^-(\d+)$/.exec(job.slice(metadata.name.length))?.[1];
+  if (digits === undefined) return [];
+  const unitMs = Number(digits) >= LEAST_SECONDS ? 1_000 : 60_000;
+  const start = Number(digits) * unitMs;
+  if (start > decided) return [];
+  const { intervalSeconds } = schedule;
+  const tick =
+    intervalSeconds === null
+      ? schedule.next(start - 1)
+      : start + ((decided - start) % (intervalSeconds * 1000));
+  return tick !== null && tick < start + unitMs ? [tick] : [];
+}
+
+/** The times that still wait. For each time, the newest sources that know it must agree, because it may have run since. */
+export function undecidedTimes(sources: readonly DecidedTimes[]): number[] {
+  return [...new Set(sources.flatMap(({ open }) => open))].filter((tick) => {
+    const knowing = sources.filter(({ until, open }) => tick <= until || open.includes(tick));
+    const newest = knowing.filter((source) => !knowing.some((other) => isNewer(other, source)));
+    return newest.length > 0 && newest.every(({ open }) => open.includes(tick));
+  });
+}
+
+function isNewer(a: DecidedTimes, b: DecidedTimes): boolean {
+  if (a.token > b.token || a.launched > b.launched) return true;
+  if (a.token < b.token || a.launched < b.launched) return false;
+  return a.until > b.until || (a.until === b.until && a.isComplete && !b.isComplete);
+}

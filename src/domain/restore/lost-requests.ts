@@ -1,0 +1,55 @@
+/** Manual runs that a lost ledger had claimed, and that have no Job. Their requests count as taken, so they get a record. Pure. */
+import { commandFor } from "../../api/commands.ts";
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import type { Scene } from "./restore.ts";
+import { parseTime } from "../../base/text.ts";
+import { addMissedJob } from "../ledger/ledger.ts";
+import type { Entry, Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+
+type Claim = Pick<Run, "jobName" | "tick" | "manual">;
+
+/** @param last the last version of the lost ledger that this process saw */
+export function recordLostRequests(
+  rebuilt: Ledger,
+  last: Ledger | undefined,
+  scene: Scene,
+): Ledger {
+  const { owner, jobs, now, replica } = scene;
+  const accounted = new Set([
+    ...jobs.filter(({ placeholder }) => placeholder === undefined).map(({ name }) => name),
+    ...rebuilt.runs.map(({ jobName }) => jobName),
+    ...[...rebuilt.decisions, ...decisionsOf(owner.status)]
+      .filter(({ decision }) => decision !== "Waiting")
+      .map(({ job }) => job),
+  ]);
+  let ledger = rebuilt;
+  for (const { jobName: job, tick, manual } of joblessClaims(last, scene)) {
+    if (accounted.has(job)) continue;
+    const command = kindOfRun({ job }, owner.metadata.name) ?? "trigger";
+    const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner.metadata, command)}`;
+    const reason = Reason.LedgerMissing;
+    const entry: Entry = { at: now, tick, decision: "Missed", reason, message, replica };
+    ledger = addMissedJob(ledger, entry, job, manual);
+  }
+  return ledger;
+}
+
+/** From the last version, or from the status if that is newer. */
+function joblessClaims(last: Ledger | undefined, { owner, now }: Scene): Claim[] {
+  const { token = 0, active = [], backfill } = owner.status ?? {};
+  const known = (last?.runs ?? []).filter(
+    ({ manual, jobUID, formerOwner }) =>
+      manual !== undefined && (jobUID ?? formerOwner) === undefined,
+  );
+  if (last !== undefined && last.token >= token) return known;
+  return active.flatMap(({ name, uid }): Claim[] => {
+    const kind = kindOfRun({ job: name }, owner.metadata.name);
+    if (uid !== undefined || kind === undefined) return [];
+    // The status has no time of a claim. The cursor of a backfill is the time of its newest claim.
+    const tick = kind === "backfill" ? parseTime(backfill?.cursor) || now : now;
+    return [known.find(({ jobName }) => jobName === name) ?? { jobName: name, tick }];
+  });
+}

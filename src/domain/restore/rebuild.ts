@@ -1,0 +1,230 @@
+/** A lost ledger, rebuilt from what remains: the status, the Jobs, and the last version that this process saw. Pure. */
+import { decisionsOf } from "../../api/deprecated.ts";
+import { Reason } from "../../api/reasons.ts";
+import { keyOf, runIdOf } from "../../api/names.ts";
+import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
+import { timesFrom } from "../schedule/spec.ts";
+import type { JobView } from "../job/job.ts";
+import type { Mark } from "../formats/mark.ts";
+import { withUndecided } from "../ledger/backlog.ts";
+import {
+  closedInStatus,
+  undecidedTimes,
+  timesInLedger,
+  timesInMark,
+  timesInStatus,
+  canBeDue,
+} from "./decided.ts";
+import { MAX_DECISIONS, MAX_REQUESTS, MAX_RUNS } from "../ledger/ledger.ts";
+import { newLedger, type Entry, type Ledger } from "../formats/ledger.ts";
+import type { Run, LockTerms } from "../formats/run.ts";
+import { mayUse, queuesOf, runLockKey } from "../ledger/lock-terms.ts";
+import { resumeOf } from "../suspend/pause.ts";
+import { orNone, present } from "../../base/present.ts";
+import { specText, type Schedule } from "../schedule/index.ts";
+import { parseTime } from "../../base/text.ts";
+
+export interface Remains {
+  owner: LockedCronJob;
+  jobs: readonly JobView[];
+  /** The last version that this process saw, or what a predecessor has left. The real one may have been newer. */
+  last: Ledger | undefined;
+  /** The mark of this same LockedCronJob. */
+  mark?: Mark | undefined;
+  /** undefined when it is not valid. */
+  schedule?: Schedule | undefined;
+  /** The token beside the contents, which may be lost. */
+  storedToken: number;
+  /** Runs that are known from elsewhere. */
+  runs: readonly Run[];
+  /** Prefix of lock keys. */
+  lockPrefix: string;
+  /** Namespaces whose mutexes may be used from any other. */
+  sharedMutexNamespaces: readonly string[];
+}
+
+export function rebuildLedger(remains: Remains): Ledger {
+  const { owner, jobs, last, storedToken, runs: others } = remains;
+  const { status } = owner;
+  const resume = resumeOf(owner);
+  const started = jobs.flatMap((job) => runOf(job, remains) ?? []).slice(0, MAX_RUNS);
+  const runs = uniqueRuns([...others, ...started]);
+  const launched = Math.max(
+    parseTime(status?.lastScheduleTime),
+    last?.lastLaunched ?? 0,
+    ...jobs.map((job) => scheduledTimeOf(owner, job)),
+  );
+  const base =
+    last ??
+    newLedger({
+      owner: owner.metadata.uid,
+      schedule: specText(owner.spec),
+      // The job whose times it has may be triggered in the second of the creation.
+      anchor: Date.parse(owner.metadata.creationTimestamp) - (timesFrom(owner.spec) ? 1 : 0),
+      ...present({
+        lastSuccess: parseTime(status?.lastSuccessfulTime) || undefined,
+        lastFailure: parseTime(status?.lastFailureTime) || undefined,
+        consecutiveFailures: status?.consecutiveFailures,
+        past: remains.mark?.past,
+      }),
+      decisions: entriesIn(status),
+      // Else an old request would end a pause.
+      ...(resume === undefined ? {} : { resumes: [resume] }),
+    });
+  const ledger: Ledger = {
+    ...base,
+    ...manualRunsIn(owner, jobs, last),
+    ...(launched === 0 ? {} : { lastLaunched: launched }),
+    token: Math.max(storedToken, base.token, status?.token ?? 0, ...jobs.map((j) => j.token ?? 0)),
+    runs,
+  };
+  return withDecidedTimes(ledger, remains);
+}
+
+/** The triggers and the backfill that were carried out. */
+function manualRunsIn(
+  { status }: LockedCronJob,
+  jobs: readonly JobView[],
+  last: Ledger | undefined,
+): Pick<Ledger, "triggers" | "backfill" | "backfills"> {
+  const triggered = jobs.flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []));
+  const triggers = new Set(
+    [...(last?.triggers ?? []), ...triggered, status?.lastTrigger].filter((id) => id !== undefined),
+  );
+  // The source with the newest token names the newest backfill.
+  const id = [
+    { id: status?.backfill?.id, token: status?.token },
+    { id: last?.backfill?.id, token: last?.token },
+    ...jobs.map(({ manual, token }) => ({
+      id: manual?.kind === "backfill" ? manual.id : undefined,
+      token,
+    })),
+  ]
+    .toSorted((a, b) => (a.token ?? 0) - (b.token ?? 0))
+    .findLast((source) => source.id !== undefined)?.id;
+  const cursor = Math.max(
+    0,
+    last?.backfill?.id === id ? (last?.backfill?.cursor ?? 0) : 0,
+    status?.backfill?.id === id ? parseTime(status?.backfill?.cursor) : 0,
+    ...jobs.map((j) => (j.manual?.kind === "backfill" && j.manual.id === id ? (j.tick ?? 0) : 0)),
+  );
+  const isKnown = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
+  const others = [...(last?.backfills ?? []), last?.backfill ?? []]
+    .flat()
+    .filter((one) => one.id !== id);
+  return present({
+    backfills: orNone(others),
+    triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
+    backfill: id === undefined ? undefined : isKnown ? last?.backfill : { id, cursor },
+  });
+}
+
+/** 0 for a manual run, and for a Job that claims to be older than its scheduled time. */
+function scheduledTimeOf(owner: LockedCronJob, { tick = 0, manual, createdAt }: JobView): number {
+  return manual === undefined && canBeDue(owner, tick, createdAt) ? tick : 0;
+}
+
+/** What the lost ledger had decided stays decided. A time that waited for its Job is open again, and is claimed anew. */
+function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }: Remains): Ledger {
+  const { lastLaunched = 0, runs } = ledger;
+  const inStatus = timesInStatus(owner, schedule);
+  const inMark = mark && timesInMark(mark);
+  const started = jobs.map((job) => scheduledTimeOf(owner, job));
+  const launched = Math.max(0, ...started);
+  const token = Math.max(0, ...jobs.map((job) => job.token ?? 0));
+  const inJobs = { token, launched, until: launched, open: [], isComplete: false };
+  const sources = [last && timesInLedger(last), inMark, inStatus, inJobs];
+  const closed = new Set([
+    ...started,
+    ...closedInStatus(owner, schedule),
+    ...runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
+  ]);
+  // A fleet may replace the anchor, which is all that keeps a started time decided while an earlier one is open.
+  const floor = (owner.spec.fleet ?? ledger.turn) === undefined ? 0 : lastLaunched;
+  const open = undecidedTimes(sources.filter((source) => source !== undefined)).filter(
+    (tick) => tick > floor && !closed.has(tick),
+  );
+  const lastTick = Math.max(ledger.lastTick, lastLaunched, inStatus.until);
+  // moveForward records the times of a mark with a newer token. A miss or an edit raises no token.
+  const marked = inMark !== undefined && last !== undefined ? inMark.until : 0;
+  const isMarkAhead = mark?.token === ledger.token && marked > Math.max(lastTick, ledger.anchor);
+  return withUndecided({ ...ledger, lastTick, ...(isMarkAhead && { anchor: marked }) }, open);
+}
+
+/** The status keeps showing them, and the next rebuild needs them. */
+function entriesIn(status: LockedCronJobStatus | undefined): Entry[] {
+  return decisionsOf(status)
+    .slice(-MAX_DECISIONS)
+    .map(
+      ({ time, scheduledTime, decision, reason, message, replica, job, outcome, mayHaveDone }) => ({
+        at: parseTime(time),
+        tick: parseTime(scheduledTime),
+        decision,
+        reason,
+        message,
+        replica,
+        ...present({ job, outcome, mayHaveDone: parseTime(mayHaveDone) || undefined }),
+      }),
+    );
+}
+
+function uniqueRuns(runs: readonly Run[]): Run[] {
+  return runs.filter((run, i) => runs.findIndex((r) => r.runId === run.runId) === i);
+}
+
+/**
+ * A run as its Job shows it; undefined when the run is over. Users may write the annotations of a Job, so it gets only an id and locks
+ * that a run of this LockedCronJob can have.
+ */
+function runOf(job: JobView, remains: Remains): Run | undefined {
+  const { tick, token, lockValue = "", attempt = 1 } = job;
+  const runId = runIdOf(job.name, remains.owner.metadata.uid);
+  const lock = allowedTerms(job.lock, remains);
+  if (job.outcome !== undefined || job.deleting) {
+    // The last version knows whether the end of the Job is still to be recorded.
+    const { runs = [], token: newest = -1 } = remains.last ?? {};
+    const known = runs.find((run) => run.runId === runId);
+    if (known?.jobUID === job.uid) return known;
+    const isRecorded = known === undefined && (token ?? Infinity) <= newest;
+    if (isRecorded || (job.outcome !== undefined && !job.hasLaunchFinalizer)) return undefined;
+  }
+  if (job.placeholder !== undefined) return undefined;
+  if (tick === undefined || job.runId !== runId || token === undefined) return undefined;
+  return {
+    tick,
+    runId,
+    token,
+    jobName: job.name,
+    lockKey: ownLockKey(job, remains),
+    lockValue: isLockValue(lockValue, runId) ? lockValue : "",
+    attempts: [{ n: attempt, by: "unknown/rebuilt", settled: true }],
+    why: Reason.LedgerMissing,
+    jobUID: job.uid,
+    ...(lock === undefined ? {} : { lock, lockedAt: job.createdAt }),
+    ...(job.manual === undefined ? {} : { manual: job.manual }),
+  };
+}
+
+/** As the election makes it: the id of the run, and a random number. */
+export const isLockValue = (text: string, runId: string): boolean =>
+  text.startsWith(runId) && /^#[\da-z]{1,10}$/.test(text.slice(runId.length));
+
+function ownLockKey({ lockKey = "" }: JobView, { owner, lockPrefix }: Remains): string {
+  const { namespace, name } = owner.metadata;
+  return isLockKeyOf(lockKey, lockPrefix, keyOf(namespace, name)) ? lockKey : "";
+}
+
+/** Whether a run of the LockedCronJob `key` can have this lock. */
+export function isLockKeyOf(lockKey: string, lockPrefix: string, key: string): boolean {
+  const own = runLockKey(lockPrefix, key);
+  return lockKey.startsWith(own) && /^(@[-.\da-z]{1,63})?$/.test(lockKey.slice(own.length));
+}
+
+function allowedTerms(
+  terms: LockTerms | undefined,
+  { owner, sharedMutexNamespaces }: Remains,
+): LockTerms | undefined {
+  const { namespace } = owner.metadata;
+  const isAllowed = (mutex: string): boolean => mayUse(namespace, mutex, sharedMutexNamespaces);
+  return queuesOf(terms).every(isAllowed) ? terms : undefined;
+}

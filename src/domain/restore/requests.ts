@@ -1,0 +1,54 @@
+/** The requests of a lost ledger. One goes on only if its times and its cursor are known. Pure. */
+import { commandFor } from "../../api/commands.ts";
+import { Reason } from "../../api/reasons.ts";
+import { withEntry } from "../ledger/ledger.ts";
+import type { Entry, Ledger } from "../formats/ledger.ts";
+import { cursorOf, digestOf, withDone } from "../requests/taken.ts";
+import { manualJobName } from "../ledger/run-kind.ts";
+import type { Scene } from "./restore.ts";
+import { withRequestEnded } from "../requests/end.ts";
+import { namedBackfill, remainingOf, unacceptedBackfills } from "../requests/open.ts";
+import { asManual, findRequest, isOpenRequest, requestName } from "../ledger/request-queue.ts";
+import { requestOfStatus } from "../requests/status.ts";
+
+/** @param last the last version that this process saw, or what a predecessor has left */
+export function withKnownRequests(
+  rebuilt: Ledger,
+  last: Ledger | undefined,
+  { owner, jobs, now, replica }: Scene,
+): Ledger {
+  const isCurrent = last !== undefined && last.token >= rebuilt.token;
+  const shown = (owner.status?.requests ?? []).map(requestOfStatus);
+  // A namesake adopts nothing from before its creation, so only a lost ledger needs the field.
+  const mayHaveAdopted =
+    !isCurrent && owner.spec.after !== undefined && owner.status?.token !== undefined;
+  let ledger = mayHaveAdopted ? { ...rebuilt, adoptsAfter: now } : rebuilt;
+  for (const request of shown.filter((one) => !isOpenRequest(one))) {
+    if (isOpenRequest(findRequest(ledger, request.id) ?? { state: "Open" }))
+      ledger = withRequestEnded(ledger, request, request);
+  }
+  const open = [
+    ...(ledger.requests ?? []),
+    ...shown.filter(({ id }) => !findRequest(ledger, id)),
+  ].filter(isOpenRequest);
+  const begun = jobs.flatMap(({ manual }) => (manual?.kind === "backfill" ? manual.id : []));
+  for (const request of open) {
+    const { id, periods, kind } = request;
+    const hasCursor =
+      isCurrent ||
+      rebuilt.backfill?.id === id ||
+      (remainingOf(ledger, request) === request.total && open.length === 1 && !begun.includes(id));
+    // The annotation is accepted again.
+    const hasTimes = periods.length > 0 || (kind === "Backfill" && namedBackfill(owner)?.id === id);
+    if (hasCursor && hasTimes) continue;
+    const message = `${requestName(request)} has ended, because the Ledger was deleted. To see what has run: ${commandFor(owner.metadata, "history")}`;
+    const why = { reason: Reason.LedgerMissing, message };
+    const job = manualJobName(owner.metadata.name, asManual(request), request.to);
+    const entry: Entry = { at: now, tick: request.to, decision: "Missed", replica, job, ...why };
+    ledger = withEntry(withRequestEnded(ledger, request, { state: "Cancelled", ...why }), entry);
+  }
+  const unknown = unacceptedBackfills(owner, ledger).filter(
+    ({ id }) => begun.includes(id) && cursorOf(ledger, id) === undefined,
+  );
+  return withDone(ledger, unknown.map(asManual).map(digestOf));
+}

@@ -1,0 +1,101 @@
+/**
+ * The claim of a run: from then on its scheduled time, or its manual request, is decided. The time is open again only if the run
+ * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack` in ledger/backlog.ts).
+ */
+import { withEndIfDone } from "../requests/end.ts";
+import { addMissed, MAX_REQUESTS } from "../ledger/ledger.ts";
+import type { Entry, Ledger } from "../formats/ledger.ts";
+import type { Run, Manual } from "../formats/run.ts";
+import { present } from "../../base/present.ts";
+import { withPassed, withTurnTaken } from "../requests/order.ts";
+import { cursorOf, withRequest } from "../requests/taken.ts";
+import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
+
+export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
+  [...old, added].slice(-MAX_REQUESTS);
+
+type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
+
+export interface Claim extends Names {
+  by: string;
+  /** Earlier runs that this one replaces, and the entry that says so. */
+  superseded?: { entry: Entry; count: number } | undefined;
+  /** A claim that waits for mutexes. It is missed, as the entry says, and this run takes its place. */
+  outdated?: { runId: string; entry: Entry } | undefined;
+  /** The kinds of request that a scheduled run passes. */
+  passed?: readonly string[] | undefined;
+  /** How the run is locked. With mutexes (`waiting`) it gets no attempt before it holds them. */
+  locks?: Pick<Run, "lock" | "waiting" | "lockedAt">;
+  manual?: Manual | undefined;
+  /** The LockedCronJob has spec.retry. */
+  hasRetry?: boolean;
+}
+
+/**
+ * Adds the run with the next token, and marks its scheduled time as decided, or its request as carried out. The run has its
+ * first attempt, unless it waits for a mutex. The write of this version is THE COMMIT POINT.
+ */
+export function claim(ledger: Ledger, claimed: Claim): Ledger {
+  const { by, superseded, outdated, passed, locks, manual, hasRetry, ...names } = claimed;
+  const token = ledger.token + 1;
+  const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
+  // The ledger does not keep the changes of a trigger, so no further try could have them.
+  const mayRetry = hasRetry === true && manual?.changes === undefined ? (true as const) : undefined;
+  const run: Run = { ...names, token, attempts, ...locks, ...present({ manual, mayRetry }) };
+  if (manual?.kind === "retry" && !ledger.retries?.some(({ id }) => id === manual.id)) {
+    throw new Error(`try ${manual.id} is decided already`);
+  }
+  // Any run of a time takes the place of its next try.
+  const open = withoutRetries(ledger, (retry) => isSameWork(workOfTry(retry), run));
+  const ended = outdated ? addMissed(open, outdated.entry, 1) : open;
+  const told = superseded ? addMissed(ended, superseded.entry, superseded.count) : ended;
+  return {
+    ...(manual
+      ? carriedOut(withTurnTaken(told, manual.kind), manual, names.tick)
+      : { ...withPassed(told, passed), ...decided(told, names.tick) }),
+    token,
+    runs: outdated ? inPlaceOf(ledger, outdated.runId, run) : [...ledger.runs, run],
+  };
+}
+
+/** The scheduled runs that wait for mutexes, in the order of their claims. */
+export const waitingTimes = ({ runs }: Ledger): Run[] =>
+  runs.filter(
+    ({ waiting, manual, formerOwner, overruled }) =>
+      waiting !== undefined && (manual ?? formerOwner ?? overruled) === undefined,
+  );
+
+/** The job keeps its places in the queue: each later time moves up by one, and `added` gets the last place. */
+function inPlaceOf(ledger: Ledger, runId: string, added: Run): Run[] {
+  const claims = waitingTimes(ledger);
+  const first = claims.findIndex((run) => run.runId === runId);
+  // A run that waits has no attempt, so no POST of it can arrive.
+  if (first < 0) throw new Error(`run ${runId} does not wait for mutexes`);
+  return ledger.runs.map((run) => {
+    const place = claims.indexOf(run);
+    if (place < first) return run;
+    const next = claims[place + 1] ?? added;
+    if (next.waiting === undefined || run.waiting === undefined) return next;
+    return { ...next, waiting: { ...next.waiting, since: run.waiting.since } };
+  });
+}
+
+function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {
+  if (tick <= lastTick)
+    throw new Error(`run ${tick} is decided already (the last one is ${lastTick})`);
+  return { lastTick: tick };
+}
+
+/** Each request is carried out once, and changes no scheduled run. */
+function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
+  const { id, kind } = manual;
+  if (kind === "retry") return ledger;
+  if (kind === "trigger" && ledger.triggers?.includes(id) === true) {
+    throw new Error(`trigger ${id} is carried out already`);
+  }
+  if (kind === "backfill" && tick <= (cursorOf(ledger, id) ?? -Infinity)) {
+    throw new Error(`run ${tick} of backfill ${id} was started already`);
+  }
+  const next = withRequest(ledger, manual, tick);
+  return kind === "backfill" ? withEndIfDone(next, id) : next;
+}

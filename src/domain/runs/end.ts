@@ -1,0 +1,135 @@
+/** How a run leaves the ledger. Pure. */
+import { Reason } from "../../api/reasons.ts";
+import { putBack } from "../ledger/backlog.ts";
+import { hasFailedToStart, withTurn } from "../ledger/turn.ts";
+import {
+  activeRuns,
+  addMissed,
+  changeRun,
+  findRun,
+  hasUnsettled,
+  replaceRun,
+  withEntry,
+  withJob,
+} from "../ledger/ledger.ts";
+import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { countLastFailure, withRetry } from "../ledger/retries.ts";
+import { addPast } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import { withSuccess } from "../history/last-success.ts";
+import { present } from "../../base/present.ts";
+
+/** How a run ended. */
+export interface Ending {
+  entry: Entry;
+  /** When its Job succeeded or failed, ms. */
+  success?: number;
+  failure?: number;
+  /** It has failed, and this try follows. */
+  retry?: Retry | undefined;
+  /** It never started, and counts as missed. */
+  missed?: boolean;
+  /** It never started, and another cluster of the fleet starts it. */
+  again?: true;
+  /** It never started, and its scheduled time waits for the end of a suspension. */
+  later?: true;
+  /** What the history has of it. */
+  past?: PastRun;
+  /** Until then lock.atLeastSeconds keeps the run in the ledger, with its locks. */
+  keptUntil?: number;
+}
+
+/** The run is over. It leaves the ledger now, or when its last attempt is settled. */
+export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
+  const run = findRun(before, runId);
+  const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
+  const ledger = withStart(isOpen ? reopened(before, run, ending.entry.at) : before, run, ending);
+  const past = ending.past && { ...ending.past, ...present({ previous: run?.previous }) };
+  // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
+  const ofTry = isOpen && run.manual !== undefined && { job: run.jobName };
+  const entry = withResult({ ...ending.entry, ...ofTry }, past);
+  const told: Ledger = {
+    ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
+    ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
+  };
+  const counted = withOutcome(told, run, ending);
+  const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
+  const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
+  return withoutTurn(
+    stays ? replaceRun(counted, { ...run, ...kept, ended: true }) : closeRun(counted, runId),
+  );
+}
+
+/** The scheduled time or the try waits again, as before its claim. */
+const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): Ledger =>
+  manual?.kind === "retry"
+    ? withRetry(ledger, { id: manual.id, tick, at, ...present({ previous }) })
+    : putBack(ledger, tick);
+
+export function withOutcome(
+  ledger: Ledger,
+  run: Pick<Run, "tick" | "manual"> | undefined,
+  ending: Omit<Ending, "entry">,
+): Ledger {
+  const { success, failure, retry, later } = ending;
+  const { lastFailure = 0, consecutiveFailures = 0 } = ledger;
+  if (success !== undefined) {
+    return { ...withSuccess(ledger, run, success), consecutiveFailures: 0 };
+  }
+  if (failure === undefined)
+    return run?.manual?.kind === "retry" && later !== true ? countLastFailure(ledger) : ledger;
+  const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
+  return retry === undefined
+    ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }
+    : withRetry(failed, retry);
+}
+
+/** The entry says what the history says. */
+export function withResult(entry: Entry, past: PastRun | undefined): Entry {
+  if (past?.job === undefined) return entry;
+  const { job, outcome, mayHaveDone } = past;
+  return {
+    ...entry,
+    job,
+    ...present({ mayHaveDone }),
+    ...(outcome !== "Missed" && outcome !== "Skipped" && { outcome }),
+  };
+}
+
+/** In a fleet, the turn ends with its last run. That saves a write. */
+function withoutTurn(ledger: Ledger): Ledger {
+  const { turn, ahead } = ledger;
+  const isLast = turn?.is === "ours" && ahead === undefined && activeRuns(ledger).length === 0;
+  return isLast ? withTurn(ledger, { n: turn.n, is: "ended" }) : ledger;
+}
+
+/** In a fleet, a cluster that cannot start runs goes last, until one of its runs has begun. */
+function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Ending): Ledger {
+  if (again === true) return hasFailedToStart(ledger, entry.at, run?.tick);
+  if (entry.reason === Reason.NeverStarted) return hasFailedToStart(ledger, entry.at);
+  const { handedOver: _, ...able } = ledger;
+  return entry.decision === "Finished" ? able : ledger;
+}
+
+/** A placeholder has the name of the run's Job. So its open attempts can create nothing. */
+export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
+  return changeRun(ledger, runId, (run) => withJob(run, jobUID));
+}
+
+/** Removes the run from the ledger. All its attempts have to be settled. */
+export function closeRun(ledger: Ledger, runId: string): Ledger {
+  const run = findRun(ledger, runId);
+  if (run !== undefined && hasUnsettled(run)) {
+    throw new Error(`run ${runId} has an attempt whose POST may still arrive`);
+  }
+  return { ...ledger, runs: ledger.runs.filter((r) => r.runId !== runId) };
+}
+
+/** lock.atLeastSeconds are over. The run excludes no other run any more, and leaves when its attempts are settled. */
+export function releaseKept(ledger: Ledger, runId: string): Ledger {
+  const run = findRun(ledger, runId);
+  if (run === undefined || !hasUnsettled(run)) return closeRun(ledger, runId);
+  const { keptUntil: _, ...rest } = run;
+  return replaceRun(ledger, rest);
+}

@@ -1,0 +1,28 @@
+/** What the Job of a run is told of its period. Pure. */
+import type { Run } from "../formats/run.ts";
+import type { PeriodFacts } from "../periods/facts.ts";
+import { type Occasion, occasionOf } from "../job/build.ts";
+import { periodStart } from "../periods/period.ts";
+import { hasMovedPeriods, fixedMove } from "../periods/moved-periods.ts";
+import { isOfTrigger } from "../ledger/retries.ts";
+import { lastSuccessBefore } from "../history/last-success.ts";
+import { pendingBackfills } from "../requests/open.ts";
+
+/** A claim of an older release has no period. */
+export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
+  const previous = run.previous ?? periodStart(facts, run);
+  const { ledger, schedule } = facts;
+  const isMoved = hasMovedPeriods(ledger, schedule) && !isOfTrigger(run.manual);
+  return {
+    ...occasionOf(run, schedule),
+    ...(isMoved && {
+      moved: fixedMove(ledger, schedule, run.tick),
+      previousMoved: previous && fixedMove(ledger, schedule, previous),
+    }),
+    previous,
+    lastSuccess: lastSuccessBefore(facts, run),
+    backfill: pendingBackfills(facts.owner, ledger, schedule).find(
+      ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,
+    )?.id,
+  };
+}
