@@ -62,6 +62,11 @@ screenshots: setup ## the pictures of the page in docs/images, from the page as 
 generate: deps ## write the generated files: the CRD, the reference pages, the files of the chart
 	@node tools/generate.ts
 
+.PHONY: kubernetes-schema
+kubernetes-schema: prerequisites-tools deps ## take the schemas of Kubernetes from the API server of the pinned version, then make generate
+	@NODE_USE_ENV_PROXY=1 node tools/crd/refresh.ts
+	@node tools/generate.ts
+
 .PHONY: tzdata
 tzdata: deps ## take the time zones of TZDATA=DIR, a zoneinfo folder of a newer tz database, into the product
 	@node tools/tzdata/generate.ts $(if $(TZDATA),--from $(TZDATA))

@@ -7,7 +7,7 @@
  */
 import { packagedBinary, versionsOf } from "./cluster/binaries.ts";
 import { ClusterError, exitWith, messageOf } from "./cluster/errors.ts";
-import { downloadModule, ensureGo } from "./cluster/go-build.ts";
+import { ensureGo } from "./cluster/go-build.ts";
 import { installPackages, whyMissing } from "./cluster/packages.ts";
 import { ensureCacheDir } from "./cluster/paths.ts";
 import { deniedPrivileges, usableInstallers } from "./cluster/probe.ts";
@@ -114,9 +114,6 @@ async function setUp(): Promise<void> {
   await requireRedis();
   const failed = await lacking(required);
   if (failed.length > 0) throw new ClusterError(`set-up could not build ${versionsOf(failed)}`);
-  if (isForAll) {
-    await downloadModule("kubectl").catch((error: unknown) => console.error(messageOf(error)));
-  }
   const ready = (await toolStatus(tools)).filter(({ file }) => file !== undefined);
   console.log(`versions: ${versionsOf(ready)}`);
 }

@@ -14,7 +14,7 @@ import {
   type OpenApiSchema,
   type StructuralSchema,
 } from "../../tools/crd/openapi.ts";
-import { readExtract } from "../../tools/crd/source.ts";
+import { originOf, readExtract } from "../../tools/crd/source.ts";
 import { itInAll } from "../harness/long.ts";
 
 const CRD = path.resolve(import.meta.dirname, "../../crds/lockedcronjobs.yaml");
@@ -69,6 +69,12 @@ describe("node tools/crd/generate.ts", () => {
     expect(code).toBe(2);
     expect(output).toContain("--chek");
   });
+});
+
+test("the extract is of the Kubernetes that go.mod pins", async () => {
+  const goMod = path.resolve(import.meta.dirname, "../../tools/cluster/tools/kubernetes/go.mod");
+  const [, pinned = ""] = /\sk8s\.io\/kubernetes (v\S+)/.exec(await readFile(goMod, "utf8")) ?? [];
+  expect(readExtract().from, "run: make kubernetes-schema").toBe(originOf(pinned));
 });
 
 describe("the manifest", () => {

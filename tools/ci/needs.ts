@@ -5,7 +5,6 @@ import { whyMissing, whyNoPods } from "../cluster/packages.ts";
 import { isAtLeast, PROGRAMS } from "../cluster/programs.ts";
 import { run } from "../cluster/run.ts";
 import { NODE_TOOLS, toolStatus, type Tool } from "../cluster/tools.ts";
-import { findModule } from "../crd/source.ts";
 import { ROOT } from "./command.ts";
 import { LONG_FILES } from "./scope.ts";
 
@@ -87,14 +86,6 @@ export const NEEDS: readonly Need[] = [
       isAtLeast(await run("npm", ["--version"]), "11.15")
         ? undefined
         : "npm is older than 11.15; run: npm install --global npm@11",
-  },
-  {
-    name: "the source of Kubernetes",
-    files: ["test/crd/extract.test.ts"],
-    async whyNot() {
-      const module = findModule();
-      return "unavailable" in module ? module.unavailable : undefined;
-    },
   },
 ];
 

@@ -43,6 +43,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "{*.md,docs/**}": ["test/{docs,reference}/*", "test/house/{docs,text}.*"],
   "{README.md,docs/*.md}": ["test/e2e/docs.*"],
   "{Dockerfile,.dockerignore,package*.json,tools/{image,package,release}/**}": ["test/release/*", "test/lock/package.*", "test/e2e/core.*"],
+  "{tools/crd/*.json,tools/cluster/tools/kubernetes/*,examples/kustomize/openapi.json}": ["test/crd/{extract,generate}.*"],
   "tools/install/**": ["test/e2e/install.*"],
   "tools/{*,cluster/**}": ["test/cluster/*", "test/e2e/unprivileged.*"],
   "tools/demo/**": [DEMO],

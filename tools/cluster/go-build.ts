@@ -42,14 +42,6 @@ export async function ensureGo(tool: Tool, log: (line: string) => void): Promise
   );
 }
 
-/** Puts the source of a program into the module cache of Go. */
-export async function downloadModule(tool: Tool): Promise<void> {
-  const { family, module } = SOURCES[tool];
-  await run(await ensureGo(tool, () => {}), ["mod", "download", module], {
-    cwd: familyDir(family),
-  });
-}
-
 const lastLines = (error: unknown, count: number): string =>
   reasonOf(error).split("\n").slice(-count).join("\n");
 

@@ -96,6 +96,13 @@ export async function ensureTools<T extends Tool>(
   return Object.fromEntries(binaries.map(({ tool, file }) => [tool, file])) as Record<T, string>;
 }
 
+/** Downloads or builds the versions of go.mod, also where the cache has those of conda-forge. From then on, these run. */
+export async function ensurePinned(wanted: readonly Tool[], log: Log): Promise<void> {
+  const binaries = await Promise.all(wanted.map(pinnedBinary));
+  await downloadBinaries(binaries, log);
+  for (const binary of binaries) await ensureBuilt(binary, log);
+}
+
 export interface ToolStatus {
   readonly tool: Tool;
   readonly version: string;

@@ -5,8 +5,7 @@
  *   node tools/crd/generate.ts --check     only compare: exit code 1 when it is stale
  *   … --crd FILE                           another file than crds/lockedcronjobs.yaml
  *
- * The test cluster is built from the Go module k8s.io/kubernetes. Where Go has it in its cache, this also writes or compares the
- * extract of it in tools/crd/openapi-batch-v1.json.
+ * The schema of the job template comes from tools/crd/openapi-batch-v1.json, which `make kubernetes-schema` renews.
  */
 import path from "node:path";
 import { parseArgs } from "node:util";
@@ -14,7 +13,7 @@ import { staleness, write } from "../generated.ts";
 import { render, renderLintSchema } from "./crd.ts";
 import { JSON_SCHEMA, renderJsonSchema } from "./json-schema.ts";
 import { renderRecords } from "./records.ts";
-import { EXTRACT, extractFromModule, readExtract } from "./source.ts";
+import { readExtract } from "./source.ts";
 
 const CRD = path.resolve(import.meta.dirname, "../../crds/lockedcronjobs.yaml");
 const RECORDS = path.resolve(import.meta.dirname, "../../crds/records.yaml");
@@ -24,14 +23,7 @@ function main(): number {
   const { values } = parseArgs({
     options: { check: { type: "boolean", default: false }, crd: { type: "string", default: CRD } },
   });
-  const fromModule = extractFromModule();
-  if ("unavailable" in fromModule)
-    console.log(
-      `${path.relative(process.cwd(), EXTRACT)} taken as it is (${fromModule.unavailable})`,
-    );
-
   if (!values.check) {
-    if ("text" in fromModule) write(EXTRACT, fromModule.text);
     write(values.crd, render(readExtract()));
     write(RECORDS, renderRecords());
     write(LINT_SCHEMA, renderLintSchema(readExtract()));
@@ -39,7 +31,6 @@ function main(): number {
     return 0;
   }
   const faults = [
-    "text" in fromModule ? staleness(EXTRACT, fromModule.text) : undefined,
     staleness(values.crd, render(readExtract())),
     staleness(RECORDS, renderRecords()),
     staleness(LINT_SCHEMA, renderLintSchema(readExtract())),

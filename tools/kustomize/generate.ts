@@ -3,31 +3,21 @@
  *
  *   node tools/kustomize/generate.ts [--check]
  *
- * The kinds of Kubernetes come from the Go module k8s.io/kubernetes. Where Go does not have it in its cache, they stay as they are.
+ * The kinds of Kubernetes in the schema stay as they are. `make kubernetes-schema` renews them.
  */
-import { readFileSync } from "node:fs";
 import path from "node:path";
 import { rootSchema } from "../crd/crd.ts";
-import { findModule, readExtract } from "../crd/source.ts";
+import { readExtract } from "../crd/source.ts";
 import { generate } from "../generated.ts";
 import { REFERENCE_CONFIGURATION, renderConfiguration } from "./configuration.ts";
-import { onlyMerges, renderSchema, type Definitions } from "./schema.ts";
+import { readDefinitions, renderSchema, SCHEMA } from "./schema.ts";
 
-const FOLDER = path.resolve(import.meta.dirname, "../../examples/kustomize");
-const SCHEMA = path.join(FOLDER, "openapi.json");
+const FOLDER = path.dirname(SCHEMA);
 
-const definitionsIn = (file: string): Definitions =>
-  (JSON.parse(readFileSync(file, "utf8")) as { definitions: Definitions }).definitions;
-
-const module = findModule();
-const kubernetes =
-  "dir" in module
-    ? onlyMerges(definitionsIn(path.join(module.dir, "api/openapi-spec/swagger.json")))
-    : definitionsIn(SCHEMA);
 const crd = rootSchema(readExtract());
 const files = {
   [path.join(FOLDER, "lockedcronjob.yaml")]: renderConfiguration(crd),
   [path.join(FOLDER, "cronjobref.yaml")]: REFERENCE_CONFIGURATION,
-  [SCHEMA]: renderSchema(kubernetes, crd),
+  [SCHEMA]: renderSchema(readDefinitions(), crd),
 };
 process.exitCode = generate(files, process.argv.includes("--check"));

@@ -2,6 +2,8 @@
  * The OpenAPI schema from which Kustomize learns how to merge lists. A schema in `openapi:` takes the place of the one that is built
  * in. So this one also has the kinds of Kubernetes, but of each only the way to lists that merge.
  */
+import { readFileSync } from "node:fs";
+import path from "node:path";
 import { GROUP, KIND, API_VERSION } from "../../src/api/names.ts";
 import type { StructuralSchema } from "../crd/openapi.ts";
 
@@ -14,6 +16,15 @@ export interface Definition {
 }
 
 export type Definitions = Record<string, Definition>;
+
+export const SCHEMA: string = path.resolve(
+  import.meta.dirname,
+  "../../examples/kustomize/openapi.json",
+);
+
+export function readDefinitions(): Definitions {
+  return (JSON.parse(readFileSync(SCHEMA, "utf8")) as { definitions: Definitions }).definitions;
+}
 
 const REFERENCE = "#/definitions/";
 const STRATEGY = "x-kubernetes-patch-strategy";
@@ -68,8 +79,6 @@ const METADATA: Definition = {
 };
 
 /**
- * One line for each definition.
- *
  * @param kubernetes may have an older definition of a LockedCronJob
  * @param crd the schema of the CRD
  */
@@ -78,7 +87,17 @@ export function renderSchema(kubernetes: Definitions, crd: StructuralSchema): st
     properties: { metadata: METADATA, spec: ownMerges(crd.properties?.spec ?? {}) ?? {} },
     [GVK]: [{ group: GROUP, kind: KIND, version: API_VERSION.split("/")[1] }],
   };
-  const lines = Object.entries({ ...kubernetes, [OURS]: ours }).map(
+  return render({ ...kubernetes, [OURS]: ours });
+}
+
+/** The schema with other kinds of Kubernetes, and the LockedCronJob that it has now. */
+export function renderKinds(kubernetes: Definitions): string {
+  return render({ ...kubernetes, [OURS]: readDefinitions()[OURS] ?? {} });
+}
+
+/** One line for each definition. */
+function render(definitions: Definitions): string {
+  const lines = Object.entries(definitions).map(
     ([name, definition]) => `${JSON.stringify(name)}: ${JSON.stringify(definition)}`,
   );
   return `{"definitions": {\n${lines.join(",\n")}\n}}\n`;
