@@ -1,5 +1,5 @@
-# Plain `make` lists the targets. Recipes stay a few lines long: the work is in TypeScript under
-# tools/, test/ and bench/, run by the Node that package.json pins.
+# Plain `make` lists the first targets, and `make help-all` all of them. Recipes stay a few lines long:
+# the work is in TypeScript under tools/, test/ and bench/, run by the Node that package.json pins.
 SHELL := /bin/bash
 .SHELLFLAGS := -euo pipefail -c
 .DEFAULT_GOAL := help
@@ -7,12 +7,19 @@ MAKEFLAGS += --no-print-directory
 MACHINE_PATH := $(subst $(CURDIR)/node_modules/.bin:,,$(PATH))
 export PATH := $(CURDIR)/node_modules/.bin:$(PATH)
 
+# `make help` lists this section, so it stays short.
 ##@ Start here
-.PHONY: help
-help: ## this list
-	@awk 'BEGIN { FS = ":.*## " } \
-	  /^##@ / { printf "\n%s\n", substr($$0, 5) } \
-	  /^[a-z][a-z0-9-]*:.*## / { printf "  make %-16s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+.PHONY: demo
+demo: prerequisites-demo deps ## a cluster, five Redis, three replicas, a Sentinel failover and other faults: [DEMO_FLAGS=--help] [OFFLINE=1]
+	@node tools/demo/main.ts $(DEMO_FLAGS)
+
+.PHONY: verify
+verify: deps ## generated files, format, lint, types, unit tests, clean tree (no services)
+	@node tools/verify.ts
+
+.PHONY: test-changed
+test-changed: prerequisites-test $(if $(filter 1,$(LIST)),deps,setup) ## all variants of the tests that your change touches: [BASE=origin/HEAD] [LIST=1] [STAGES="unit cluster"]
+	@node tools/test.ts --changed $(if $(filter 1,$(LIST)),--list) $(STAGES)
 
 .PHONY: test
 test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; ends with the count (five to six minutes): [NO_SKIPS=1]
@@ -22,12 +29,17 @@ test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; e
 test-all: prerequisites-test setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (over an hour); a skipped test fails it: [NO_SKIPS=0]
 	@NO_SKIPS="$${NO_SKIPS:-1}" node tools/test.ts --all
 
-.PHONY: demo
-demo: prerequisites-demo deps ## a cluster, five Redis, three replicas, a Sentinel failover and other faults: [DEMO_FLAGS=--help] [OFFLINE=1]
-	@node tools/demo/main.ts $(DEMO_FLAGS)
+.PHONY: generate
+generate: deps ## write the generated files: the CRD, the reference pages, the files of the chart
+	@node tools/generate.ts
+
+.PHONY: format
+format: deps ## format all files
+	@oxfmt
 
 install: ## build, push, install and check it in your cluster: REGISTRY=registry.example.com/team [CONTEXT=] [NAMESPACE=] [VALUES=file]
 
+##@ More of the demo
 .PHONY: demo-fleet
 demo-fleet: prerequisites-demo deps ## three clusters run one LockedCronJob together, and whole clusters break: [DEMO_FLAGS=--short] [OFFLINE=1]
 	@node tools/demo/main.ts --fleet $(DEMO_FLAGS)
@@ -37,14 +49,6 @@ demo-down: deps ## end what DEMO_FLAGS=--keep left running
 	@node tools/demo/main.ts --down
 
 ##@ While you work
-.PHONY: verify
-verify: deps ## generated files, format, lint, types, unit tests, clean tree (no services)
-	@node tools/verify.ts
-
-.PHONY: test-changed
-test-changed: prerequisites-test $(if $(filter 1,$(LIST)),deps,setup) ## all variants of the tests that your change touches: [BASE=origin/HEAD] [LIST=1] [STAGES="unit cluster"]
-	@node tools/test.ts --changed $(if $(filter 1,$(LIST)),--list) $(STAGES)
-
 .PHONY: test-unit
 test-unit: deps ## the tests that need nothing but Node
 	@vitest run --project unit --project simulated
@@ -58,10 +62,6 @@ ui: deps ## the page of `lockedcron ui`, built from src/ui, for your current clu
 screenshots: setup ## the pictures of the page in docs/images, from the page as it is now
 	@node tools/picture/screenshots.ts
 
-.PHONY: generate
-generate: deps ## write the generated files: the CRD, the reference pages, the files of the chart
-	@node tools/generate.ts
-
 .PHONY: kubernetes-schema
 kubernetes-schema: prerequisites-tools deps ## take the schemas of Kubernetes from the API server of the pinned version, then make generate
 	@NODE_USE_ENV_PROXY=1 node tools/crd/refresh.ts
@@ -70,10 +70,6 @@ kubernetes-schema: prerequisites-tools deps ## take the schemas of Kubernetes fr
 .PHONY: tzdata
 tzdata: deps ## take the time zones of TZDATA=DIR, a zoneinfo folder of a newer tz database, into the product
 	@node tools/tzdata/generate.ts $(if $(TZDATA),--from $(TZDATA))
-
-.PHONY: format
-format: deps ## format all files
-	@oxfmt
 
 .PHONY: lint
 lint: deps ## lint
@@ -177,6 +173,19 @@ mutate: deps ## random faults in the ledger and decision code, and which of them
 	@node tools/mutate/main.ts $(if $(SEED),--seed $(SEED)) $(if $(COUNT),--count $(COUNT))
 
 ##@ Upkeep
+.PHONY: help
+help: ## the targets that you need first
+	@awk 'BEGIN { FS = ":.*## " } \
+	  /^##@ / { isFirst = $$0 == "##@ Start here" } \
+	  isFirst && /^[a-z][a-z0-9-]*:.*## / { sub(/:? \[.*/, "", $$2); printf "  make %-13s %s\n", $$1, $$2 } \
+	  END { print "\nAll targets, with their settings: make help-all" }' $(MAKEFILE_LIST)
+
+.PHONY: help-all
+help-all: ## this list
+	@awk 'BEGIN { FS = ":.*## " } \
+	  /^##@ / { printf "\n%s\n", substr($$0, 5) } \
+	  /^[a-z][a-z0-9-]*:.*## / { printf "  make %-17s %s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+
 .PHONY: setup
 setup: prerequisites-demo deps ## install what is missing: packages, Redis, cluster binaries (once)
 	@NODE_USE_ENV_PROXY=1 node tools/setup.ts
