@@ -1,6 +1,9 @@
 /**
- * What has become of each instant of a span (docs/design/scheduling.md#coverage). The done spans and the open times tell. The lines
- * add which run it was, and why an instant is not done. Pure.
+ * This file says what has become of each instant of a span (docs/design/scheduling.md#coverage). The done spans and the open
+ * times give the state. The lines add which run it was, and why an instant is not done.
+ *
+ * The state of a scheduled time is not enough. Saturday 02:00 has failed, the job is moved to 04:00, and a backfill of Saturday
+ * 04:00 succeeds. The failed time then has 22 hours that are done, and two that are not. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
@@ -32,32 +35,34 @@ export type Coverage =
   | "notDone"
   | "unknown";
 
+/** A span whose instants all have the same state. */
 export interface Piece extends TimeSpan {
   is: Coverage;
-  /** How often it was surely done, counted up to 2. A confirmation sets this to 1. */
+  /** How often the piece was surely done, counted up to 2. A confirmation sets this to 1. */
   timesDone: number;
-  /** The line that gives it this state, while the History has it. */
+  /** The line that gives the piece its state, while the History has that line. */
   line?: PastRun | undefined;
-  /** An active run or a waiting try has it. */
+  /** The piece lies in the period of an active run or of a waiting try. */
   isAtWork: boolean;
-  /** A manual run may have done it, also if it is given up. */
+  /** A manual run may have done the piece. This stays when a person gives the piece up. */
   mayBeRepaired?: true;
 }
 
-/** It needs no run. */
+/** Whether the piece needs no run. */
 export const isClosed = ({ is }: Piece): boolean =>
   is === "doneOnce" || is === "doneAgain" || is === "confirmed" || is === "givenUp";
 
-/** A run of it could be the second one. */
+/** Whether a run of the piece could be its second one. */
 export const mayBeDone = ({ is, timesDone, mayBeRepaired }: Piece): boolean =>
   timesDone > 0 || is === "inDoubt" || mayBeRepaired === true;
 
 /** A piece while the records are being read. */
 interface Tally extends Piece {
-  /** The done spans have given it its state. */
+  /** The done spans have given the piece its state, so no line changes it. */
   isFinal: boolean;
 }
 
+/** What one record says of a span. `apply` writes that into each piece of the span. */
 interface Evidence extends TimeSpan {
   apply(tally: Tally): void;
 }
@@ -72,14 +77,18 @@ export function doneOf(records: PeriodRecords, lines?: readonly SpannedLine[]): 
   return withUncountedLines(stored, lines ?? spannedLines(records));
 }
 
-/** Oldest first. The pieces join, and have the whole span. */
+/**
+ * Cuts the span into pieces, and gives each its state. The pieces are oldest first, and have the whole span without a gap. An
+ * instant of which no record tells is `unknown`.
+ */
 export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
   const { owner, ledger, schedule } = records;
   const lines = spannedLines(records);
+  // ORDER: lines and open times act on the state that the records before them have given.
   const evidence = [
-    ...ofSpans(doneOf(records, lines), confirmedJobs(owner)),
-    ...ofLines(records, lines),
-    ...(ledger ? ofLedger(ledger, schedule) : []),
+    ...evidenceOfSpans(doneOf(records, lines), confirmedJobs(owner)),
+    ...evidenceOfLines(records, lines),
+    ...(ledger ? evidenceOfLedger(ledger, schedule) : []),
   ].filter((one) => overlaps(one, span));
   const ends = [...new Set([span.to, ...evidence.flatMap(({ from, to }) => [from, to])])]
     .filter((time) => span.from < time && time <= span.to)
@@ -98,11 +107,11 @@ export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
 
 /**
  * ORDER: each list overrides those before it.
- * @param jobs those that an annotation confirms. It counts before the operator has recorded it
+ * @param jobs the Jobs that an annotation confirms. Such a confirmation counts before the operator has recorded it
  */
-function ofSpans(done: DoneSpans, jobs: readonly string[]): Evidence[] {
+function evidenceOfSpans(done: DoneSpans, jobs: readonly string[]): Evidence[] {
   const { succeeded, confirmed = [], givenUp, again, unknown, inDoubt = [] } = done;
-  const as = (is: Coverage, spans: readonly TimeSpan[] = [], timesDone = 0): Evidence[] =>
+  const withState = (is: Coverage, spans: readonly TimeSpan[] = [], timesDone = 0): Evidence[] =>
     spans.map(({ from, to }) => ({
       from,
       to,
@@ -113,24 +122,30 @@ function ofSpans(done: DoneSpans, jobs: readonly string[]): Evidence[] {
       },
     }));
   return [
-    ...as("givenUp", givenUp),
-    ...as("doneOnce", succeeded, 1),
-    ...as("confirmed", [...confirmed, ...inDoubt.filter(({ job }) => jobs.includes(job))], 1),
-    ...as("unknown", unknown),
-    ...as("doneAgain", again, 2),
-    ...as(
+    ...withState("givenUp", givenUp),
+    ...withState("doneOnce", succeeded, 1),
+    ...withState(
+      "confirmed",
+      [...confirmed, ...inDoubt.filter(({ job }) => jobs.includes(job))],
+      1,
+    ),
+    ...withState("unknown", unknown),
+    ...withState("doneAgain", again, 2),
+    ...withState(
       "inDoubt",
       inDoubt.filter(({ job }) => !jobs.includes(job)),
     ),
   ];
 }
 
-function ofLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidence[] {
+function evidenceOfLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidence[] {
   const list = currentList(records.ledger);
   const results = lines.map(({ line, begin }): Evidence => ({
     ...spanOf({ tick: line.tick, previous: begin }),
     apply: (tally) => addLine(tally, line, isCompleteAt(list, line.tick)),
   }));
+  // Saturday 02:00 has failed, and a trigger has succeeded at 09:00. It may have done Saturday, so a retry could be the second
+  // run.
   const repairs = manualRepairs(records.past);
   const doubts = lines
     .filter(({ line }) => repairs.has(line.tick))
@@ -145,7 +160,7 @@ function ofLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidenc
   return [...results, ...doubts];
 }
 
-/** The line could have given an instant this state. */
+/** Whether the line could have given an instant this state. */
 function explains(line: PastRun, is: Coverage): boolean {
   if (is === "inDoubt") return isDoubtful(line);
   if (is === "givenUp") return line.reason === Reason.GivenUp;
@@ -153,25 +168,31 @@ function explains(line: PastRun, is: Coverage): boolean {
   return is === "unknown" || line.outcome === "Succeeded";
 }
 
-/** @param hasList the list of open times says whether this time is still open */
+/**
+ * Lets a line explain the state that the done spans have given to a piece, or else give the piece a state. Only the spans close
+ * an instant, so a success that they lack leaves the piece unknown.
+ * @param hasList the list of open times would have the time of this line if it were still open
+ */
 function addLine(tally: Tally, line: PastRun, hasList: boolean): void {
   if (tally.isFinal) {
     if (explains(line, tally.is)) tally.line = line;
     return;
   }
-  // Only a run of the same time answers a doubt. A line of several times does not name each.
+  // Only a run of the same time answers a doubt. Saturday 02:00 may have run before a restore, and a failed backfill of Saturday
+  // 04:00 says nothing of that. A line of several times does not name each, so any run in its span counts.
   const isOfOtherTime = tally.line?.count === undefined && tally.line?.tick !== line.tick;
   if (tally.is === "inDoubt" && (!hasStarted(line) || isOfOtherTime)) return;
   const state = stateOfLine(line);
-  // Saturday has failed, and is not listed as open any more. So the record of its repair is lost.
-  const mayBeRepaired = hasList && isOpenState(state);
-  const isUnknown = state === "Unknown" || line.outcome === "Succeeded" || mayBeRepaired;
+  // Saturday has failed. If it is still open, `evidenceOfLedger` says so afterwards. Otherwise the record of its repair is lost.
+  const isRepairLost = hasList && isOpenState(state);
+  const isUnknown = state === "Unknown" || line.outcome === "Succeeded" || isRepairLost;
   tally.line = line;
   if (isDoubtful(line)) tally.is = "inDoubt";
   else tally.is = isUnknown ? "unknown" : "notDone";
 }
 
-function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
+/** The open times, the work under way, and the times that are still to be decided. */
+function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const asNotDone = (tally: Tally): void => {
     if (tally.is === "unknown") tally.is = "notDone";
   };
@@ -197,13 +218,19 @@ function ofLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   return [...open, ...atWork, coming];
 }
 
-/** The schedule has decided no later instant. The period of a first run begins before its job was created. */
+/**
+ * The instant after which the schedule has decided nothing. The period of a first run begins before its job was created: a job of
+ * Monday noon does Monday 02:00 to Tuesday 02:00 first.
+ */
 function undecidedFrom(ledger: Ledger, schedule: Schedule | undefined): number {
   if (ledger.lastTick > 0) return ledger.lastTick;
   return nextPeriod(ledger, schedule)?.previous ?? ledger.anchor;
 }
 
-/** No span may have these: an open time is closed as a whole, and a run may still succeed. */
+/**
+ * The periods of the open times and of the work under way. The confirmation of a span must leave them out, because an open time
+ * is closed as a whole, and a run may still succeed.
+ */
 export const openOrAtWork = (ledger: Ledger): TimeSpan[] => [
   ...(ledger.openTimes?.ranges ?? []).map(spanOfRange),
   ...workUnderWay(ledger).map(spanOf),

@@ -1,4 +1,7 @@
-/** The cursor of periods follows the times that a write decides, in that same write. Pure. */
+/**
+ * The cursor says where the next period begins (docs/design/scheduling.md#periods). This file reads the cursor, and moves it in
+ * the same write that decides a time. Each write of a ledger calls `withCursor`, so no step can forget the cursor. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { newIn } from "../ledger/lines.ts";
@@ -23,15 +26,18 @@ import {
 import type { PeriodCursor } from "../formats/cursor.ts";
 import type { TimesFacts } from "./facts.ts";
 
-/** @param schedule without it, the cursor stays before the times that were decided elsewhere */
+/**
+ * The cursor that the rules use: the stored one, moved past the times that were decided without it.
+ * @param schedule without a schedule, the cursor stays before the times that were decided elsewhere
+ */
 export const cursorOfPeriods = (ledger: Ledger, schedule?: Schedule): PeriodCursor =>
-  pastUnrecorded(storedCursor(ledger), ledger, schedule);
+  movedPastUnrecorded(storedCursor(ledger), ledger, schedule);
 
 /**
  * The CronJob controller, a lost cluster or a lost version of the ledger has decided the times up to Wednesday. Only the schedule can name
  * them, and the next run must not get their periods. A time from before an edit counts only if it is the last decided one.
  */
-function pastUnrecorded(
+function movedPastUnrecorded(
   cursor: PeriodCursor,
   ledger: Ledger,
   own: Schedule | undefined,
@@ -51,11 +57,15 @@ function pastUnrecorded(
 export const claimsOf = ({ runs }: Ledger): Run[] =>
   runs.filter(({ manual, ended }) => manual === undefined && ended !== true);
 
-/** The time of the newest one before this instant; 0 if there is none. */
+/** The scheduled time of the newest claim before this instant; 0 if there is none. */
 export const lastClaimBefore = (ledger: Ledger, before: number): number =>
   Math.max(0, ...claimsOf(ledger).flatMap(({ tick }) => (tick < before ? tick : [])));
 
-/** The end of the newest period before this instant that a time has got; undefined before the first one. */
+/**
+ * Where the newest period ends that a time has got; undefined before the first period. A claim counts, although the cursor moves
+ * only when its Job exists: Monday waits for a mutex, and Tuesday's claim begins at Monday.
+ * @param before claims from this instant on do not count
+ */
 export function endOfLastPeriod(
   ledger: Ledger,
   cursor = cursorOfPeriods(ledger),
@@ -64,7 +74,10 @@ export function endOfLastPeriod(
   return Math.max(cursor.at ?? 0, lastClaimBefore(ledger, before)) || undefined;
 }
 
-/** Friday to Sunday are skipped, and a backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again. */
+/**
+ * Whether this run of a request has taken hours of the skipped period away from the next scheduled run. Friday to Sunday are
+ * skipped, and a backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again.
+ */
 export const takesBack = (run: Run, skipped: { tick: number; previous: number }): boolean =>
   run.manual !== undefined &&
   !isOfTrigger(run.manual) &&
@@ -77,8 +90,12 @@ function afterBackfill(cursor: PeriodCursor, run: Run): PeriodCursor {
   return skipped !== undefined && takesBack(run, skipped) ? movedTo(cursor, run.tick) : cursor;
 }
 
-/** With Forbid, Monday waits for a mutex while Tuesday is left out. If a suspension then reopens Monday, it still needs its period. */
-function withWaiting(cursor: PeriodCursor, ledger: Ledger, before: Ledger): PeriodCursor {
+/**
+ * Keeps the periods of the times that the cursor has passed, and that still wait for their Job. With Forbid, Monday waits for a
+ * mutex while Tuesday is left out, so the cursor moves to Tuesday. If a suspension then reopens Monday, Monday still needs its
+ * period.
+ */
+function withWaitingPeriods(cursor: PeriodCursor, ledger: Ledger, before: Ledger): PeriodCursor {
   const { at = 0, waiting = [] } = cursor;
   const waits = (tick: number): boolean =>
     tick > ledger.lastTick ||
@@ -91,13 +108,15 @@ function withWaiting(cursor: PeriodCursor, ledger: Ledger, before: Ledger): Peri
 }
 
 /**
- * Monday and Tuesday wait for a mutex, and an edit drops Monday. Tuesday then begins at the cursor. A claim whose POST may be on its way
- * keeps the period of that Job.
+ * Gives the period of a dropped time to the claim after it. Monday and Tuesday wait for a mutex, and an edit drops Monday.
+ * Tuesday then begins at the cursor, or no run would do Monday. A claim whose POST may be on its way keeps the period of that
+ * Job.
  */
 function withClaimsJoined(ledger: Ledger, cursor: PeriodCursor): Ledger {
   const waiting = (ledger.carried ?? []).filter((tick) => tick > ledger.lastTick);
   const runs = ledger.runs.map((run) => {
-    const isFixed = (run.manual ?? run.jobUID) !== undefined || hasUnsettled(run);
+    const isScheduledWithoutJob = run.manual === undefined && run.jobUID === undefined;
+    const isFixed = !isScheduledWithoutJob || hasUnsettled(run);
     const end = endOfLastPeriod(ledger, cursor, run.tick);
     if (isFixed || end === undefined || end >= run.tick) return run;
     return { ...run, previous: Math.max(end, ...waiting.filter((tick) => tick < run.tick)) };
@@ -105,20 +124,30 @@ function withClaimsJoined(ledger: Ledger, cursor: PeriodCursor): Ledger {
   return { ...ledger, runs };
 }
 
-/** The line of a claim that got no Job lacks its period. */
+/**
+ * The line of a claim that got no Job lacks its period, so this takes it from the claim. An edit drops Monday, the first claim of
+ * a new job. The job has no cursor yet, and only that claim knows where the next period must begin.
+ */
 const withClaimedPeriod = (line: PastRun, before: Ledger): PastRun => ({
   ...present({ previous: claimsOf(before).find(({ tick }) => tick === line.tick)?.previous }),
   ...line,
 });
 
-/** @param ledger a step may have given it the cursor of a checkpoint or of the fleet */
+/**
+ * The ledger with its cursor after this write. The new lines, the Jobs of scheduled runs and the backfills of skipped times move
+ * it.
+ * @param ledger the new version. A step may have given it the cursor of a checkpoint or of the fleet
+ */
 export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger }): Ledger {
   const { owner, before, schedule } = facts;
-  /** Until the ledger has an edit, the schedule of the spec says nothing of its times. */
+  /**
+   * Moves the cursor past the times that were decided elsewhere. That waits while the spec has an edit that the ledger lacks,
+   * because the edited schedule says nothing of those times.
+   */
   function caughtUp(cursor: PeriodCursor, version: Ledger): PeriodCursor {
     const isBehind = cursor.lastTick < version.lastTick;
     return isBehind && owner !== undefined && specText(owner.spec) === version.schedule
-      ? pastUnrecorded(cursor, version, schedule)
+      ? movedPastUnrecorded(cursor, version, schedule)
       : cursor;
   }
   const learned = ledger.cursor === before.cursor ? undefined : ledger.cursor;
@@ -131,7 +160,8 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
     cursor = afterLine(cursor, isDropped(line) ? withClaimedPeriod(line, before) : line);
   cursor = ledger.runs.reduce(afterBackfill, movedTo(cursor, ledger.lastLaunched));
   for (const { tick } of claimsOf(ledger)) cursor = knownUpTo(cursor, tick);
-  cursor = withWaiting(caughtUp(cursor, ledger), ledger, before);
+  cursor = withWaitingPeriods(caughtUp(cursor, ledger), ledger, before);
+  // `putBack` lowers the `lastTick` of the ledger when it reopens a time, and that of the cursor follows.
   if (cursor.lastTick > ledger.lastTick) cursor = { ...cursor, lastTick: ledger.lastTick };
   if (newestTime(cursor) === 0) return ledger;
   return withStoredCursor(
@@ -140,11 +170,14 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
   );
 }
 
-/** A step knows a period that no line of this write ends. */
+/** Moves the cursor forward to `at`. This is for a step that knows the end of a period which no line of its write shows. */
 export const withCursorAt = (ledger: Ledger, at: number | undefined): Ledger =>
   at === undefined ? ledger : { ...ledger, cursor: movedTo(storedCursor(ledger), at) };
 
-/** A CronJob has run the times of its suspended copy. An edit may have dropped them in the copy, whose next run must not get them. */
+/**
+ * Moves the cursor to the last scheduled time up to `until`. A CronJob has run Monday to Wednesday while its copy was suspended,
+ * and an edit may have dropped those times in the copy. The copy's run of Thursday must not get their periods.
+ */
 export function withPeriodsDoneUntil(ledger: Ledger, schedule: Schedule, until: number): Ledger {
   const next = until > 0 ? schedule.next(until) : null;
   return withCursorAt(ledger, (next === null ? null : schedule.previous(next)) ?? undefined);

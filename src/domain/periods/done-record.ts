@@ -1,4 +1,7 @@
-/** The done spans follow the lines that a write adds to the ledger, in that same write. Pure. */
+/**
+ * This file adds the results of a write to the done spans, in that same write (docs/design/scheduling.md#done-spans).
+ * `spansBefore` catches up on earlier lines, and `spansAfter` adds the new ones. open-times/record.ts calls both. Pure.
+ */
 import { parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
@@ -23,12 +26,16 @@ export interface DoneFacts extends TimesFacts {
   past?: readonly PastRun[] | undefined;
 }
 
-/** A job that has needed each time goes on with its spans, so that no edit loses them. */
-const keepsSpans = ({ openTimes }: Ledger, { owner }: TimesFacts): boolean =>
-  (openTimes?.done ?? openTimes?.ranges) !== undefined ||
-  (owner !== undefined && needsEachTime(owner.spec));
+/** A job that has once needed each time goes on with its spans, so that an edit from Queue to Forbid and back loses none. */
+function keepsSpans({ openTimes }: Ledger, { owner }: TimesFacts): boolean {
+  const hasNeededEachTime = openTimes?.done !== undefined || openTimes?.ranges !== undefined;
+  return hasNeededEachTime || (owner !== undefined && needsEachTime(owner.spec));
+}
 
-/** The spans may lack lines that only the History has. They are read for a new line, or while no run is active. */
+/**
+ * Whether this write has to read the History, because the spans may lack lines that have left the ledger. Only a write that adds
+ * a line, or after which no run is active, does that.
+ */
 export const spansNeedHistory = (ledger: Ledger, facts: TimesFacts): boolean =>
   keepsSpans(ledger, facts) &&
   ledger.past !== undefined &&
@@ -41,22 +48,25 @@ export function spansBefore(ledger: Ledger, facts: DoneFacts): DoneSpans | undef
   const stored = ledger.openTimes?.done;
   if (hasAllLines(stored, before?.past)) return stored;
   if (owner === undefined || before === undefined || !keepsSpans(ledger, facts)) return undefined;
-  const isWhole = needsNoHistory(stored, before.past);
-  const past = facts.past ?? (isWhole ? runsOfLines(before.past?.lines) : undefined);
+  const ledgerLinesSuffice = needsNoHistory(stored, before.past);
+  const past = facts.past ?? (ledgerLinesSuffice ? runsOfLines(before.past?.lines) : undefined);
   if (past === undefined) return undefined;
   const records = { owner, ledger: before, past, schedule };
   const added = withUncountedLines(stored, spannedLines(records));
-  // A rebuilt ledger may have a run whose line is in the History.
-  const done = counted(added, {
+  // A rebuilt ledger may have a run whose line is in the History. That result is counted now, and must not count again at the run's end.
+  const done = withAllCounted(added, {
     ...before,
     runs: before.runs.filter((run) => past.every(({ token }) => token !== run.token)),
   });
   // In a fleet, the other clusters have still to tell of their runs.
-  if (isWhole || owner.spec.fleet !== undefined) return done;
+  if (ledgerLinesSuffice || owner.spec.fleet !== undefined) return done;
   return withUnknownSpans(done, lostSpans({ ...records, done }, before));
 }
 
-/** The job may have had runs in these spans, and no record tells. */
+/**
+ * The spans in which the job may have had runs of which no record tells. A job has run hourly for a year, and gets Queue. The
+ * History has only the newest runs, so the months before them are unknown, and a backfill of those months may be a second run.
+ */
 function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
   const { owner, past } = records;
   const created = parseTime(owner.metadata.creationTimestamp);
@@ -65,7 +75,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
     ledger.openTimes?.since ?? Infinity,
     past.find(isScheduled)?.tick ?? Infinity,
   );
-  // Only its History may be left of a predecessor.
+  // Of a predecessor, only the History may be left. This ledger then has no `lastLaunched`, and the runs before its creation count.
   const to = Math.min(ledger.lastLaunched ?? created, completeFrom(records, ledger, created));
   // An active backfill says nothing of what was done before it.
   const runs = ledger.runs.filter(({ manual }) => manual?.kind !== "backfill");
@@ -75,8 +85,10 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
 }
 
 /**
- * After an edit or a holiday, a first period may begin days after the creation. No run is lost in those days if this ledger has all its
- * lines, and has kept its list since before the first time.
+ * The instant from which no run can be lost; Infinity if the ledger lacks lines, or belongs to a fleet.
+ *
+ * After an edit or a holiday, a first period may begin days after the creation. No run is lost in those days if this ledger has
+ * all its lines, and has kept its list since before the first time.
  */
 function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created: number): number {
   const { since = Infinity } = ledger.openTimes ?? {};
@@ -84,14 +96,18 @@ function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created
   return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;
 }
 
-const counted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>
+/** Notes in the spans that they have each result of this version of the ledger. legacy/done.ts reads that note. */
+const withAllCounted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>
   withCounted(done, {
     line: hashOfNewest(past),
     token,
     active: runs.filter(({ ended }) => ended !== true).map((run) => run.token),
   });
 
-/** @param earlier see `spansBefore` */
+/**
+ * The spans with the results of the lines that this write adds.
+ * @param earlier the result of `spansBefore`
+ */
 export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts): DoneSpans {
   const { before } = facts;
   const fresh = runsOfLines(newIn(before?.past, ledger.past));
@@ -100,16 +116,21 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
   for (const line of fresh) {
     const run = before?.runs.find(({ jobName }) => jobName === line.job);
     const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
-    const span = isResult && !isOfTrigger(run?.manual) && spanOfResult(line, ledger, facts);
-    if (!span || !isNewResult(done, line, span)) continue;
+    if (!isResult || isOfTrigger(run?.manual)) continue;
+    const span = spanOfResult(line, ledger, facts);
+    if (span === undefined || !isNewResult(done, line, span)) continue;
     const untold = untoldSpans(done, line, span, facts);
     done = withResult(done, line, span, intentOf(run, before));
     if (untold.length > 0) done = withUnknownSpans(done, untold);
   }
-  return withinBound(counted(done, ledger));
+  return withinBound(withAllCounted(done, ledger));
 }
 
-/** Another cluster may have done these parts of a success too, and has not told: it is lost, or its release keeps no spans. */
+/**
+ * The parts of a success that another cluster may have done too, without telling: that cluster is lost, or has a release up to
+ * 0.3.0, which keeps no spans. The lost cluster may have run Monday, so a success of Monday here does not show that it was done
+ * once.
+ */
 function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
   const { owner, before, schedule } = facts;
   if (owner === undefined || before?.turn === undefined || line.outcome !== "Succeeded") return [];
@@ -119,12 +140,12 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Done
   return within(lostSpans(records, before), span);
 }
 
-/** undefined for a manual run, which has no period. */
+/** The span that a new line has a result for; undefined for a manual run, which has no period, and if no record has the period. */
 function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
   const { tick, spanFrom, previous = spanFrom, count = 1 } = line;
   if (previous !== undefined) return { from: tick - count * (tick - previous), to: tick };
   if (kindOfRun(line) === "trigger") return undefined;
-  // A checkpoint lists the period of each active run.
+  // The line of a run from a lost version of the ledger may lack its period. The checkpoint lists the period of each active run.
   const listed = openAt(ledger.openTimes, tick);
   if (listed !== undefined) return spanOfRange(listed);
   const { owner, schedule } = facts;
@@ -134,7 +155,11 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
   return found && spanOf({ tick, previous: found.begin });
 }
 
-/** A plain retry is meant only for what is not done. A backfill runs whether or not its period is done. */
+/**
+ * What the person who has asked for a run wanted and knew. If Saturday is done a second time by a plain retry, which is meant
+ * only for open work, the status shows a problem. A backfill runs whether or not its period is done, so only the proof shows that
+ * repetition.
+ */
 function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
   if (run?.manual === undefined || ledger === undefined) return { isChecked: true };
   const { manual, tick } = run;

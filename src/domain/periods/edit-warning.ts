@@ -1,4 +1,12 @@
-/** An edit of the schedule may give a day, a week or a month two runs, or none. The ledger keeps the warning. Pure. */
+/**
+ * An edit of the schedule may give a day, a week or a month two runs, or none. The periods still join, but a program that works
+ * by its date needs a cure. This file finds the warning, which the ledger keeps, and says when it is cured:
+ *
+ * - `DateRepeated`: at noon, the job is moved from 02:00 to 22:00, so today gets a second run.
+ * - `DateDropped`: on the 22nd, the job is moved from the 25th to the 20th, so this month gets no run.
+ *
+ * Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -16,30 +24,39 @@ import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
 
 const DAY_MS = 86_400_000;
 /** So many times show how often a schedule runs. */
-const SAMPLE = 8;
-
-/** From a local date to the name of its month, its week and itself. Names sort as their dates do. */
-const UNITS: readonly ((date: string) => string)[] = [
-  (date) => `the month ${date.slice(0, "2027-01".length)}`,
-  (date) =>
-    `the week of ${dateOf(rfc3339(Date.parse(date) - ((new Date(date).getUTCDay() + 6) % 7) * DAY_MS))}`,
-  (date) => `the date ${date}`,
-];
+const SAMPLED_TIMES = 8;
 
 const dateOf = (timestamp: string): string => timestamp.slice(0, "2027-01-04".length);
 
-/** The longest unit in which it never has two times; Infinity if it runs more than daily, or has no fixed times. */
+function mondayOf(date: string): string {
+  const daysSinceMonday = (new Date(date).getUTCDay() + 6) % 7;
+  return dateOf(rfc3339(Date.parse(date) - daysSinceMonday * DAY_MS));
+}
+
+/** Each names the month, the week or the day of a local date, longest unit first. The names of one unit sort as their dates do. */
+const UNITS: readonly ((date: string) => string)[] = [
+  (date) => `the month ${date.slice(0, "2027-01".length)}`,
+  (date) => `the week of ${mondayOf(date)}`,
+  (date) => `the date ${date}`,
+];
+
+/**
+ * The index in UNITS of the longest unit in which the schedule never has two times; Infinity if it runs more than daily, or has
+ * no fixed times.
+ */
 function unitIndexOf(schedule: Schedule, from: number): number {
-  const dates = listTimes(schedule, schedule.next(from), { most: SAMPLE }).map((tick) =>
+  const dates = listTimes(schedule, schedule.next(from), { most: SAMPLED_TIMES }).map((tick) =>
     dateOf(schedule.timestamp(tick)),
   );
   const index = UNITS.findIndex((unit) => new Set(dates.map(unit)).size === dates.length);
-  return index < 0 || dates.length < 2 || (schedule.origin ?? schedule).intervalSeconds !== null
-    ? Infinity
-    : index;
+  const isInterval = (schedule.origin ?? schedule).intervalSeconds !== null;
+  return index < 0 || dates.length < 2 || isInterval ? Infinity : index;
 }
 
-/** @param after `before`, with the edit from the schedule `old` to the schedule `edited` */
+/**
+ * `after` with the warning about this edit, if there is one. The warning about an earlier edit is removed.
+ * @param after `before`, with the edit from the schedule `old` to the schedule `edited`
+ */
 export function withEditWarning(
   before: Ledger,
   after: Ledger,
@@ -68,16 +85,21 @@ function warningOf(
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
   );
   const next = edited.next(ticksFrom(after));
-  const [was, is] = [unitIndexOf(old, ticksFrom(after)), unitIndexOf(edited, ticksFrom(after))];
-  const unit = UNITS[Math.max(was, is)];
+  const oldUnit = unitIndexOf(old, ticksFrom(after));
+  const editedUnit = unitIndexOf(edited, ticksFrom(after));
+  // The shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted.
+  const unit = UNITS[Math.max(oldUnit, editedUnit)];
   if (next === null || unit === undefined) return undefined;
   const nameOf = (schedule: Schedule, tick: number): string =>
     unit(dateOf(schedule.timestamp(tick)));
   const skipped = skippedPeriod(cursor);
+  // If today's 02:00 was skipped, a run at 22:00 is the first one of this date.
   const lastRun = skipped?.tick === last ? skipped.previous : last;
   if (nameOf(old, lastRun) === nameOf(edited, next))
     return { reason: Reason.DateRepeated, tick: next, span: nameOf(edited, next) };
   const { editWarning: earlier } = before;
+  // The time that would have come next without the edits. On the 22nd, the job is moved from the 25th to the 20th, and then to
+  // the 19th. The schedule of the 20th has no run in this month either, so only the first warning shows that one is missing.
   const expected =
     earlier?.reason === Reason.DateDropped && earlier.tick > last
       ? earlier.tick
@@ -86,12 +108,14 @@ function warningOf(
   if (tick === null || expected === null || tick <= last || !hasTime(edited, tick))
     return undefined;
   const span = nameOf(edited, tick);
-  return nameOf(old, last) < span && nameOf(old, expected) <= span
-    ? { reason: Reason.DateDropped, tick, span }
-    : undefined;
+  const hasLostItsRun = nameOf(old, last) < span && nameOf(old, expected) <= span;
+  return hasLostItsRun ? { reason: Reason.DateDropped, tick, span } : undefined;
 }
 
-/** undefined once a person has cured it, the schedule has gone on, or a calendar has made its time a holiday. */
+/**
+ * The stored warning while it applies; undefined once a person has cured it, the schedule has decided a time since the edit, or a
+ * calendar has made the time of the warning a holiday.
+ */
 export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["editWarning"] {
   const { editWarning: warning, lastTick, anchor, openTimes, requests = [] } = ledger;
   if (warning === undefined || lastTick > anchor) return undefined;
@@ -135,7 +159,11 @@ export function editWarningText(
     : text;
 }
 
-/** A backfill of just the dropped time makes it a time of the schedule. So the next period begins there, and followers inherit it. */
+/**
+ * The ledger with the dropped time as a time of the schedule, if a backfill has just that time. After a backfill of the 20th, the
+ * next period must begin on the 20th, or the next run would do those days again. Followers inherit the time too.
+ * @param periods those of the backfill
+ */
 export function withDroppedTime(ledger: Ledger, periods: readonly RunPeriod[]): Ledger {
   const { reason, tick = 0 } = standingWarning(ledger) ?? {};
   const isCure = reason === Reason.DateDropped && periods.length === 1 && periods[0]?.tick === tick;

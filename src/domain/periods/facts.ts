@@ -1,4 +1,4 @@
-/** What the rules of periods are given. */
+/** These types hold what the rules of periods are given. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -10,14 +10,15 @@ export interface TimesFacts {
   owner: LockedCronJob | undefined;
   /** The version that the write replaces. */
   before: Ledger | undefined;
-  /** undefined when it is not valid. */
+  /** undefined when the schedule is not valid. */
   schedule: Schedule | undefined;
 }
 
+/** What the period of a time is chosen from. */
 export interface PeriodFacts {
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;
-  /** Oldest first. Default: those of the ledger. */
+  /** The lines of past runs, oldest first. Default: those of the ledger. */
   past?: readonly PastRun[] | undefined;
 }

@@ -1,4 +1,7 @@
-/** Where the first of several times begins that get no Job. They share a line, and after an edit no schedule tells. Pure. */
+/**
+ * Times that are missed or dropped together share one line, and after an edit no schedule tells where the first of them began.
+ * This file keeps that first period from being lost. Pure.
+ */
 import type { LockedCronJob } from "../../api/types.ts";
 import { addPast, endsPeriod, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines } from "../formats/past-run.ts";
@@ -7,7 +10,10 @@ import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
 
-/** The first period that is this job's to do, until it has decided a time. */
+/**
+ * The period of a job's first time; undefined once the job has decided a time. A new job is suspended from Monday to Wednesday,
+ * and an edit drops those times. It has no cursor yet, so without this period its first run would leave them out.
+ */
 export function firstOwnPeriod(
   owner: LockedCronJob,
   ledger: Ledger,
@@ -19,10 +25,15 @@ export function firstOwnPeriod(
     : undefined;
 }
 
-/** The `lastTick` of a new reference is the last time of its CronJob, or the creation of that. */
+/**
+ * Whether the job has decided no time itself. For a reference, `lastTick` does not tell, because it starts as the last time of
+ * the CronJob, or as the creation of the CronJob.
+ */
 function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): boolean {
   const { lastTick, lastLaunched, past, runs } = ledger;
-  if (lastTick === 0 || owner?.spec.cronJobRef === undefined) return lastTick === 0;
+  if (lastTick === 0) return true;
+  const isReference = owner?.spec.cronJobRef !== undefined;
+  if (!isReference) return false;
   return (
     lastLaunched === undefined &&
     runs.every(({ manual }) => manual !== undefined) &&
@@ -51,10 +62,11 @@ export function withFirstTimeApart(
   const { count, ...single } = line;
   const { tick = Infinity, previous } = nextPeriod(before, schedule) ?? {};
   if (tick >= line.tick || previous === undefined) return ledger;
-  const inferred = isBeforeFirstTime(owner, before)
+  const beginThatReadersInfer = isBeforeFirstTime(owner, before)
     ? line.tick - count * (line.tick - line.previous)
     : schedule.previous(tick);
-  if (previous === inferred) return ledger;
-  const first = addPast(before.past, { ...single, tick, previous });
-  return { ...ledger, past: addPast(first, { ...single, ...(count > 2 && { count: count - 1 }) }) };
+  if (previous === beginThatReadersInfer) return ledger;
+  const withFirst = addPast(before.past, { ...single, tick, previous });
+  const laterTimes = { ...single, ...(count > 2 && { count: count - 1 }) };
+  return { ...ledger, past: addPast(withFirst, laterTimes) };
 }

@@ -1,4 +1,7 @@
-/** The part of its period that a follower closes when a person has given the time up in the job before it. Pure. */
+/**
+ * When a person gives a time up in one job, each follower with the same times gives it up too. The proof of a follower reads no
+ * other job, so this file copies the person's line into the follower's ledger. Pure.
+ */
 import { present } from "../../base/present.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
@@ -7,19 +10,21 @@ import { asRanges, closed, opened } from "../ledger/open-times.ts";
 import { withCursorAt } from "./cursor-record.ts";
 
 /**
- * After a skip of Friday in the follower, its Saturday has both days. The person has given up only Saturday, so Friday is open.
- * @param begin of the follower's own period
- * @param word the line of the other job
+ * The follower's ledger with the copied line, which closes only the hours that the person has given up. After a skip of Friday in
+ * the follower, its Saturday has both days. The person has given up only Saturday, so Friday is open.
+ * @param begin where the follower's own period begins
+ * @param giveUp the line of the other job
  */
 export function withGiveUpOfOther(
   ledger: Ledger,
   { tick, at, replica }: Entry,
   begin: number | undefined,
-  word: PastRun,
+  giveUp: PastRun,
 ): Ledger {
-  const previous = begin === undefined ? word.previous : Math.max(begin, word.previous ?? begin);
+  const previous =
+    begin === undefined ? giveUp.previous : Math.max(begin, giveUp.previous ?? begin);
   const token = ledger.token + 1;
-  const line = { ...word, startedAt: at, token, replica, ...present({ previous }) };
+  const line = { ...giveUp, startedAt: at, token, replica, ...present({ previous }) };
   const next = { ...withCursorAt(ledger, tick), token, past: addPast(ledger.past, line) };
   const { openTimes } = ledger;
   const hasRest = begin !== undefined && previous !== undefined && begin < previous;

@@ -1,4 +1,7 @@
-/** The manual runs that have no result yet, and may be doing the work of a scheduled time. Pure. */
+/**
+ * This file finds the manual runs that have no result yet, and may be doing the work of a scheduled time. Saturday 02:00 has
+ * failed, and a trigger of 09:00 is still running. A retry of Saturday beside it could bill that day twice. Pure.
+ */
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { timeOfManualWork } from "./manual-work.ts";
 import { isOfTrigger, requestOf } from "../ledger/retries.ts";
@@ -10,11 +13,11 @@ export interface OpenManualRun {
   job: string;
   /** The scheduled time whose work it may do, ms. */
   time: number;
-  /** It is the next automatic try of a trigger, and has not started. */
+  /** The run is the next automatic try of a trigger, and has not started. */
   isWaiting: boolean;
 }
 
-/** Those whose work shares hours with one of these spans. */
+/** The external Jobs, triggers and waiting tries of triggers whose work shares hours with one of these spans. */
 export function openManualRuns(
   { owner, ledger, past, schedule }: PeriodRecords,
   spans: readonly TimeSpan[],
@@ -35,7 +38,7 @@ export function openManualRuns(
     const time = timeOfManualWork({ owner, ledger, schedule }, run);
     if (time === undefined) return [];
     const work = spanOf(past.findLast(({ tick }) => tick === time) ?? { tick: time });
-    const isMeant = spans.some((span) => overlaps(span, work));
-    return isMeant ? { job: run.name, time, isWaiting: run.isWaiting } : [];
+    const sharesHours = spans.some((span) => overlaps(span, work));
+    return sharesHours ? { job: run.name, time, isWaiting: run.isWaiting } : [];
   });
 }

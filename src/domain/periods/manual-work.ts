@@ -1,4 +1,7 @@
-/** Which scheduled time a manual run may do the work of (docs/design/scheduling.md#repairs-by-a-manual-run). Pure. */
+/**
+ * A manual run has no period. This file finds the scheduled time whose work it may do
+ * (docs/design/scheduling.md#repairs-by-a-manual-run). Pure.
+ */
 import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
@@ -16,8 +19,9 @@ interface Facts {
 }
 
 /**
- * The last time that had come when the run started, unless that time is done. Started on Saturday at 09:00, a program bills the same
- * day as at 02:00. Once Sunday 02:00 has come, it bills Sunday, also if that run still waits.
+ * The last scheduled time that had come when the run started; undefined if that time is done, or the run has other variables or
+ * arguments. Started on Saturday at 09:00, a program bills the same day as at 02:00. Once Sunday 02:00 has come, it bills Sunday,
+ * also if that run still waits.
  */
 export function timeOfManualWork(
   facts: Facts,
@@ -28,11 +32,12 @@ export function timeOfManualWork(
   const past = runsOfLines(ledger.past?.lines);
   const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
   // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
-  const isTime = schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
+  const isLastTickScheduled =
+    schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
   const { at = 0, skipped = 0 } = cursorOfPeriods(ledger);
   // The present schedule lacks the times from before an edit.
   const recorded = [
-    isTime ? ledger.lastTick : 0,
+    isLastTickScheduled ? ledger.lastTick : 0,
     ledger.lastLaunched ?? 0,
     at,
     skipped,
@@ -41,7 +46,8 @@ export function timeOfManualWork(
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];
-  const known = Math.max(0, ...recorded.filter((tick) => tick <= latest));
-  const time = schedule?.lastDue(Math.max(known, ledger.anchor), startedAt) ?? known;
+  const newestRecorded = Math.max(0, ...recorded.filter((tick) => tick <= latest));
+  const time =
+    schedule?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
   return time === 0 || isDone(outcomeAt({ owner, ledger, past }, time)) ? undefined : time;
 }

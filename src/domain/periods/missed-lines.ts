@@ -1,4 +1,7 @@
-/** What the line of a missed time gets to know of its period. Pure. */
+/**
+ * This file stores in the line of a missed time what the schedule cannot tell after an edit: its period, and the interval of
+ * `@every`. Pure.
+ */
 import type { Ledger } from "../formats/ledger.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -6,14 +9,20 @@ import { withLastLine, newIn, isResolution } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 
-/** The newest line, which is of a missed time, gets its period. A retry needs that after an edit. */
+/**
+ * Stores the period in the newest line, if its time was missed, or left out beside an active run. Saturday 02:00 is missed, and
+ * the daily job then becomes hourly. A retry of Saturday needs all 24 hours, and the schedule would give it one.
+ */
 export function withMissedPeriod(ledger: Ledger, previous: number | undefined): Ledger {
   const [line] = runsOfLines(ledger.past?.lines.slice(-1));
   const keepsPeriod = line?.outcome === "Missed" || line?.reason === Reason.JobAlreadyActive;
   return previous !== undefined && keepsPeriod ? withLastLine(ledger, { previous }) : ledger;
 }
 
-/** A new line of several times of `@every` gets their interval. After an edit, nothing else tells them from those of a backfill. */
+/**
+ * Stores the interval of `@every` in a new line of several missed times. After an edit, nothing else tells these times from those
+ * of a backfill, which followers must not inherit.
+ */
 export function withMissedInterval(ledger: Ledger, before: Ledger, schedule?: Schedule): Ledger {
   const intervalSeconds = schedule?.intervalSeconds;
   if (!schedule || !intervalSeconds || ledger.schedule !== before.schedule) return ledger;

@@ -1,6 +1,9 @@
 /**
- * Periods between moved times (docs/design/scheduling.md#periods). A calendar edit also moves past times, so the ledger keeps
- * each moved time from the first claim on whose period begins or ends there. Pure.
+ * With spec.businessDays, a run also gets its period between moved times (docs/design/scheduling.md#periods). A calendar edit
+ * moves past times too, so the ledger stores a moved time as soon as a claim's period begins or ends there.
+ *
+ * The run of Sunday 31 January has moved to Friday the 29th. If an edit later makes that Friday a holiday, the schedule moves the
+ * time to Thursday. Without the stored time, February's period would begin on Thursday, and one day would be booked twice. Pure.
  */
 import { bisect } from "../../base/bisect.ts";
 import { lastOf } from "../ledger/open-times.ts";
@@ -9,16 +12,23 @@ import type { Ledger, MovedTime } from "../formats/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 
-/** So many of the newest ones stay for backfills, beside those of unfinished work. */
+/** So many of the newest moved times stay for backfills, beside those of unfinished work. */
 const NEWEST_KEPT = 64;
 
-/** Also after spec.businessDays is removed, so that the next period begins where the last one ended. */
-export const hasMovedPeriods = ({ movedTimes }: Ledger, schedule: Schedule): boolean =>
-  schedule.isMoved || (schedule.fixedMove ?? movedTimes) !== undefined;
+/**
+ * Whether the runs of this job get a period between moved times. That goes on after spec.businessDays is removed, so that the
+ * next period begins where the last one ended.
+ */
+export function hasMovedPeriods({ movedTimes }: Ledger, schedule: Schedule): boolean {
+  const inheritsMovedTimes = schedule.fixedMove !== undefined;
+  const hasStoredMovedTimes = movedTimes !== undefined;
+  return schedule.isMoved || inheritsMovedTimes || hasStoredMovedTimes;
+}
 
 /**
- * The stored moved time of a tick, or else that of the schedule, in order with the stored ones.
- * @param latest no period ends after its claim
+ * The stored moved time of a tick, or else that of the schedule. The latter is kept between the stored times before and after it,
+ * so that no period ends before it begins.
+ * @param latest the time of the claim, after which no period may end
  */
 export function fixedMove(
   { movedTimes = [] }: Pick<Ledger, "movedTimes">,
@@ -27,15 +37,14 @@ export function fixedMove(
   latest = Infinity,
 ): number {
   const index = bisect(movedTimes, ([time]) => time >= tick);
-  const [[, least = -Infinity] = [], [next, most = Infinity] = []] = [
-    movedTimes[index - 1],
-    movedTimes[index],
-  ];
-  if (next === tick) return most;
-  return Math.max(least, Math.min((schedule.fixedMove ?? schedule.movedAt)(tick), most, latest));
+  const [, earlierMoved = -Infinity] = movedTimes[index - 1] ?? [];
+  const [nextTick, nextMoved = Infinity] = movedTimes[index] ?? [];
+  if (nextTick === tick) return nextMoved;
+  const move = schedule.fixedMove ?? schedule.movedAt;
+  return Math.max(earlierMoved, Math.min(move(tick), nextMoved, latest));
 }
 
-/** Where unfinished work meets other periods. */
+/** The scheduled times at which the next period begins, and at which the periods of unfinished work begin and end. */
 function boundsInUse(ledger: Ledger): Set<number> {
   const { lastLaunched, openTimes } = ledger;
   const { at, skipped } = cursorOfPeriods(ledger);
@@ -49,7 +58,10 @@ function boundsInUse(ledger: Ledger): Set<number> {
   return new Set(bounds.filter((tick) => tick !== undefined));
 }
 
-/** For the write of a claim or a restore, and with the old schedule for that of an edit. */
+/**
+ * Stores the moved time of each bound in use, and drops the oldest of the others. The write of a claim or a restore calls this,
+ * and so does that of an edit, with the old schedule.
+ */
 export function withFixedMoves(ledger: Ledger, schedule: Schedule, now: number): Ledger {
   const bounds = boundsInUse(ledger);
   const movedTimes: MovedTime[] = [...(ledger.movedTimes ?? [])];

@@ -1,4 +1,7 @@
-/** The period of a scheduled time (docs/design/scheduling.md#periods). `previousTime` is the one function that chooses it. Pure. */
+/**
+ * This file chooses where the period of a scheduled time begins (docs/design/scheduling.md#periods). Records go before the
+ * present schedule, which knows nothing of skips and edits. `previousTime` is the one function that makes this choice. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
@@ -17,9 +20,9 @@ import { claimsOf, cursorOfPeriods, endOfLastPeriod, lastClaimBefore } from "./c
 import { newestTime, skippedPeriod, waitingPeriod } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
 
-type Times = Omit<PeriodFacts, "owner">;
+type FactsWithoutOwner = Omit<PeriodFacts, "owner">;
 
-const linesOf = ({ ledger, past }: Times): readonly PastRun[] =>
+const linesOf = ({ ledger, past }: FactsWithoutOwner): readonly PastRun[] =>
   past ?? runsOfLines(ledger.past?.lines);
 
 /** The period of a time by this schedule alone. It knows nothing of skips and edits, so a stored period goes first. */
@@ -28,45 +31,62 @@ export const writtenPeriod = (schedule: Schedule, tick: number): RunPeriod => ({
   previous: schedule.previous(tick) ?? undefined,
 });
 
-/** Where the period of `tick` begins; undefined when there is no time before it. */
+/**
+ * Where the period of `tick` begins; undefined when there is no time before it.
+ *
+ * A period that the ledger has stored goes first. Saturday 02:00 has failed, and on Sunday the daily job becomes hourly. By the
+ * schedule, a retry of Saturday would do one hour of the 24 that are open.
+ */
 export function previousTime(facts: PeriodFacts, tick: number): number | undefined {
   const { ledger, schedule } = facts;
-  const { ms = 0 } = openAt(ledger.openTimes, tick) ?? {};
-  if (ms > 0) return tick - ms;
+  const { ms: openMs = 0 } = openAt(ledger.openTimes, tick) ?? {};
+  if (openMs > 0) return tick - openMs;
   const cursor = cursorOfPeriods(ledger, schedule);
   const reopened = waitingPeriod(cursor, tick);
   if (reopened !== undefined) return reopened.previous;
-  if (tick > (cursor.at ?? 0) && isUndecided(facts, tick)) return fromCursor(facts, cursor, tick);
+  const isAfterCursor = tick > (cursor.at ?? 0);
+  if (isAfterCursor && isUndecided(facts, tick)) return beginOfUndecided(facts, cursor, tick);
   const skipped = skippedPeriod(cursor);
   if (skipped?.tick === tick) return skipped.previous;
   const begin = recordedBegin(facts, tick);
-  // Friday to Sunday are skipped, and a backfill has taken Friday back. The line of Saturday still has both days.
+  // Friday to Sunday are skipped, and a backfill has done Friday. The line of Saturday still has both days, so a backfill of
+  // Saturday with that period would do Friday again.
   const isAmongSkipped = skipped !== undefined && skipped.previous < tick && tick < skipped.tick;
   return isAmongSkipped ? Math.max(begin ?? 0, skipped.previous) : begin;
 }
 
-function isUndecided({ ledger, schedule }: Times, tick: number): boolean {
+function isUndecided({ ledger, schedule }: FactsWithoutOwner, tick: number): boolean {
   const { lastTick, anchor, carried = [] } = ledger;
   const isOfSchedule = tick > anchor || carried.includes(tick);
   return tick > lastTick && isOfSchedule && !isOnlyRequested(schedule, tick);
 }
 
-/** A time that is still to be decided begins at the cursor, or at the time that goes before it. */
-function fromCursor(facts: Times, cursor: PeriodCursor, tick: number): number | undefined {
+/**
+ * A time that is still to be decided begins at the cursor, unless an earlier time waits too. Friday has run, and Saturday and
+ * Sunday wait. The cursor stands at Friday, but Sunday begins at Saturday, or both runs would do Saturday.
+ */
+function beginOfUndecided(
+  facts: FactsWithoutOwner,
+  cursor: PeriodCursor,
+  tick: number,
+): number | undefined {
   const { ledger, schedule } = facts;
   const end = endOfLastPeriod(ledger, cursor, tick);
   if (schedule.origin !== undefined && end !== undefined)
     return inheritedBegin(facts, cursor, end, tick);
-  const { from, schedule: open } = backlogOf(ledger, schedule);
-  const waiting = schedule.origin === undefined ? open.lastFire(from, tick - 1) : null;
-  if (waiting === null) return end ?? beginOfFirst(facts, tick);
+  const { from, schedule: undecided } = backlogOf(ledger, schedule);
+  const earlierWaiting = schedule.origin === undefined ? undecided.lastFire(from, tick - 1) : null;
+  if (earlierWaiting === null) return end ?? beginOfFirst(facts, tick);
   // A backfill of `@every` counts from its own start, so its times lie between those that wait.
-  const written = waiting > ledger.anchor ? schedule.previous(tick) : null;
-  return Math.max(waiting, end ?? 0, written ?? 0);
+  const written = earlierWaiting > ledger.anchor ? schedule.previous(tick) : null;
+  return Math.max(earlierWaiting, end ?? 0, written ?? 0);
 }
 
-/** A new job is backfilled up to Monday 04:00, and then moved to 02:00. Its first run must not do Monday's last two hours again. */
-function beginOfFirst(facts: Times, tick: number): number | undefined {
+/**
+ * A first run has no cursor, so it begins at the time before it in the schedule, or at the end of a later backfill. A new job is
+ * backfilled up to Monday 04:00, and then moved to 02:00. Its first run must not do Monday's last two hours again.
+ */
+function beginOfFirst(facts: FactsWithoutOwner, tick: number): number | undefined {
   const written = facts.schedule.previous(tick);
   if (written === null) return undefined;
   const backfills = [...linesOf(facts).filter(hasStarted), ...facts.ledger.runs].filter(
@@ -76,44 +96,57 @@ function beginOfFirst(facts: Times, tick: number): number | undefined {
 }
 
 /**
- * A follower gets the periods of the job whose times it has, so its own cursor only extends or cuts them.
- * @param end of its last period
+ * A follower gets the periods of its origin, the job whose times it has. The follower's own cursor only extends or cuts them.
+ * @param end where the follower's last period ends
  */
 function inheritedBegin(
-  { ledger, schedule }: Times,
+  { ledger, schedule }: FactsWithoutOwner,
   cursor: PeriodCursor,
   end: number,
   tick: number,
 ): number {
   const inherited = schedule.previous(tick) ?? end;
-  // The other job has missed Friday and Saturday together, so the follower never got Friday. That stays open, with its own period.
+  // The origin has missed Friday and Saturday together, so the follower never got Friday. That stays open, with its own period.
   if (inherited > Math.max(end, newestTime(cursor), ledger.anchor)) return inherited;
+  // Only the follower has skipped Friday. Its Saturday begins on Thursday, or none of its runs would do Friday.
   if (inherited >= end || end <= ledger.anchor) return end;
-  // The follower has waited for Friday in vain. An edit then drops Friday in the other job, so only Saturday's run can do that work.
+  // The follower has waited for Friday in vain. An edit then drops Friday in the origin, so only Saturday's run can do that work.
   return Math.max(inherited, ledger.lastLaunched ?? 0, lastClaimBefore(ledger, tick));
 }
 
-/** A decided time keeps the period that it has got. Only a request has another past time, and that follows the present schedule. */
+/**
+ * Where the period of a past time begins. A time that the schedule has decided keeps the period that it has got. Any other past
+ * time comes from a request, and follows the present schedule.
+ */
 function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   const { ledger, schedule } = facts;
   const past = linesOf(facts);
   const lines = past.filter((line) => line.tick === tick);
-  const own = lines.filter((line) => isScheduled(line) && endsPeriod(line));
-  const fixed = (ledger.requests ?? []).flatMap(({ periods }) => periodAt(periods, tick) ?? []);
-  const stored = [...lines, ...ledger.runs, ...fixed, ...own, ...claimsOf(ledger)].findLast(
-    (run) => run.tick === tick && run.previous !== undefined,
+  const scheduledLines = lines.filter((line) => isScheduled(line) && endsPeriod(line));
+  const fixedByRequests = (ledger.requests ?? []).flatMap(
+    ({ periods }) => periodAt(periods, tick) ?? [],
   );
+  // ORDER: the last record counts, so the period that the schedule has given goes before that of a request.
+  const records = [
+    ...lines,
+    ...ledger.runs,
+    ...fixedByRequests,
+    ...scheduledLines,
+    ...claimsOf(ledger),
+  ];
+  const stored = records.findLast((run) => run.tick === tick && run.previous !== undefined);
   if (stored !== undefined) return stored.previous;
   const written = schedule.previous(tick) ?? undefined;
-  if (own.length > 0) return beginOfOldLine({ ...facts, past }, tick) ?? written;
+  if (scheduledLines.length > 0) return beginOfOldLine({ ...facts, past }, tick) ?? written;
   const isRequested = tick <= ledger.anchor || isOnlyRequested(schedule, tick);
   if (isRequested && written !== undefined) return written;
-  // Its line is lost, or stands for several times. The first time after an edit must not reach back over the last one before it.
+  // The line of this time is lost, or stands for several times. Monday 04:00 has run, and an edit moves the job to 02:00. Tuesday
+  // must begin on Monday at 04:00, although the schedule says 02:00.
   const last = past.findLast((line) => line.tick < tick && isScheduled(line) && endsPeriod(line));
   return Math.max(written ?? 0, last?.tick ?? 0) || undefined;
 }
 
-/** Of the oldest time that the schedule has still to decide. */
+/** The period of the oldest time that is still to be decided; undefined without a schedule, or without a further time. */
 export function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod | undefined {
   if (own === undefined) return undefined;
   const { from, schedule } = backlogOf(ledger, own);
@@ -121,12 +154,15 @@ export function nextPeriod(ledger: Ledger, own: Schedule | undefined): RunPeriod
   if (tick === null) return undefined;
   const cursor = cursorOfPeriods(ledger, own);
   const reopened = waitingPeriod(cursor, tick);
-  return reopened ?? { tick, previous: fromCursor({ ledger, schedule: own }, cursor, tick) };
+  return reopened ?? { tick, previous: beginOfUndecided({ ledger, schedule: own }, cursor, tick) };
 }
 
 /**
- * The period that the request has fixed. With `--downstream`, the first job may leave a skipped time out, because its next run has
- * done both periods. That run then has both in this job too.
+ * The period with which a request runs this time; undefined if the request has fixed none for it. That is the period from the
+ * acceptance, except in a follower that has adopted a request with `--downstream`.
+ *
+ * Friday was skipped, and the request has Friday and Saturday. The first job may leave Friday out, because its run of Saturday
+ * has done both periods. Saturday then has both in the follower too, or the follower would not repeat Friday.
  */
 export function requestedPeriod(
   ledger: Ledger,
@@ -141,7 +177,8 @@ export function requestedPeriod(
     return { tick, previous: tick - listed.ms };
   const lines = runsOfLines(ledger.past?.lines).filter((line) => line.tick === fixed.previous);
   const { job, reason } = lines.at(-1) ?? {};
-  if (job === undefined || reason !== Reason.UpstreamSkipped) return fixed;
+  const hasLeftOutTimeBefore = job !== undefined && reason === Reason.UpstreamSkipped;
+  if (!hasLeftOutTimeBefore) return fixed;
   const isNewestSkip = cursorOfPeriods(ledger).skipped === fixed.previous;
   const skip =
     lines.find(passesPeriodOn) ??
@@ -149,7 +186,7 @@ export function requestedPeriod(
   return { tick, previous: skip?.previous ?? fixed.previous };
 }
 
-/** Where the period of a run begins. A trigger has none, because the next scheduled run would cover it again. */
+/** Where the period of a run begins. A trigger has none, because the next scheduled run would do that period again. */
 export function periodStart(
   facts: PeriodFacts,
   { tick, manual }: Pick<Run, "tick" | "manual">,

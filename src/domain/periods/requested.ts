@@ -1,4 +1,7 @@
-/** The periods that a backfill or a retry fixes for its times when it is accepted. Pure. */
+/**
+ * A backfill or a retry fixes the periods of its times when it is accepted, so that no later edit of the schedule changes them.
+ * This file chooses those periods. Pure.
+ */
 import type { Ledger } from "../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../formats/period-ranges.ts";
 import { hasStarted } from "../ledger/lines.ts";
@@ -27,6 +30,10 @@ export interface RequestedTimes {
   cursor: number | undefined;
 }
 
+/**
+ * The periods of the times of a request, oldest first. Each begins at the time before it, so only the first one needs the
+ * records. A backfill of inherited times takes each period from the schedule.
+ */
 export function periodsOfTimes(
   facts: PeriodFacts,
   { times, schedule, isRetry, cursor }: RequestedTimes,
@@ -36,9 +43,11 @@ export function periodsOfTimes(
   if (schedule.origin !== undefined && !isRetry)
     return times.map((tick) => writtenPeriod(schedule, tick));
   return adjacentPeriods(times, (first) => {
-    // After a restore, the cursor may stand a millisecond before the next time.
+    // A request that has begun goes on from its cursor. After a restore, the cursor may stand a millisecond before the next time,
+    // and is then no end of a period.
     if (cursor !== undefined && cursor < first - 1)
       return Math.max(cursor, schedule.previous(first) ?? 0);
+    // A retry has the period of the run that it repeats, also if that was a backfill with another period than the schedule's.
     const runs = isRetry ? [...past.filter(hasStarted), ...ledger.runs] : [];
     const repeated = [...runs, ...(ledger.retries ?? [])].findLast(
       ({ tick, previous }) => tick === first && previous !== undefined,

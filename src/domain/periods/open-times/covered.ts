@@ -1,4 +1,7 @@
-/** What the runs of other scheduled times mean for a time that is not done. Pure. */
+/**
+ * After an edit or a skip, several scheduled times can share hours. This file says what the runs of other times, and manual runs,
+ * mean for a time that is not done: they put it in doubt, or close it. Pure.
+ */
 import { present } from "../../../base/present.ts";
 import { looksUndone, manualRepairs } from "../../history/manual-repairs.ts";
 import type { PastRun } from "../../formats/past-run.ts";
@@ -21,7 +24,7 @@ import { ALL_TIME, merged, overlaps, spanOf, within, type TimeSpan } from "../..
 
 type Lines = Pick<PeriodRecords, "owner" | "past" | "done">;
 
-/** Without the ledger, because it is its list that is being judged. */
+/** The coverage from the first of these open times to the last. It leaves the ledger out, whose list is being judged. */
 function piecesOf({ owner, past, done }: Lines, ranges: readonly OpenRange[]): Piece[] {
   if (ranges.length === 0) return [];
   const from = Math.min(...ranges.map((range) => spanOfRange(range).from));
@@ -42,7 +45,10 @@ export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = 
   );
 }
 
-/** An open time whose work a manual run may have done is in doubt, and names that Job. */
+/**
+ * An open time whose work a manual run may have done is in doubt, and names that Job. Saturday 02:00 has failed, and a trigger
+ * has succeeded at 09:00. Without the doubt, `retry --all` could bill Saturday twice.
+ */
 export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly PastRun[]): T {
   const doubts = [...manualRepairs(past)].flatMap(([tick, { job = "" }]): OpenRange[] => {
     const open = openAt(list, tick);
@@ -52,7 +58,10 @@ export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly
   return opened(list, doubts);
 }
 
-/** Before a retry. Release 0.3.0 has listed some such times as failed, and so does a write that cannot read the History. */
+/**
+ * Puts each open time in doubt whose work may be done, before a retry is accepted. Release 0.3.0 has listed some such times as
+ * failed, and so does a write that cannot read the History.
+ */
 export function withCheckedList(ledger: Ledger, { owner, past }: Lines): Ledger {
   const { openTimes: list } = ledger;
   if (list?.ranges === undefined) return ledger;
@@ -69,7 +78,7 @@ const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): Op
 /**
  * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
  * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
- * @param span of the new line, which `lines` has and `earlier` lacks
+ * @param span the period of the new line, which `lines` has and `earlier` lacks
  */
 export function withoutCovered<T extends SharedTimes>(
   list: T,
@@ -77,7 +86,8 @@ export function withoutCovered<T extends SharedTimes>(
   earlier: Lines,
   span: TimeSpan,
 ): T {
-  // The lines do not show why these times are open, so only their own run or a person closes them.
+  // The lines do not show why a time is `Outdated` or `MayHaveRun`, so the runs of other times do not close it. A time that may
+  // have run is judged only if the new line is its own.
   const ranges = overlapping(list.ranges, span).filter(
     (range) =>
       range.state !== "Outdated" &&
@@ -91,15 +101,17 @@ export function withoutCovered<T extends SharedTimes>(
   const lacking = merged(gaps).flatMap((gap) => overlapping(ranges, gap));
   const done = piecesOf(lines, ranges).filter(isClosed);
   const confirmed = done.filter(({ is }) => is === "confirmed");
-  return coveredIn([...lacking, ...coveredIn(ranges, [span, ...confirmed])], done).reduce(
+  const candidates = [...lacking, ...coveredIn(ranges, [span, ...confirmed])];
+  return coveredIn(candidates, done).reduce(
     (next, range) => closed(next, range.first, lastOf(range)),
     list,
   );
 }
 
 /**
- * A failed or missed time whose whole period others have closed gets the result of the last of them. Otherwise its followers would
- * wait for a retry that is refused.
+ * A failed or missed time whose whole period other times have closed gets the newest of their results. Saturday has failed, the
+ * job becomes hourly, and a backfill does all 24 hours. Without this, the followers would wait for a retry of Saturday, which is
+ * refused.
  */
 export function withCoveredOutcomes(
   outcomes: Map<number, TimeOutcome>,
@@ -115,11 +127,12 @@ export function withCoveredOutcomes(
     const parts = within(pieces, spanOf(own));
     const lines = parts.flatMap(({ line }) => line ?? []);
     const newest = lines.reduce((a, b) => ((b.token ?? 0) > (a.token ?? 0) ? b : a), own);
-    // The failed run may have spoilt an older result. Where a list has closed the time, that counts.
+    // The failed run may have spoilt an earlier result, so that result does not stand in for it. That does not apply to a time
+    // which the list of open times has closed.
     const isRepetition =
       isOpenState(state) && lines.some(({ token = 0 }) => token < (own.token ?? 0));
     if (!parts.every(isClosed) || newest === own || isRepetition) return [];
-    // A follower copies a person's word for the whole period, so it must not get one that is for a part.
+    // A follower copies a person's word for the whole period, so it must not get a give-up that is only for a part.
     const givenUp = parts.filter(({ is }) => is === "givenUp");
     if (givenUp.length > 0 && givenUp.length < parts.length) return [];
     const line = inPlaceOf(own, newest);
@@ -128,5 +141,6 @@ export function withCoveredOutcomes(
   return new Map([...outcomes, ...covered]);
 }
 
+/** The line of another time, with the time and the period of the first argument. */
 const inPlaceOf = ({ tick, previous }: PastRun, line: PastRun): PastRun =>
   present({ ...line, tick, previous, count: undefined });

@@ -1,4 +1,4 @@
-/** The periods of missed times that have no line of their own. Pure. */
+/** This file finds the times and periods that the list of open times needs for missed times without a line of their own. Pure. */
 import { runsOfLines, type PastRun, type TimeRange } from "../../formats/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../../ledger/backlog.ts";
 import { ticksFrom } from "../../ledger/ledger.ts";
@@ -20,7 +20,10 @@ export interface NamedTimes {
   unknown?: TimeRange;
 }
 
-/** Where the period of a time began before this write. */
+/**
+ * Where the period of a time began before this write, which may have moved the cursor past it. If the write also applies an edit,
+ * the new version counts, because only that fits the schedule.
+ */
 export function beginBeforeWrite(
   ledger: Ledger,
   { owner, before, schedule }: TimesFacts,
@@ -30,15 +33,21 @@ export function beginBeforeWrite(
   return owner && schedule && previousTime({ owner, ledger: records, schedule }, tick);
 }
 
-/** Times that were missed together have one line, so only the schedule of this moment can name them. The first begins at the cursor. */
+/**
+ * The times that a line of several missed times stands for. Friday to Sunday were missed together, and the line has only Sunday
+ * and the count 3. So only the schedule of this moment can name the others. The first period begins at the cursor.
+ */
 export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): NamedTimes {
   const { tick, count = 1 } = line;
   const backlog = backlogOfMiss(line, ledger, facts);
   const { from = 0, schedule: times } = backlog ?? {};
-  if (times?.lastFire(from, tick) !== tick) {
-    const first = Math.floor(lastBefore(tick, ledger, facts) || (ledger.openTimes?.since ?? 0)) + 1;
+  const isTimeOfSchedule = times?.lastFire(from, tick) === tick;
+  if (!isTimeOfSchedule) {
+    const first =
+      Math.floor(lastDecidedBefore(tick, ledger, facts) || (ledger.openTimes?.since ?? 0)) + 1;
     return { periods: [], unknown: { first, last: tick, count } };
   }
+  // The newest time before those that are named; null if there is none. A count of MAX_COUNTED means "at least".
   const unlisted = times.lastFire(from, tick, count < MAX_COUNTED ? count : MAX_LISTED_TIMES);
   const periods = adjacentPeriods(
     listTimes(times, times.next(unlisted ?? from), { to: tick }),
@@ -50,25 +59,33 @@ export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): N
 }
 
 /** The newest time before a miss that was decided apart from it; 0 if none is known. One write of a restore has several misses. */
-function lastBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
+function lastDecidedBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
   const missed = runsOfLines(past?.lines).filter(({ job }) => job === undefined);
   const times = [before?.lastTick ?? 0, ...missed.map((line) => line.tick)];
   return Math.max(0, ...times.filter((time) => time < tick));
 }
 
+/**
+ * The undecided times among which the line's times were. A line of a release up to 0.2.0 was decided in an earlier write, so its
+ * times are counted back.
+ */
 function backlogOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): Backlog | undefined {
   const { before, schedule } = facts;
   if (schedule === undefined) return undefined;
   const undecided = before && backlogOf(before, schedule);
   const backlog =
     undecided && undecided.from < line.tick ? undecided : backlogOfOldLine(schedule, line);
-  const from = backlog?.schedule.lastFire(backlog.from, lastBefore(line.tick, ledger, facts));
+  const from = backlog?.schedule.lastFire(
+    backlog.from,
+    lastDecidedBefore(line.tick, ledger, facts),
+  );
   return backlog && { ...backlog, from: from ?? backlog.from };
 }
 
 /**
- * Of the times that a job before it has missed together, a follower inherits only the last one. If its last time was Thursday, and the
- * period of its next one begins on Saturday, then Friday and Saturday are open.
+ * Lists the times that a follower has never got. Of the times that its origin has missed together, a follower inherits only the
+ * last one. If the follower's last time was Thursday, and the period of its next time begins on Saturday, then Friday and
+ * Saturday are open.
  * @param fresh the lines of this write
  */
 export function withTimesNotInherited(
@@ -78,9 +95,13 @@ export function withTimesNotInherited(
   { owner, before, schedule }: TimesFacts,
 ): OpenTimes {
   const { lastTick: tick, runs, turn } = ledger;
-  if (!owner || !before || !schedule?.origin || list.since === undefined || turn) return list;
+  if (!owner || !before || !schedule?.origin) return list;
+  const keepsList = list.since !== undefined;
+  const isInFleet = turn !== undefined;
+  if (!keepsList || isInFleet) return list;
   const from = ticksFrom(before);
-  if (tick <= from || schedule.next(from) !== tick) return list;
+  const decidesNextTime = tick > from && schedule.next(from) === tick;
+  if (!decidesNextTime) return list;
   const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
   const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
   if (end === undefined || end <= from) return list;

@@ -1,4 +1,7 @@
-/** The list of open times follows the lines that a write adds to the ledger, in that same write. Pure. */
+/**
+ * This file brings the list of open times up to date with the lines that a write adds, in that same write
+ * (docs/design/launch.md#open-times). Each write of a ledger calls `withOpenTimes`, so no step can forget the list. Pure.
+ */
 import { Reason } from "../../../api/reasons.ts";
 import type { OpenState } from "../../../api/status.ts";
 import { present } from "../../../base/present.ts";
@@ -39,7 +42,11 @@ export interface WriteFacts extends DoneFacts {
   now: number;
 }
 
-/** Only the History tells whether the period of a failed backfill was left out by a policy, or may have been done by a manual run. */
+/**
+ * Whether this write has to read the History first. The done spans may need it, and so may a request or a try that has not
+ * succeeded. A backfill of last month's Monday fails. Only the History tells whether a policy had left Monday out, or a manual
+ * run may have done it.
+ */
 export function needsOlderLines(ledger: Ledger, facts: TimesFacts): boolean {
   if (spansNeedHistory(ledger, facts)) return true;
   const { past, openTimes } = ledger;
@@ -53,16 +60,20 @@ export function needsOlderLines(ledger: Ledger, facts: TimesFacts): boolean {
   });
 }
 
+/** The ledger with its open times and its done spans after this write. In a fleet, the changes are noted for the other clusters. */
 export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   const { owner, before } = facts;
   const isNeeded =
     owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner.spec);
   if (!isNeeded && ledger.openTimes === undefined) return ledger;
-  const [now, { count = 0, lines = [] } = {}] = [Math.floor(facts.now), ledger.past];
+  const now = Math.floor(facts.now);
+  const { count = 0, lines = [] } = ledger.past ?? {};
   const { since = now, ...stored }: OpenTimes = ledger.openTimes ?? {
     lines: before?.past?.count ?? 0,
   };
   const added = count - stored.lines;
+  // Releases up to 0.2.0 add lines and leave the list alone. If more were added than the ledger keeps, a lost line may be the
+  // repair of an open Saturday. So each open time is in doubt, and the list is complete only from now on.
   const hasGap = added < 0 || added > lines.length;
   const doneBefore = spansBefore(ledger, facts);
   const done = doneBefore && spansAfter(doneBefore, ledger, facts);
@@ -84,15 +95,19 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     list = withManualRepairs(list, past);
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
-  return ledger.turn === undefined
-    ? next
-    : withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
+  const isInFleet = ledger.turn !== undefined;
+  if (!isInFleet) return next;
+  return withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
 }
 
+/** The lines from before this write, with those of the History if that was read. */
 const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>
   past ?? runsOfLines(before?.past?.lines);
 
-/** What the line means for each open time that shares an instant with it. */
+/**
+ * Closes or doubts the open times that share an instant with a new line.
+ * @param earlier `records` without the lines of this write
+ */
 function withOverlapJudged(
   list: OpenTimes,
   line: PastRun,
@@ -106,35 +121,45 @@ function withOverlapJudged(
   return withDoubts(closes ? withoutCovered(list, records, earlier, span) : list, records, span);
 }
 
+/** The list after one new line. A success closes its time, and a failure or a miss opens it. */
 function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
   const { tick, job = "", previous } = line;
   if (passesPeriodOn(line)) return list;
   const run = facts.before?.runs.find(({ jobName }) => jobName === job);
   const kind = kindOfRun(line);
   const listed = openAt(list, tick);
-  const isTriggered = run
-    ? isOfTrigger(run.manual)
-    : kind === "trigger" || (kind === "retry" && (listed ?? previous) === undefined);
+  // The name of a try does not show what it repeats. Without a period and without an open time, it counts as the try of a trigger.
+  const isTryWithoutPeriod = kind === "retry" && listed === undefined && previous === undefined;
+  const isTriggered = run ? isOfTrigger(run.manual) : kind === "trigger" || isTryWithoutPeriod;
+  // A confirmation may have only a part of an open period. `withOverlapJudged` then closes the times that are done as a whole.
   if (line.reason === Reason.Confirmed && previous !== undefined)
     return doubted(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
   const told = stateOfLine(line);
-  if (told === "Done")
-    return listed?.state === "Outdated" && listed.job === job ? list : withSuccess(list, line);
-  if (!isOpenState(told) || (list.since ?? listed) === undefined) return list;
+  if (told === "Done") {
+    // A follower's run of Monday was at work while `--downstream` replaced the result that it reads. Its success leaves Monday outdated.
+    const hasUsedReplacedResult = listed?.state === "Outdated" && listed.job === job;
+    return hasUsedReplacedResult ? list : withSuccess(list, line);
+  }
+  // A job that no longer needs each time lists no further times.
+  const mayListTime = list.since !== undefined || listed !== undefined;
+  if (!isOpenState(told) || !mayListTime) return list;
 
+  // A request that got no Job changes no result: Monday stays done if its backfill never starts. The exception is a follower's
+  // part of `--downstream`, without which the follower's Monday is outdated.
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";
-  const isRequest = kind !== undefined && !hasStarted(line);
-  if (isRequest && (listed !== undefined || !followsUpstream)) return list;
+  const isRequestWithoutJob = kind !== undefined && !hasStarted(line);
+  if (isRequestWithoutJob && (listed !== undefined || !followsUpstream)) return list;
   const { periods, unknown } = openedBy(list, line, ledger, facts);
   const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
-  const state = isRequest ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
+  const state = isRequestWithoutJob ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
   const ranges = asRanges(periods, state).map((range) =>
     mayHaveFinished(line) ? { ...range, job } : range,
   );
   return opened(unknown ? withUnknown(list, unknown) : list, ranges);
 }
 
+/** The times that a failure or a miss opens, with their periods. */
 function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): NamedTimes {
   const { tick, count = 1 } = line;
   if (count > 1) return timesOfMiss(line, ledger, facts);
@@ -142,18 +167,26 @@ function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   return { periods: [{ tick, previous }] };
 }
 
+/**
+ * The state with which a time is listed.
+ * @param told the state by its line alone
+ * @param mayRepeat the line is of a backfill whose period may have been done before
+ */
 function stateOfEnd(
   told: OpenState,
   { token = Infinity }: PastRun,
   ledger: Ledger,
   mayRepeat: boolean,
 ): OpenState {
-  // After a restore, tokens go on from the clock. An older run may have succeeded in the versions that are lost.
+  // After a restore, tokens go on from the clock. A run with a lower token may have succeeded in the versions that are lost.
   if (token < (ledger.restore?.at ?? 0)) return "MayHaveRun";
   return mayRepeat && told !== "MayHaveRun" ? "InDoubt" : told;
 }
 
-/** The period was not open, and the history has forgotten why. It has most likely succeeded. */
+/**
+ * Whether the period of a failed backfill was not open, and no record says why. A Monday of last year has most likely succeeded,
+ * so it is listed as in doubt. As a failed time, `retry --all` would run it again.
+ */
 function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts): boolean {
   const { owner, before: ledger, schedule } = facts;
   if (owner === undefined) return true;
@@ -184,7 +217,10 @@ function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number 
   return without(rest, elsewhere).length === 0 ? previous : begin;
 }
 
-/** A success closes its own time if it had the whole open period. Each other time that it overlaps is in doubt until all of it is done. */
+/**
+ * A success closes its own time if it had the whole open period. Each other open time that shares hours with the success is in
+ * doubt, because a retry would do those hours twice. `withoutCovered` closes such a time once all of it is done.
+ */
 function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
   if (line.previous === undefined) return closed(list, line.tick);
   const listed = openAt(list, line.tick);

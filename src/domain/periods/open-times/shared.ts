@@ -1,4 +1,7 @@
-/** Several ledgers keep the same list of open times, and a version vector tells which of two lists is newer. Pure. */
+/**
+ * The ledgers of a fleet keep the same list of open times (docs/design/launch.md#open-times). This file notes each change in a
+ * version vector, which tells which of two lists is newer, and merges two lists. Pure.
+ */
 import { orNone, present } from "../../../base/present.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { runsAtWork } from "../../ledger/retries.ts";
@@ -16,17 +19,19 @@ import {
 import type { OpenRange, SharedTimes } from "../../formats/open-times.ts";
 import { oldFieldsOf } from "../../legacy/cursor.ts";
 
+/** The fields of the list that other ledgers get. */
 export function sharedOf(list: SharedTimes = {}): SharedTimes {
   const { ranges, unknown, skips, changes } = list;
   return present({ ranges, unknown, skips, ...oldFieldsOf(list), changes });
 }
 
-/** The first list has each change of the second. */
+/** Whether the first list has each change of the second. */
 export const hasChangesOf = (
   { changes: own = {} }: SharedTimes = {},
   { changes = {} }: SharedTimes = {},
 ): boolean => Object.entries(changes).every(([writer, at]) => at <= (own[writer] ?? 0));
 
+/** The version vector with the newest change of each writer in either list. */
 export const changesOfBoth = (
   { changes: a = {} }: SharedTimes,
   { changes: b = {} }: SharedTimes,
@@ -38,7 +43,10 @@ export const changesOfBoth = (
 const timesAtWork = (ledger: Ledger | undefined): number[] =>
   ledger === undefined ? [] : runsAtWork(ledger).map(({ tick }) => tick);
 
-/** The others do not see the runs of this ledger, and must not repeat a time beside them. */
+/**
+ * Marks the open times that have an active run in this ledger, and removes the mark at the run's end. Other clusters do not see
+ * these runs. Without the mark, a second cluster could retry Saturday while this one is at work on it.
+ */
 export function withClaimsNoted(ledger: Ledger, before: Ledger | undefined): Ledger {
   const { openTimes: list } = ledger;
   if (list?.ranges === undefined) return ledger;
@@ -54,12 +62,20 @@ export function withClaimsNoted(ledger: Ledger, before: Ledger | undefined): Led
 const contentsOf = (list: SharedTimes | undefined): string =>
   JSON.stringify({ ...sharedOf(list), changes: undefined });
 
-/** @param before the version that the step has seen. What the step has learned from other ledgers is no change of this one */
+/**
+ * Raises this ledger's entry in the version vector if the write has changed the list. What the step has learned from other
+ * ledgers is no change of this ledger.
+ * @param before the version that the step has seen
+ */
 export function withChangeNoted(ledger: Ledger, before: Ledger | undefined, now: number): Ledger {
   const { changes } = ledger.openTimes ?? {};
-  const old = changes && before?.turn && before.openTimes;
+  const wasShared = changes !== undefined && before?.turn !== undefined;
+  const old = wasShared ? before.openTimes : undefined;
   const hasLearned =
-    old && !hasChangesOf(old, ledger.openTimes) && restoredAt(before) === restoredAt(ledger);
+    before !== undefined &&
+    old !== undefined &&
+    !hasChangesOf(old, ledger.openTimes) &&
+    restoredAt(before) === restoredAt(ledger);
   if (hasLearned || contentsOf(old) === contentsOf(ledger.openTimes)) return ledger;
   // A restored ledger is a new writer, because it may lack its own later changes.
   const writer = `${ledger.owner.slice(0, 8)}.${restoredAt(ledger)}`;
@@ -68,26 +84,30 @@ export function withChangeNoted(ledger: Ledger, before: Ledger | undefined, now:
   });
 }
 
-/** If both have changed, a time that only one of them lists may have been done, so it is in doubt. */
+/**
+ * The newer one of two lists, or their merge if both have changed. If only one of the two then lists Saturday, the other cluster
+ * may have repaired it, so Saturday is in doubt.
+ */
 export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
   if (hasChangesOf(own, other)) return own;
+  // A list without a version vector is not replaced unless it is empty, because the other list may lack its times.
   if (hasChangesOf(other, own) && (own.changes !== undefined || contentsOf(own) === "{}"))
     return other;
-  // Each ledger gets the same result.
+  // The lists are put in a fixed order, so that both ledgers get the same result.
   const [a, b] = contentsOf(own) < contentsOf(other) ? [own, other] : [other, own];
-  const common = (a.ranges ?? []).flatMap((range) =>
+  const openInBoth = (a.ranges ?? []).flatMap((range) =>
     between(b.ranges, range.first, lastOf(range)).filter(
       (one) =>
         isRepeatable(one) && isRepeatable(range) && one.ms === range.ms && openAt(a, one.first),
     ),
   );
   const skips = new Map([...(a.skips ?? []), ...(b.skips ?? [])].map((skip) => [skip.tick, skip]));
-  const all =
+  const withBothUnknown =
     b.unknown && JSON.stringify(a.unknown) !== JSON.stringify(b.unknown)
       ? withUnknown(a, b.unknown)
       : a;
   return present({
-    ...opened(doubted(opened(all, b.ranges ?? []), "InDoubt"), common),
+    ...opened(doubted(opened(withBothUnknown, b.ranges ?? []), "InDoubt"), openInBoth),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
     ...oldFieldsOf(a, b),
     changes: changesOfBoth(a, b),

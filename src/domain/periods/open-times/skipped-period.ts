@@ -1,4 +1,7 @@
-/** What a skip leaves in the list of open times. Pure. */
+/**
+ * This file brings the list of open times up to date after a skip: it opens the hours that no run gets, and removes used skips.
+ * Pure.
+ */
 import { orNone } from "../../../base/present.ts";
 import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
@@ -11,8 +14,8 @@ import { asRanges, opened, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 
 /**
- * A month is skipped, the job becomes weekly, and a backfill of the skipped time does the last week. The next run then begins after
- * that week, so the rest of the month is open.
+ * Opens the part of a skipped period that lies before its backfill. A month is skipped, the job becomes weekly, and a backfill of
+ * the skipped time does the last week. The next run then begins after that week, so the rest of the month is open.
  */
 export function withRestOfSkipped(
   list: OpenTimes,
@@ -31,6 +34,7 @@ export function withRestOfSkipped(
   return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
 }
 
+/** The ledger without the planned skips whose times are decided. */
 export function withoutPastSkips(ledger: Ledger): Ledger {
   const { skips } = ledger.openTimes ?? {};
   return skips === undefined

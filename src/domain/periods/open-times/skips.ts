@@ -1,4 +1,4 @@
-/** What a ledger knows of the times that people have skipped. Pure. */
+/** This file reads what a ledger knows of the times that people have skipped. Pure. */
 import { commandFor } from "../../../api/commands.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
@@ -14,8 +14,8 @@ export const skipAt = ({ openTimes }: Ledger, tick: number): PlannedSkip | undef
   openTimes?.skips?.find((skip) => skip.tick === tick);
 
 /**
- * A skip names an instant, so an edit of the hour or the zone can leave it without a run. It stays in the ledger until its time, and
- * counts again if the edit is taken back.
+ * The planned skips whose times the schedule lacks. A skip names an instant: if Friday 02:00 is skipped and the job is moved to
+ * 04:00, Friday runs. The skip stays in the ledger until its time, and counts again if the edit is taken back.
  */
 export function voidSkips(ledger: Ledger, current: Schedule | undefined): PlannedSkip[] {
   const skips = ledger.openTimes?.skips;
@@ -29,7 +29,10 @@ export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip)
   return `the skip of ${time} is void, because the edited schedule lacks that time. If a run must still be left out, skip its new time. To remove the old skip: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
 }
 
-/** Without the History, only the newest skip and the last lines are known. */
+/**
+ * Whether a person may have skipped this time. Without the History, only the newest skip and the last lines are known, so each
+ * time up to that skip counts.
+ */
 export const mayBeSkipped = (ledger: Ledger, tick: number): boolean =>
   tick <= (cursorOfPeriods(ledger).skipped ?? 0) ||
   runsOfLines(ledger.past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));
