@@ -6,7 +6,10 @@ import type { JobView } from "../job/job.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 
-/** The ledger once the Job of the claim exists. */
+/**
+ * The ledger with the early claim of release d0ec88d as a run, if the Job of that claim exists. That release creates the Job of
+ * 02:00 without another write, so until then the ledger shows 02:00 as undecided.
+ */
 export function withBegun(
   ledger: Ledger,
   jobs: readonly Pick<JobView, "runId" | "ownerUid">[],
@@ -17,7 +20,7 @@ export function withBegun(
   return exists ? adopt(ledger, ahead) : ledger;
 }
 
-/** From now on the claim is a run like any other. */
+/** The ledger in which the early claim of release d0ec88d is a run like any other. */
 export function adopt(claimed: Ledger, run: Run): Ledger {
   const { ahead: _, ...ledger } = claimed;
   const { lastTick, token, runs } = ledger;
@@ -29,5 +32,8 @@ export function adopt(claimed: Ledger, run: Run): Ledger {
   };
 }
 
-/** The newest token of a ledger. A claim ahead has one that no other claim gets. */
+/**
+ * The newest token of a ledger. An early claim of release d0ec88d has a token that `token` does not show, and that no other claim
+ * gets.
+ */
 export const newestToken = ({ token, ahead }: Ledger): number => ahead?.token ?? token;

@@ -1,6 +1,7 @@
 /**
- * Releases up to 0.3.0 have no cursor of periods, and pass a stored one on unchanged. This file reads it from their records, and writes
- * the two fields from which 0.3.0 finds the same period. Pure.
+ * Releases up to 0.3.0 have no cursor of periods, and pass a stored one on unchanged
+ * (docs/design/scheduling.md#periods-of-older-releases). This file finds the cursor from their records. It also writes
+ * `lastMissed` and `openTimes.passedOn`, from which 0.3.0 finds the same period. Pure.
  */
 import { runsOfLines } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -10,7 +11,7 @@ import { knownUpTo, movedTo, newestTime, skippedPeriod, withSkip } from "../ledg
 import type { PeriodCursor } from "../formats/cursor.ts";
 import type { OldListFields } from "../formats/legacy-fields.ts";
 
-/** No replica without a cursor has decided a time, or backfilled a skipped one, since the cursor was written. */
+/** Whether no release up to 0.3.0 has decided a time, or backfilled a skipped one, since the cursor was written. */
 function isCurrent(cursor: PeriodCursor, ledger: Ledger): boolean {
   const { lastTick, lastLaunched = 0, openTimes } = ledger;
   const skipped = skippedPeriod(cursor);
@@ -19,15 +20,19 @@ function isCurrent(cursor: PeriodCursor, ledger: Ledger): boolean {
   return cursor.lastTick === lastTick && lastLaunched <= (cursor.at ?? 0) && hasSameSkip;
 }
 
-/** The stored cursor, with what older releases have decided since. The next write stores the result, so this is read once. */
+/**
+ * The stored cursor, with what releases up to 0.3.0 have decided since. The cursor stands at Monday, and 0.3.0 runs Tuesday and
+ * Wednesday during a rollback. Without this, Thursday would begin on Monday. The next write stores the result.
+ */
 export function storedCursor(ledger: Ledger): PeriodCursor {
   const { cursor: stored, lastLaunched, lastMissed = 0, openTimes } = ledger;
   if (stored !== undefined && isCurrent(stored, ledger)) return stored;
   const { passedOn } = openTimes ?? {};
-  // Release 0.2.0 has only the lines.
+  // Releases up to 0.2.0 write neither `passedOn` nor `lastMissed`, so only the lines show the times that they have missed.
   let cursor = runsOfLines(ledger.past?.lines).reduce(afterLine, stored ?? { lastTick: 0 });
   if (passedOn !== undefined) cursor = withSkip(cursor, passedOn);
-  // Friday is skipped, and so is the newest missed time. It ends a period only if a backfill has removed `passedOn`.
+  // Release 0.3.0 sets `lastMissed` for a skipped Friday too, whose period belongs to Saturday. So Friday ends a period only if a
+  // backfill has removed `passedOn`.
   if (lastMissed > (passedOn?.tick ?? 0)) cursor = movedTo(cursor, lastMissed);
   cursor = movedTo(cursor, lastLaunched);
   const claims = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
@@ -35,18 +40,25 @@ export function storedCursor(ledger: Ledger): PeriodCursor {
   return { ...cursor, lastTick: Math.min(lastTick, ledger.lastTick) };
 }
 
-/** A step has taken the list of open times from a checkpoint or a cluster of 0.3.0, which may have skipped or backfilled a time. */
+/**
+ * The cursor after a step has taken the list of open times from a checkpoint or a cluster of release 0.3.0. A new `passedOn`
+ * means that 0.3.0 has skipped that time, and a removed one that it has backfilled the skipped time.
+ */
 export function withLearnedSkip(
   cursor: PeriodCursor,
   ledger: Ledger,
   before: Ledger,
 ): PeriodCursor {
-  const [known, learned] = [before.openTimes?.passedOn, ledger.openTimes?.passedOn];
+  const known = before.openTimes?.passedOn;
+  const learned = ledger.openTimes?.passedOn;
   if (learned === known || ledger.openTimes === undefined) return cursor;
   return learned === undefined ? movedTo(cursor, known?.tick) : withSkip(cursor, learned);
 }
 
-/** The ledger with this cursor, also in the form of 0.3.0. */
+/**
+ * The ledger with this cursor, and with the same facts in the two fields of release 0.3.0. Friday is skipped, and the operator is
+ * rolled back. Without `passedOn`, 0.3.0 would not give Friday's period to Saturday.
+ */
 export function withStoredCursor(ledger: Ledger, cursor: PeriodCursor): Ledger {
   const lastMissed = newestTime(cursor);
   const next = {
@@ -54,13 +66,15 @@ export function withStoredCursor(ledger: Ledger, cursor: PeriodCursor): Ledger {
     cursor,
     ...(lastMissed > (ledger.lastLaunched ?? 0) && { lastMissed }),
   };
-  const [stored, passedOn] = [ledger.openTimes?.passedOn, skippedPeriod(cursor)];
-  // Once a later run has its period, the skip stays: a change of the list would cost a fleet a write.
+  const stored = ledger.openTimes?.passedOn;
+  const passedOn = skippedPeriod(cursor);
+  // Only a backfill of the skipped time removes `passedOn`. The field stays when a later run gets that period, because a change
+  // of the list would cost a fleet a write.
   const isTakenBack = stored !== undefined && stored.tick === cursor.at;
   return passedOn !== undefined || isTakenBack ? withList(next, { passedOn }) : next;
 }
 
-/** Of the list with the newest skip. A field that is absent is there as undefined. */
+/** The field `passedOn` of release 0.3.0, from the list with the newer skip. The result has the key also if its value is undefined. */
 export const oldFieldsOf = (
   one: OldListFields,
   other: OldListFields = one,

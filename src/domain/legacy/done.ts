@@ -1,6 +1,7 @@
 /**
- * The reader that turns lines of the history into done spans. Releases up to 0.3.0 write only lines, before an upgrade, beside this
- * release and after a rollback. It also serves a ledger that has lost versions, and a job that stores no spans. Pure.
+ * This file turns lines of the history into done spans (docs/design/scheduling.md#periods-of-older-releases). Releases up to
+ * 0.3.0 write only lines: before an upgrade, beside this release, and after a rollback. A ledger that has lost versions, and a
+ * job that stores no spans, need this file with any release. Pure.
  */
 import { hash32 } from "../../base/hash.ts";
 import type { Past } from "../formats/past-run.ts";
@@ -10,17 +11,26 @@ import type { DoneSpans } from "../formats/done-spans.ts";
 import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { SpannedLine } from "./lines.ts";
 
+/** The hash of the ledger's newest line. The spans store it, so that a further line of a release up to 0.3.0 shows. */
 export const hashOfNewest = (past: Past | undefined): number => hash32(past?.lines.at(-1) ?? "");
 
+/** Whether the spans have each line of the ledger. They do not after a release up to 0.3.0 has added one. */
 export const hasAllLines = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
   done?.counted?.line === hashOfNewest(past);
 
-/** The ledger still has each line that the spans lack. */
+/**
+ * Whether the ledger still has each line that the spans lack. It keeps ten lines, so after a rollback in which 0.3.0 has run
+ * thirty times, only the History has the first twenty.
+ */
 export const needsNoHistory = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
   hasAllLines(done, past) ||
   past?.lines.some((line) => hash32(line) === done?.counted?.line) === true;
 
-/** @param lines in the order of the history. Those that the spans have already change nothing */
+/**
+ * The spans with the results that they lack, such as those of releases up to 0.3.0. The fencing token shows whether a result is
+ * counted already, so that a Monday which is read twice does not become a double.
+ * @param lines in the order of the history
+ */
 export function withUncountedLines(
   stored: DoneSpans = {},
   lines: readonly SpannedLine[],
@@ -28,15 +38,17 @@ export function withUncountedLines(
   const { succeeded = [], confirmed = [], givenUp = [], inDoubt = [], unknown = [] } = stored;
   const recorded: TimeSpan[] = [...succeeded, ...confirmed, ...givenUp, ...inDoubt, ...unknown];
   // A line does not say whether its run had `--unfinished`. So only a pod that has exited with 0 keeps the doubt.
-  const exited = new Set(
+  const timesWithExit0 = new Set(
     lines.flatMap(({ line }) => (isDoubtful(line) && line.exitCode === 0 ? line.tick : [])),
   );
   return lines.reduce((done, { line, begin }) => {
     const span = spanOf({ tick: line.tick, previous: begin });
-    // A run of the CronJob controller has no token.
+    // A run of the CronJob controller has no token. Its success is new if the spans have nothing of its period.
     const isNew =
       isUncounted(stored, line.token) ||
       (line.outcome === "Succeeded" && !recorded.some((one) => overlaps(one, span)));
-    return isNew ? withResult(done, line, span, { isChecked: !exited.has(line.tick) }) : done;
+    return isNew
+      ? withResult(done, line, span, { isChecked: !timesWithExit0.has(line.tick) })
+      : done;
   }, stored);
 }

@@ -1,4 +1,8 @@
-/** The span that each line of the history speaks of. Where an older release has stored none, it is inferred. Pure. */
+/**
+ * This file finds the span that each line of the history speaks of (docs/design/scheduling.md#periods-of-older-releases).
+ * Releases up to 0.2.0 store no period in a line, and 0.3.0 stores none for most successes of a job without open times. Such a
+ * period is inferred from the other lines and the schedule. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { parseTime } from "../../base/text.ts";
@@ -13,11 +17,15 @@ import type { Schedule } from "../schedule/schedule.ts";
 
 export interface SpannedLine {
   line: PastRun;
-  /** Where the period of its first time begins; undefined if the records cannot tell. */
+  /** Where the period of the line's first time begins; undefined if the records cannot tell. */
   begin: number | undefined;
 }
 
-/** In the order of the history. A trigger has no period, and a request that got no Job has changed none. */
+/**
+ * The lines with the beginnings of their periods, in the order of the history. A beginning is inferred where a release up to
+ * 0.3.0 has stored none, and for a line of several missed times. Triggers, which have no period, and requests that got no Job are
+ * left out.
+ */
 export function spannedLines(records: PeriodRecords): SpannedLine[] {
   const { owner, past } = records;
   const lines = linesOfTimes(owner, past).filter(
@@ -33,6 +41,8 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     if (previous !== undefined && (count === 1 || isResolution(line)))
       return tick - count * (tick - previous);
     if (isScheduled(line)) return beginOfScheduled(line);
+    // A request or a try without a stored period has that of the earlier line of its time. A line of several times has the period
+    // of its last time in `previous`.
     const same = earlier.get(tick);
     const repeated = same?.line.count === undefined ? same?.begin : same.line.previous;
     return repeated ?? writtenBegin(records.schedule, line);
@@ -52,7 +62,10 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
   });
 }
 
-/** By the present schedule, if that has the time. */
+/**
+ * Where the line's first period begins by the present schedule; undefined if that lacks the time. This is the last resort for a
+ * line of a release up to 0.3.0.
+ */
 function writtenBegin(
   schedule: Schedule | undefined,
   { tick, count = 1 }: PastRun,
@@ -64,9 +77,11 @@ function writtenBegin(
 }
 
 /**
- * For lines of the schedule that have no period: those of times that were left out, and up to release 0.3.0 those of most successes.
- * Such a period began at the time before it, but that time's line may be lost. With only the lines of Monday and Friday left, Friday
- * must not count for four days. Each claim raises the token by one, so the tokens show whether a run lay between them.
+ * Returns a function that infers the beginning for a line of the schedule. Lines of times that were left out need that, and so do
+ * most successes of releases up to 0.3.0.
+ *
+ * Such a period began at the time before it, but that time's line may be lost. With only the lines of Monday and Friday left,
+ * Friday must not count for four days. Each claim raises the token by one, so the tokens show whether a run lay between them.
  */
 function beginsByNeighbors(
   { owner, ledger, past, schedule }: PeriodRecords,
@@ -79,20 +94,25 @@ function beginsByNeighbors(
   const tokens = [...new Set(past.flatMap(({ token }) => token ?? []))].toSorted((a, b) => a - b);
   const placeOf = (token: number): number => bisect(tokens, (one) => one >= token);
   const editedAt = ledger?.anchor ?? Infinity;
+  // Calendars and the job whose times this one has can change the times without an edit of this job.
   const mayLackTimes = owner.spec.excludes !== undefined || timesFrom(owner.spec) !== undefined;
 
-  function hasNoRunBetween({ tick, token }: PastRun): boolean {
+  /** Whether each token since the scheduled run before this line has a line of its own. */
+  function followsWithoutLostRun({ tick, token }: PastRun): boolean {
     const older = lastBefore(claimed, tick)?.token;
     if (token === undefined || older === undefined) return false;
     return placeOf(token) - placeOf(older) === token - older;
   }
 
-  /** The first times of a job may have been left out together. They reach back at least to its creation, whatever the schedule says now. */
+  /**
+   * For the oldest line, which has no neighbor. The first times of a job may have been left out together. They reach back at
+   * least to its creation, whatever the schedule says now.
+   */
   function beginOfOldest(line: PastRun): number | undefined {
     const { tick, previous = tick, count = 1 } = line;
     const isUnedited = tick > editedAt;
-    if (hasStarted(line)) return isUnedited ? writtenBegin(schedule, line) : undefined;
     const written = isUnedited ? writtenBegin(schedule, line) : undefined;
+    if (hasStarted(line)) return written;
     const begin = written ?? tick - count * (tick - previous);
     const created = parseTime(owner.metadata.creationTimestamp);
     const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
@@ -104,7 +124,7 @@ function beginsByNeighbors(
     const recorded = lastBefore(ends, line.tick)?.tick;
     if (recorded === undefined) return beginOfOldest(line);
     const isScheduleExact = schedule !== undefined && recorded > editedAt && !mayLackTimes;
-    if (!isScheduleExact && (!hasStarted(line) || hasNoRunBetween(line))) return recorded;
+    if (!isScheduleExact && (!hasStarted(line) || followsWithoutLostRun(line))) return recorded;
     const written = writtenBegin(schedule, line);
     if (written === undefined) return undefined;
     return written === recorded || line.tick > editedAt ? Math.max(written, recorded) : undefined;
@@ -114,21 +134,24 @@ function beginsByNeighbors(
 const lastBefore = (sorted: readonly PastRun[], time: number): PastRun | undefined =>
   sorted[bisect(sorted, ({ tick }) => tick >= time) - 1];
 
-/** Of a decided time whose own line lacks its period; undefined if the records cannot tell. */
+/**
+ * Where the period of a decided time begins whose line lacks it, as the lines of releases up to 0.3.0 may; undefined if the
+ * records cannot tell.
+ */
 export function beginOfOldLine(records: PeriodRecords, tick: number): number | undefined {
   const { owner, ledger, schedule } = records;
   const { line, begin } =
     spannedLines(records).findLast((one) => one.line.tick === tick && isScheduled(one.line)) ?? {};
   if (begin === undefined || line?.count !== undefined) return undefined;
   const written = schedule?.previous(tick) ?? begin;
-  // The lines between may be lost, or be in another cluster.
+  // The lines between this time and the recorded one before it may be lost, or be in another cluster.
   const mayLackLines = written > (ledger?.anchor ?? Infinity) || owner.spec.fleet !== undefined;
   return mayLackLines ? Math.max(begin, written) : begin;
 }
 
 /**
- * Release 0.2.0 has run the first time of a daily job, and stored no period. The job is hourly now, so the schedule would give a retry
- * of that day one hour.
+ * Whether no record has the period of a time that ran before the last edit. Release 0.2.0 has run the first time of a daily job,
+ * and stored no period. The job is hourly now, so the schedule would give a retry of that day one hour. Such a retry is refused.
  */
 export function hasLostPeriod(records: PeriodRecords, tick: number): boolean {
   const { ledger, past } = records;
