@@ -1,10 +1,15 @@
-/** What a line of the history does to the cursor of periods. Pure. */
+/** This file says how a line of the history moves the cursor of periods (docs/design/scheduling.md#periods). Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { knownUpTo, movedTo, withSkip } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
 
+/**
+ * The cursor after this line. If Friday has run, was missed or was left out by a policy, Saturday begins on Friday. If a person
+ * has skipped Friday or an edit has dropped it, the cursor stays on Thursday, so that Saturday does both days. The lines of
+ * requests and tries do not move the cursor.
+ */
 export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
   // A restore knows only that Friday was decided. Whether it was skipped is in the cursor of the checkpoint.
   const isLost = line.reason === Reason.Restored && !hasStarted(line);

@@ -1,4 +1,4 @@
-/** What a line of the history adds to the done spans. Pure. */
+/** This file says what a line of the history adds to the done spans (docs/design/scheduling.md#done-spans). Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { hasStarted, isResolution } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
@@ -17,6 +17,7 @@ import {
 import type { DoneSpans } from "../formats/done-spans.ts";
 import { without, type TimeSpan } from "../formats/span.ts";
 
+/** Whether the run may have done its work, although the line shows no success. */
 export function isDoubtful(line: PastRun): boolean {
   const state = stateOfLine(line);
   return state === "InDoubt" || state === "MayHaveRun";
@@ -24,13 +25,17 @@ export function isDoubtful(line: PastRun): boolean {
 
 /** What the person who has asked for a run knew. */
 export interface Intent {
-  /** Nobody wanted this run to repeat work. Default: it is the first Job of a scheduled time. */
+  /** Nobody wanted this run to repeat work. Default: true for the first Job of a scheduled time. */
   isUnasked?: boolean | undefined;
   /** The person has found that an earlier run in doubt has not done the work. */
   isChecked: boolean;
 }
 
-/** @param line not of a trigger */
+/**
+ * The spans with the result of one line.
+ * @param line not that of a trigger, which has no period
+ * @param span the period of the line
+ */
 export function withResult(
   before: DoneSpans,
   line: PastRun,
@@ -40,20 +45,24 @@ export function withResult(
   const { tick, job, reason, outcome } = line;
   if (reason === Reason.Confirmed) return withConfirmed(before, span);
   if (reason === Reason.GivenUp) return withGivenUp(before, span);
+  // Saturday is in doubt. With `retry --unfinished`, a person has found that it was not done, so even a failed retry ends the
+  // doubt. A backfill says nothing of that: its failure leaves the doubt, and its success makes Saturday unknown.
   const endsDoubt = isChecked ? hasStarted(line) : outcome === "Succeeded";
   const done = endsDoubt ? withoutDoubtOf(before, span, isChecked) : before;
   if (outcome !== "Succeeded")
     return job !== undefined && isDoubtful(line) ? withDoubt(done, { ...span, tick, job }) : done;
   if (stateOfLine(line) === "Confirmed" && doneParts(done, span).length === 0)
     return withConfirmed(done, span);
-  // The schedule runs a period once, so this is the record that was missing.
+  // The schedule runs a period once, so its success is the record that an unknown span has lacked. A backfill of that span may be
+  // the second run, and leaves it unknown.
   const known = kindOfRun(line) === undefined ? withoutUnknown(done, span) : done;
   return withSucceeded(known, span, isUnasked);
 }
 
 /**
- * The spans do not have this line yet. A ledger that has lost versions may record the end of a Job a second time, which is no double.
- * A run of the CronJob controller has no token, and an inherited one has an old token: those count unless their period is done.
+ * Whether the spans still lack this line. A ledger that has lost versions may record the end of Monday's Job a second time, which
+ * is no double. A run of the CronJob controller has no token, and the run of a predecessor has an old token. Such runs count
+ * unless their period is done.
  */
 export const isNewResult = (done: DoneSpans, line: PastRun, span: TimeSpan): boolean =>
   isUncounted(done, line.token) ||

@@ -1,4 +1,7 @@
-/** The newest success of a job, and the last one before a run, which its program is told of. Pure. */
+/**
+ * This file records the newest success of a job, and finds the last success before a run. The program gets that as
+ * LOCKEDCRON_LAST_SUCCESS_TIME, and may begin its work there. So a time that is not certain is left out. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "./doubt.ts";
@@ -9,7 +12,10 @@ import type { Run } from "../formats/run.ts";
 import { restoredAt } from "../ledger/ledger.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 
-/** 0: there was none. It is not known after a restore, or if an older release or another cluster has raised `lastSuccess` alone. */
+/**
+ * The newest scheduled time that has succeeded; 0 if there is none. It is undefined after a restore, and if `lastSuccess` was
+ * raised without `succeeded`: by another cluster, or by a release up to bd616cb6 (the builds of 0.1.0).
+ */
 function newestSuccess(ledger: Ledger): number | undefined {
   const { succeeded, lastSuccess } = ledger;
   if (restoredAt(ledger) > (lastSuccess ?? 0)) return undefined;
@@ -17,6 +23,10 @@ function newestSuccess(ledger: Ledger): number | undefined {
   return succeeded?.at === lastSuccess ? succeeded.tick : undefined;
 }
 
+/**
+ * The ledger after a success. `lastSuccess` says when a run last succeeded, and `succeeded` has the newest scheduled time with a
+ * success. If Friday has succeeded, a backfill of the Monday before it raises `lastSuccess`, and that time stays Friday.
+ */
 export function withSuccess(
   ledger: Ledger,
   run: Pick<Run, "tick" | "manual"> | undefined,
@@ -24,20 +34,27 @@ export function withSuccess(
 ): Ledger {
   const { succeeded: _, ...rest } = ledger;
   const at = Math.max(endedAt, ledger.lastSuccess ?? 0);
-  const own = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;
+  const ownTime = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;
   const before = newestSuccess(ledger);
-  const isKnown = before !== undefined || (own > 0 && own >= (ledger.lastLaunched ?? 0));
+  // If the earlier successes are not known, only a run after which no scheduled time has started is surely the newest.
+  const isNewestStarted = ownTime > 0 && ownTime >= (ledger.lastLaunched ?? 0);
+  const isKnown = before !== undefined || isNewestStarted;
   return {
     ...rest,
     lastSuccess: at,
-    ...(isKnown && { succeeded: { tick: Math.max(own, before ?? 0), at } }),
+    ...(isKnown && { succeeded: { tick: Math.max(ownTime, before ?? 0), at } }),
   };
 }
 
 const lacksResult = ({ reason }: PastRun): boolean =>
   isLostInRestore(reason) || reason === Reason.JobGone;
 
-/** The scheduled time of the newest success before that of a run; undefined when there is none, or it is not known. */
+/**
+ * The scheduled time of the newest success before that of a run; undefined when there is none, or it is not known.
+ *
+ * Friday has succeeded, and Wednesday is backfilled, so only the lines can tell. If Monday has succeeded and Tuesday has failed,
+ * the answer is Monday. If Tuesday's Job was deleted, or ran in another cluster, it may have succeeded, and there is no answer.
+ */
 export function lastSuccessBefore(
   { owner, ledger }: { owner: LockedCronJob; ledger: Ledger },
   { tick, previous }: Pick<Run, "tick" | "previous">,

@@ -1,4 +1,7 @@
-/** What has become of each scheduled time. Followers, requests, the status and the views all ask here. Pure. */
+/**
+ * This file says what has become of each scheduled time, from the lines and the list of open times. Followers, requests, the
+ * status and the views all ask here. Whether the hours of a period are done is a question for periods/coverage.ts. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { OPEN_STATES, type OpenState } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -26,7 +29,7 @@ import type { OpenRange } from "../formats/open-times.ts";
  * - `Skipped`: by a person, or because a job in spec.after has left it out.
  * - `PassedOn`: an edit has given its period to the next run.
  * - `LeftOut`: by a policy of the job.
- * - `Unknown`: it is not listed as open, and its result is lost or in another cluster.
+ * - `Unknown`: the time is not listed as open, and its result is lost or in another cluster.
  */
 export type OutcomeState =
   | OpenState
@@ -39,11 +42,11 @@ export type OutcomeState =
 
 export interface TimeOutcome {
   state: OutcomeState;
-  /** The line that counts. One is made up for an open time that has none. */
+  /** The line that counts. An open time whose line is gone gets a made-up line. */
   line: PastRun;
-  /** The Jobs that have succeeded. */
+  /** How many Jobs of this time have succeeded. */
   successes: number;
-  /** Absent unless the list of open times has it. */
+  /** The entry of this time in the list of open times, if it has one. */
   listed?: OpenRange;
   /** With `InDoubt`: the Job of a manual run that may have done its work. */
   manualJob?: string | undefined;
@@ -55,19 +58,22 @@ export const isOpenState = (state: string): state is OpenState =>
 export const isDone = (outcome: Pick<TimeOutcome, "state"> | undefined): boolean =>
   outcome?.state === "Done" || outcome?.state === "Confirmed";
 
-const BY_POLICY: readonly string[] = [
+const POLICY_REASONS: readonly string[] = [
   Reason.JobAlreadyActive,
   Reason.Superseded,
   Reason.ScheduleChanged,
   Reason.Suspended,
 ];
 
-/** The job has left this time out on purpose, so no repair is to be expected. A missed request has a `job`, and was wanted. */
+/**
+ * Whether the job has left this time out on purpose, so that no repair is to be expected. The line of a missed request has a
+ * `job`. A person wanted that run, so the reason of a policy does not count for it.
+ */
 export const isLeftOut = ({ reason, job }: PastRun): boolean =>
   reason === Reason.Replaced ||
   reason === Reason.UpstreamSkipped ||
   isSkippedByPerson(reason) ||
-  (BY_POLICY.includes(reason) && job === undefined);
+  (POLICY_REASONS.includes(reason) && job === undefined);
 
 /** What one line says of its time. */
 export function stateOfLine(line: PastRun): OutcomeState {
@@ -80,6 +86,7 @@ export function stateOfLine(line: PastRun): OutcomeState {
   if (reason === Reason.Restored) return hasStarted(line) ? "MayHaveRun" : "Unknown";
   if (reason === Reason.MayHaveRun) return "MayHaveRun";
   if (reason === Reason.StartedByCronJob || reason === Reason.OtherCluster) return "Unknown";
+  // The run has not succeeded, but its program may have done the work, as when a pod exits with 0 while it is being deleted.
   if (mayHaveFinished(line) || exitCode === 0) return "InDoubt";
   return outcome === "Skipped" ? "Missed" : outcome;
 }
@@ -91,14 +98,20 @@ export interface OutcomeFacts {
   past: readonly PastRun[];
 }
 
-/** Which times of a range get an outcome although they have no line of their own: the newest `most` of this span. */
+/**
+ * Limits the outcomes of times without a line of their own to the newest `most` of each range between `from` and `to`. One range
+ * of open times can stand for a month of minutes.
+ */
 interface Window {
   from?: number;
   to?: number;
   most?: number;
 }
 
-/** The list decides whether a time is open. The lines tell how another time has ended, and stand in where there is no list. */
+/**
+ * The outcomes by scheduled time. The list of open times decides whether a time is open. The lines tell how any other time has
+ * ended, and stand in for a job without a list.
+ */
 export function outcomesOf(
   { owner, ledger, past }: OutcomeFacts,
   window: Window = {},
@@ -106,13 +119,19 @@ export function outcomesOf(
   const outcomes = new Map<number, TimeOutcome>();
   const list = currentList(ledger);
   for (const line of linesOfTimes(owner, past)) {
+    // The confirmation of a span is no result of the time at which that span ends.
     if (line.spanFrom !== undefined) continue;
     const before = outcomes.get(line.tick);
     // Without the line of its first Job and without a period, a try may be that of a trigger.
-    if ((before ?? line.previous) === undefined && kindOfRun(line, owner.metadata.name) === "retry")
-      continue;
+    const mayBeTriggered =
+      before === undefined &&
+      line.previous === undefined &&
+      kindOfRun(line, owner.metadata.name) === "retry";
+    if (mayBeTriggered) continue;
     if (before !== undefined && !replaces(line, before)) continue;
     const told = stateOfLine(line);
+    // Saturday's line says `Failed`. If Saturday is still open, the next loop takes its state from the list. Otherwise it was
+    // closed, and that line is lost or in another cluster.
     const wasListed = isOpenState(told) && (hasStarted(line) || line.job === undefined);
     const state = wasListed && isCompleteAt(list, line.tick) ? "Unknown" : told;
     for (const one of isResolution(line) ? linesOfResolution(line, outcomes, window) : [line]) {
@@ -144,7 +163,10 @@ export function outcomesOf(
 export const outcomeAt = (facts: OutcomeFacts, tick: number): TimeOutcome | undefined =>
   outcomesOf(facts, { from: tick, to: tick }).get(tick);
 
-/** Without triggers and their tries. The time of their claim is a time of the job only if it has no others. */
+/**
+ * The lines of scheduled times, with the confirmations of the annotation applied. Triggers and their tries are left out, except
+ * in a job with `@manual`, whose only times they are.
+ */
 export function linesOfTimes(owner: LockedCronJob, past: readonly PastRun[]): PastRun[] {
   const triggered = jobsOfTriggers(owner.metadata.name, isManual(owner.spec) ? [] : past);
   return past
@@ -152,14 +174,18 @@ export function linesOfTimes(owner: LockedCronJob, past: readonly PastRun[]): Pa
     .map((run) => withConfirmation(owner, run));
 }
 
-/** The newest Job counts, because it may have overwritten what an earlier one had made. A request without a Job changes no result. */
+/**
+ * Whether a later line of a time takes the place of its outcome so far. The newest Job counts, because it may have overwritten
+ * what an earlier Job had made. If Monday has succeeded and its backfill fails, the failure counts. A backfill that gets no Job
+ * leaves Monday done.
+ */
 function replaces(line: PastRun, { line: old, state }: TimeOutcome): boolean {
   if (hasStarted(line) || isResolution(line)) return true;
-  return (
-    !hasStarted(old) && state !== "PassedOn" && (state !== "Skipped" || line.job === undefined)
-  );
+  const isRequestOfSkippedTime = state === "Skipped" && line.job !== undefined;
+  return !hasStarted(old) && state !== "PassedOn" && !isRequestOfSkippedTime;
 }
 
+/** The times of a range that get an outcome: the newest ones of the window, and those that have an outcome already. */
 function timesIn(
   range: OpenRange,
   known: ReadonlyMap<number, unknown>,
@@ -175,7 +201,7 @@ function timesIn(
     : [...newest, ...[...known.keys()].filter((tick) => openAt({ ranges: [part] }, tick))];
 }
 
-/** A person closes a range of equal periods with one line. */
+/** A person closes a range of equal periods with one line. This makes a line for each of its times. */
 function linesOfResolution(
   { count = 1, ...line }: PastRun,
   known: ReadonlyMap<number, unknown>,
@@ -187,18 +213,22 @@ function linesOfResolution(
   return timesIn(range, known, window).map((tick) => ({ ...line, tick, previous: tick - ms }));
 }
 
+/** The line of an open time: its own if that shows an open state, and otherwise one that is made from the list. */
 function lineOfOpen(
   { first: tick, ms, state, job }: OpenRange,
   line: PastRun | undefined,
 ): PastRun {
   if (line !== undefined && isOpenState(stateOfLine(line))) return line;
-  const outcome =
-    state === "Failed" || state === "Stopped" ? state : state === "InDoubt" ? "Failed" : "Missed";
   return {
     tick,
-    outcome,
+    outcome: outcomeOfOpen(state),
     reason: state,
     replica: "",
     ...present({ job, previous: ms > 0 ? tick - ms : undefined }),
   };
+}
+
+function outcomeOfOpen(state: OpenState): PastRun["outcome"] {
+  if (state === "Failed" || state === "Stopped") return state;
+  return state === "InDoubt" ? "Failed" : "Missed";
 }

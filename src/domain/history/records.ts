@@ -1,4 +1,4 @@
-/** What the periods of a job are judged by. */
+/** This type holds the records by which the periods of a job are judged. Both legacy/ and periods/ read them. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { DoneSpans } from "../formats/done-spans.ts";
@@ -7,12 +7,12 @@ import type { Schedule } from "../schedule/index.ts";
 
 export interface PeriodRecords {
   owner: LockedCronJob;
-  /** Without it, there is no open time and no active run. */
+  /** Without a ledger, there is no open time and no active run. */
   ledger?: Ledger | undefined;
-  /** With each line of `past`. Default: those of the ledger, or else what the lines add up to. */
+  /** Spans that have each line of `past`. Default: the spans of the ledger, or else what the lines add up to. */
   done?: DoneSpans | undefined;
-  /** Oldest first. */
+  /** The lines of past runs, oldest first. */
   past: readonly PastRun[];
-  /** The present one. It helps only where a line lacks its period. */
+  /** The present schedule. It helps only where a line lacks its period. */
   schedule?: Schedule | undefined;
 }
