@@ -1,6 +1,6 @@
 /**
- * A replica of an older release would ignore the fields that move or coordinate runs. So the ledger of such a job has a version that those
- * replicas refuse. Pure.
+ * Releases up to 3fed74e7 would ignore `after`, `retry`, `maxActiveRuns` and `lock.semaphores`, and releases up to bd616cb6 would ignore
+ * `businessDays` and `require: All`. So the ledger of a job with such a field gets a version that their replicas refuse. Pure.
  */
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -16,29 +16,40 @@ function versionFor({
   lock,
 }: LockedCronJobSpec): number {
   if (businessDays !== undefined || after?.some(({ require }) => require === "All")) return 6;
-  return (after ?? retry ?? maxActiveRuns ?? lock?.semaphores?.[0]) === undefined
-    ? 1
-    : COORDINATED_VERSION;
+  const isCoordinated =
+    after !== undefined ||
+    retry !== undefined ||
+    maxActiveRuns !== undefined ||
+    lock?.semaphores?.[0] !== undefined;
+  return isCoordinated ? COORDINATED_VERSION : 1;
 }
 
-/** What `coordinated` of its ledger has to be. */
+/** What `coordinated` of the job's ledger has to be: the job's generation, or undefined if it has none of these fields. */
 export const coordinatedOf = ({ metadata, spec }: LockedCronJob): number | undefined =>
   versionFor(spec) < COORDINATED_VERSION ? undefined : (metadata.generation ?? 0);
 
 const notedVersion = ({ needsVersion = COORDINATED_VERSION }: Ledger): number => needsVersion;
 
-/** An older replica notes the generation too, but only the version for the fields that it knows. */
+/**
+ * Whether the ledger has the generation and the version that the spec needs. The generation alone does not tell: for a job with
+ * `after` and `businessDays`, release bd616cb6 notes it too, but leaves the ledger at version 5.
+ */
 export const isNoted = (owner: LockedCronJob, ledger: Ledger): boolean =>
   coordinatedOf(owner) === ledger.coordinated && versionFor(owner.spec) <= notedVersion(ledger);
 
+/** The ledger with the generation and the version that the spec needs. */
 export function withCoordinated(ledger: Ledger, owner: LockedCronJob): Ledger {
   const { coordinated: _, needsVersion: __, ...rest } = ledger;
-  const [coordinated, needsVersion] = [coordinatedOf(owner), versionFor(owner.spec)];
+  const coordinated = coordinatedOf(owner);
+  const needsVersion = versionFor(owner.spec);
   if (coordinated === undefined) return rest;
   return { ...rest, coordinated, ...(needsVersion > COORDINATED_VERSION && { needsVersion }) };
 }
 
-/** A rollback of the CRD removes the fields from each LockedCronJob. Unlike an edit, that does not raise the generation. */
+/**
+ * Whether a rollback of the CRD has removed these fields from the job. Unlike an edit, that does not raise the generation. A follower
+ * that has lost `after` in this way would otherwise start without waiting for the job before it.
+ */
 export const isPruned = ({ metadata, spec }: LockedCronJob, ledger: Ledger): boolean =>
   ledger.coordinated === (metadata.generation ?? 0) && versionFor(spec) < notedVersion(ledger);
 

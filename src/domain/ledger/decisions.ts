@@ -1,4 +1,7 @@
-/** Which entries stay in status.decisions. The views and the alert find a lost run there, so later runs must not push it out. Pure. */
+/**
+ * This file chooses which entries stay in status.decisions. The views and the alert find a lost run there, so later runs must not push
+ * it out. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { kindOfMiss, LOST_RUN_MS } from "./misses.ts";
 
@@ -10,22 +13,25 @@ interface Decision {
   job?: string | undefined;
 }
 
-/** A spec without limits tolerates the least. */
+/** The job's spec is not known here. So the entry is judged by an empty spec, which tolerates the least. */
 const mayBeLost = (entry: Decision): boolean =>
   entry.reason === Reason.MayHaveFinished ||
   (entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost");
 
 /**
- * The oldest entry goes, except the newest lost run of each reason, until LOST_RUN_MS are over or its time has started.
- * The first launch of an active run stays too: with Allow, nothing else shows that a run hangs while later ones succeed.
+ * The entries without the oldest one that need not stay. If all have to stay, the oldest goes. Two kinds stay:
+ *
+ * - The newest lost run of each reason, until LOST_RUN_MS are over or its time has started. A job that runs each minute adds ten
+ *   entries in five minutes. So its lost run of 12:00 would be gone at 12:05, before the alert fires at 12:10.
+ * - The launch of the oldest active run. With Allow, nothing else shows that a run hangs while later ones succeed.
  */
 export function withoutOldest<T extends Decision>(
   entries: readonly T[],
   now: number,
   activeJobs: readonly string[],
 ): T[] {
-  // A person may give a new Job the name of an earlier one.
-  const launch = entries.find(
+  // A person may give a new Job the name of an earlier one, so only the last launch of a name can be the active one.
+  const oldestActiveLaunch = entries.find(
     ({ decision, job = "" }, index) =>
       decision === "Launched" &&
       activeJobs.includes(job) &&
@@ -35,12 +41,12 @@ export function withoutOldest<T extends Decision>(
     later.decision === "Launched"
       ? later.tick === lost.tick
       : mayBeLost(later) && later.reason === lost.reason;
+  const showsNoLostRun = (entry: Decision, index: number): boolean =>
+    !mayBeLost(entry) ||
+    now >= entry.at + LOST_RUN_MS ||
+    entries.slice(index + 1).some((later) => supersedes(later, entry));
   const oldest = entries.findIndex(
-    (entry, index) =>
-      entry !== launch &&
-      (!mayBeLost(entry) ||
-        now >= entry.at + LOST_RUN_MS ||
-        entries.slice(index + 1).some((later) => supersedes(later, entry))),
+    (entry, index) => entry !== oldestActiveLaunch && showsNoLostRun(entry, index),
   );
   return entries.toSpliced(Math.max(0, oldest), 1);
 }

@@ -1,6 +1,6 @@
 /**
- * What is done, as merged spans (docs/design/scheduling.md#done-spans). Only a success or a person closes an instant, so a forgotten
- * case shows as a gap. Pure.
+ * These functions change the merged spans that say what is done (docs/design/scheduling.md#done-spans). Only a success or a person
+ * closes an instant, so a forgotten case shows as a gap. Pure.
  */
 import { orNone, present } from "../../base/present.ts";
 import { merged, overlaps, within, without, type TimeSpan } from "../formats/span.ts";
@@ -14,17 +14,18 @@ import {
   type Counted,
 } from "../formats/done-spans.ts";
 
-/** Of all lists together. Each run writes the ledger, so it has to stay small. Each open range may lie between two spans. */
+/** The bound for all lists together, because each run writes the ledger. Each open range may lie between two spans. */
 export const MAX_DONE_SPANS = 400;
 
-/** An empty list is removed. */
+/** The spans with these lists in place of their own. An empty list is removed. */
 export function withLists(done: DoneSpans, lists: SpanLists): DoneSpans {
   const next = { ...done, ...lists };
   for (const name of SPAN_LISTS) if (next[name]?.length === 0) delete next[name];
   return next;
 }
 
-const cut = <T extends TimeSpan>(list: readonly T[] = [], span: TimeSpan): T[] =>
+/** The list without the instants of `span`. What remains of an entry keeps its other fields. */
+const cutOut = <T extends TimeSpan>(list: readonly T[] = [], span: TimeSpan): T[] =>
   list.flatMap((one) =>
     overlaps(one, span) ? without(one, [span]).map((rest) => ({ ...one, ...rest })) : [one],
   );
@@ -37,6 +38,7 @@ export const doneParts = (
   span: TimeSpan,
 ): TimeSpan[] => merged([...within(succeeded, span), ...within(confirmed, span)]);
 
+/** The spans with one more. Those that touch or overlap it merge with it, and their runs are added up. */
 export function withRuns(spans: readonly SucceededSpan[], span: SucceededSpan): SucceededSpan[] {
   const sum = spans
     .filter(({ from, to }) => from <= span.to && span.from <= to)
@@ -55,7 +57,10 @@ export function withRuns(spans: readonly SucceededSpan[], span: SucceededSpan): 
   ];
 }
 
-/** A backfill on top of a double that nobody has asked for does not excuse it. */
+/**
+ * The repeated spans, merged and oldest first. If a scheduled run has repeated Monday 02:00 to 06:00, and a person then backfills all
+ * of Monday, those four hours keep `isUnasked`. A backfill does not excuse a double that nobody has asked for.
+ */
 export function mergedRepeats(spans: readonly RepeatedSpan[]): RepeatedSpan[] {
   const unasked = merged(spans.filter(({ isUnasked }) => isUnasked));
   return [
@@ -64,6 +69,10 @@ export function mergedRepeats(spans: readonly RepeatedSpan[]): RepeatedSpan[] {
   ].toSorted(byBegin);
 }
 
+/**
+ * The spans after a success. Each part of `span` that was done before goes into `again`, too.
+ * @param isUnasked nobody wanted this run to repeat work
+ */
 export function withSucceeded(done: DoneSpans, span: TimeSpan, isUnasked: boolean): DoneSpans {
   const { succeeded = [], again = [], confirmed, givenUp } = done;
   const repeats = doneParts(done, span).map((part) => ({
@@ -73,41 +82,45 @@ export function withSucceeded(done: DoneSpans, span: TimeSpan, isUnasked: boolea
   return withLists(done, {
     succeeded: withRuns(succeeded, { from: span.from, to: span.to, runs: 1 }),
     ...(repeats.length > 0 && { again: mergedRepeats([...again, ...repeats]) }),
-    ...(confirmed && { confirmed: cut(confirmed, span) }),
-    ...(givenUp && { givenUp: cut(givenUp, span) }),
+    ...(confirmed && { confirmed: cutOut(confirmed, span) }),
+    ...(givenUp && { givenUp: cutOut(givenUp, span) }),
   });
 }
 
-/** The person has put the data right, whatever had happened to it. */
+/** The spans after a confirmation. The person has put the data right, whatever had happened to it, so doubles and doubts end. */
 export const withConfirmed = (done: DoneSpans, span: TimeSpan): DoneSpans =>
   withLists(done, {
     confirmed: merged([...(done.confirmed ?? []), span]),
-    again: cut(done.again, span),
-    givenUp: cut(done.givenUp, span),
-    inDoubt: cut(done.inDoubt, span),
-    unknown: cut(done.unknown, span),
+    again: cutOut(done.again, span),
+    givenUp: cutOut(done.givenUp, span),
+    inDoubt: cutOut(done.inDoubt, span),
+    unknown: cutOut(done.unknown, span),
   });
 
-/** It closes what is not done, and excuses no double. */
+/** The spans after a person has given `span` up. That closes what is not done, and excuses no double. */
 export const withGivenUp = (done: DoneSpans, span: TimeSpan): DoneSpans =>
   withLists(done, {
     givenUp: merged([...(done.givenUp ?? []), ...without(span, doneParts(done, span))]),
-    inDoubt: cut(done.inDoubt, span),
-    unknown: cut(done.unknown, span),
+    inDoubt: cutOut(done.inDoubt, span),
+    unknown: cutOut(done.unknown, span),
   });
 
 export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>
   withLists(done, { inDoubt: [...(done.inDoubt ?? []), doubt].toSorted(byBegin) });
 
 /**
- * A time in doubt runs again. That says nothing of another time that overlaps it.
- * @param isChecked a person has found that the work was not done. Otherwise this run may be its second one, so it is unknown
+ * The spans after a time in doubt has run again. That says nothing of another time that overlaps it.
+ *
+ * Saturday's run may have finished. After `retry --unfinished`, that doubt is over. A backfill of Saturday may be its second run, so
+ * Saturday becomes unknown.
+ *
+ * @param isChecked a person has found that the work was not done
  */
 export function withoutDoubtOf(done: DoneSpans, period: TimeSpan, isChecked: boolean): DoneSpans {
   const { inDoubt: all = [] } = done;
   const own = all.filter(({ tick }) => tick === period.to);
   if (own.length === 0) return done;
-  const inDoubt = all.flatMap((one) => (own.includes(one) ? cut([one], period) : [one]));
+  const inDoubt = all.flatMap((one) => (own.includes(one) ? cutOut([one], period) : [one]));
   const next = withLists(done, { inDoubt });
   return isChecked ? next : withUnknownSpans(next, within(merged(own), period));
 }
@@ -116,12 +129,13 @@ export const withUnknownSpans = (done: DoneSpans, spans: readonly TimeSpan[]): D
   withLists(done, { unknown: merged([...(done.unknown ?? []), ...spans]) });
 
 export const withoutUnknown = (done: DoneSpans, span: TimeSpan): DoneSpans =>
-  done.unknown === undefined ? done : withLists(done, { unknown: cut(done.unknown, span) });
+  done.unknown === undefined ? done : withLists(done, { unknown: cutOut(done.unknown, span) });
 
-/** The oldest spans beyond the bound become one unknown span. */
+/** At most MAX_DONE_SPANS spans: the oldest ones beyond the bound become one unknown span. */
 export function withinBound(done: DoneSpans): DoneSpans {
   const all = SPAN_LISTS.flatMap((name): TimeSpan[] => done[name] ?? []);
   if (all.length <= MAX_DONE_SPANS) return done;
+  // One place stays free for the unknown span.
   const oldest = all.toSorted((a, b) => a.to - b.to).slice(0, 1 - MAX_DONE_SPANS);
   const lists = SPAN_LISTS.map((name) => [
     name,
@@ -132,12 +146,15 @@ export function withinBound(done: DoneSpans): DoneSpans {
   return withUnknownSpans({ ...done, ...(Object.fromEntries(lists) as SpanLists) }, [{ from, to }]);
 }
 
-/** The spans lack the result of the run or the word with this token. */
+/** Whether the spans lack the result with this token, which is that of a run, or of a person who has confirmed or given up a time. */
 export const isUncounted = ({ counted }: DoneSpans, token: number | undefined): boolean =>
   counted === undefined ||
   (token !== undefined && (token > counted.token || counted.active?.includes(token) === true));
 
-/** @param active the tokens of the runs that have no line yet */
+/**
+ * The spans with a note of which results they have.
+ * @param active the tokens of the runs that have no line yet
+ */
 export const withCounted = (
   done: DoneSpans,
   { line, token, active }: Required<Counted>,

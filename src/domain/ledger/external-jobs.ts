@@ -16,12 +16,13 @@ const ADMISSION_MS = 60_000;
 export const activeExternalJobs = ({ externalJobs = [] }: WithExternalJobs = {}): ExternalJob[] =>
   externalJobs.filter(({ ended }) => ended !== true);
 
+/** The Jobs that are active, or that were created at most ADMISSION_MS before the instant `newest`. */
 const stillNeeded = (jobs: readonly ExternalJob[], newest: number): ExternalJob[] =>
   jobs.filter(({ ended, tick }) => ended !== true || tick >= newest - ADMISSION_MS);
 
 /**
- * Jobs are added in the order of their creation, and the newest one stays after its end. So Monday's finished Job, which is still
- * in the cluster, is not recorded again once Tuesday's has taken its place.
+ * Whether the ledger lacks this Job, and has room for it. Jobs are added in the order of their creation, and the newest one stays
+ * after its end. So Monday's finished Job, which is still in the cluster, is not recorded again once Tuesday's has taken its place.
  */
 export function isToAdd(
   { externalJobs = [] }: WithExternalJobs,

@@ -1,6 +1,6 @@
 /**
- * The runs of a ledger and their attempts. A ledger changes only by compare-and-set, so every function here is pure: it takes one
- * version and returns the next one.
+ * These functions read and change the runs of a ledger, their attempts, and the entries that tell of them. A ledger changes only by
+ * compare-and-set, so every function here is pure: it takes one version and returns the next one.
  *
  * A run is  claimed (no jobUID) -> started (jobUID known) -> ended (Job finished or gone) -> removed from the ledger.
  * With mutexes it is claimed without an attempt, and gets its first one when it holds them all (`grant`).
@@ -32,32 +32,40 @@ export const activeLimit = (
   policy = concurrencyPolicy,
 ): number => maxActiveRuns ?? (policy === "Allow" ? MAX_RUNS : 1);
 
-/** No rule of the job keeps a run from starting beside the active ones. */
+/** Whether no rule of the job keeps a run from starting beside the active ones. */
 export const isUnlimited = (spec: LockedCronJobSpec, policy = spec.concurrencyPolicy): boolean =>
   activeLimit(spec, policy) === MAX_RUNS;
 
-/** Scheduled times up to this one are decided, carried, or were before the LockedCronJob existed. */
+/** The instant after which the schedule counts, ms. Earlier times are decided, carried, or were before the LockedCronJob existed. */
 export const ticksFrom = ({ lastTick, anchor }: Ledger): number => Math.max(lastTick, anchor);
 
 /** When the newest run with a result ended, ms. */
 export const lastResult = (results: Pick<Ledger, "lastSuccess" | "lastFailure">): number =>
   Math.max(results.lastSuccess ?? 0, results.lastFailure ?? 0);
 
+/** When the newest restore was recognised, ms; 0: never. */
+export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
+  Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));
+
 /** A CronJob that has not run for so long was suspended, or runs in leap years, ms. Its older runs do not start any more. */
 const LONGEST_PAUSE_MS = 366 * 86_400_000;
 
 /**
- * Scheduled times up to `tick` ran elsewhere. The later ones are still to run, also those in the year before `created`, when the
- * LockedCronJob was created. A later anchor stays: the schedule was edited, and counts from then on.
+ * The ledger after the scheduled times up to `tick` ran elsewhere. The later ones are still to run, also those in the year before
+ * `created`, when the LockedCronJob was created.
+ *
+ * A CronJob has last run on Friday 02:00, and its LockedCronJob is created on Saturday 09:00. The anchor goes back to Friday, or
+ * Saturday 02:00 would run nowhere. An anchor after `created` stays: the schedule was edited, and counts from then on.
  */
 export function skipTo(ledger: Ledger, tick: number, created: number): Ledger {
   if (tick <= ledger.lastTick) return ledger;
   const oldest = Math.max(tick, created - LONGEST_PAUSE_MS);
-  const anchor = ledger.anchor > created ? ledger.anchor : Math.min(ledger.anchor, oldest);
+  const hasLaterAnchor = ledger.anchor > created;
+  const anchor = hasLaterAnchor ? ledger.anchor : Math.min(ledger.anchor, oldest);
   return { ...ledger, lastTick: tick, anchor };
 }
 
-/** The runs, and the next one if it is claimed ahead of its time. */
+/** The runs, and the next one if release d0ec88d has claimed it ahead of its time. */
 export const withClaims = ({ runs, ahead }: Pick<Ledger, "runs" | "ahead"> = { runs: [] }): Run[] =>
   ahead === undefined ? runs : [...runs, ahead];
 
@@ -76,11 +84,63 @@ export function findRun(ledger: Ledger, runId: string): Run | undefined {
   return ledger.runs.find((r) => r.runId === runId);
 }
 
-/** Every scheduled time up to `tick` is decided, and did not run. */
+/**
+ * Claims, and runs that may have live pods. They exclude others, and the status shows them as active. A predecessor's claim without
+ * a Job is not among them, because it gets no Job any more.
+ */
+export function activeRuns(ledger: Ledger): Run[] {
+  return ledger.runs.filter((run) => !isOver(run) && !isJoblessOfPredecessor(run));
+}
+
+const isJoblessOfPredecessor = ({ formerOwner, jobUID }: Run): boolean =>
+  formerOwner !== undefined && jobUID === undefined;
+
+/** Whether the run excludes no other run: its pods are gone, and lock.atLeastSeconds does not keep its locks. */
+export function isOver(run: Run): boolean {
+  return run.ended === true && run.keptUntil === undefined;
+}
+
+/**
+ * Whether the run still needs a mutex that names it. A run that waits may get any slot of its semaphore. Once it was granted
+ * `team/db.1`, it does not need `team/db.2`, so that slot is freed before the run ends.
+ */
+export function needs(run: Run, mutex = ""): boolean {
+  const { semaphores = [], mutexes = [] } = run.lock ?? {};
+  const isSlot = semaphores.some(({ name }) => name === semaphoreOf(mutex));
+  const isSpareSlot = isSlot && run.waiting === undefined && !mutexes.includes(mutex);
+  return !isOver(run) && !isSpareSlot;
+}
+
+export function changeRun(ledger: Ledger, runId: string, change: (run: Run) => Run): Ledger {
+  const run = findRun(ledger, runId);
+  return run === undefined ? ledger : replaceRun(ledger, change(run));
+}
+
+export function replaceRun(ledger: Ledger, run: Run): Ledger {
+  return { ...ledger, runs: ledger.runs.map((r) => (r.runId === run.runId ? run : r)) };
+}
+
+const activeJobNames = (ledger: Ledger): string[] => [
+  ...ledger.runs.filter(({ ended }) => ended !== true).map(({ jobName }) => jobName),
+  ...activeExternalJobs(ledger).map(({ name }) => name),
+];
+
+/** Adds an entry to `decisions`. If the list is full, decisions.ts chooses the entry that goes. */
+export function withEntry(ledger: Ledger, entry: Entry): Ledger {
+  const before = ledger.decisions.slice(-MAX_DECISIONS);
+  const kept =
+    before.length < MAX_DECISIONS
+      ? before
+      : withoutOldest(before, entry.at, activeJobNames(ledger));
+  return { ...ledger, decisions: [...kept, entry] };
+}
+
+/** The ledger in which every scheduled time up to `tick` is decided, and `count` of them are recorded as missed. */
 export function miss(ledger: Ledger, tick: number, count: number, entry: Entry): Ledger {
   return { ...addMissed(ledger, entry, count), lastTick: Math.max(ledger.lastTick, tick) };
 }
 
+/** Records `count` scheduled times as missed, with one entry and one line. Unlike `miss`, it leaves `lastTick` alone. */
 export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
   return {
     ...withEntry(ledger, entry),
@@ -89,7 +149,7 @@ export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
   };
 }
 
-/** A manual run or a try gets no Job. Unlike a scheduled time, it does not count in `missed`. */
+/** Records that a manual run or a try gets no Job. Unlike a scheduled time, such a run does not count in `missed`. */
 export function addMissedJob(
   ledger: Ledger,
   entry: Entry,
@@ -102,8 +162,10 @@ export function addMissedJob(
 }
 
 /**
- * Authorises one more POST. Unsettled attempts stay in the list. Without one of them the finalizer could be dropped while its
- * POST may still arrive. Settled ones are removed.
+ * Authorises one more POST, and returns the number of its attempt. Settled attempts are removed, and unsettled ones stay.
+ *
+ * The sender of attempt 1 is paused, and attempt 2 creates the Job. If attempt 1 were forgotten, the Job would lose its finalizer and
+ * could be deleted. The late POST would then create it again.
  */
 export function addAttempt(
   ledger: Ledger,
@@ -119,7 +181,7 @@ export function addAttempt(
   return { ledger: replaceRun(ledger, { ...run, attempts }), n };
 }
 
-/** The run's Job exists, created by attempt `n`. So the POST of that attempt has arrived. */
+/** Records that attempt `n` has created the run's Job. So the POST of that attempt has arrived. */
 export function recordStarted(
   ledger: Ledger,
   runId: string,
@@ -138,21 +200,30 @@ export function recordStarted(
   });
 }
 
-/** Its Job or its placeholder exists, so the ledger need not keep the changes of a trigger. */
+/** The run once its Job or its placeholder exists. From then on, the ledger need not keep the changes of a trigger. */
 export function withJob({ manual, ...run }: Run, jobUID: string): Run {
   return { ...run, ...(manual && { manual: withoutChanges(manual) }), jobUID };
 }
 
-/** The operator stops the run. */
+/** The request without the variables and arguments of its trigger. They may be secret, and the ledger has to stay small. */
+export function withoutChanges(manual: Manual): Manual {
+  const { changes: _, ...rest } = manual;
+  return rest;
+}
+
+/** Records why the operator stops the run. */
 export function stopRun(ledger: Ledger, runId: string, stop: NonNullable<Run["stop"]>): Ledger {
   return changeRun(ledger, runId, (run) => ({ ...run, stop }));
 }
 
-/** These attempts' POSTs were answered, or REQUEST_BOUND_MS has passed since their senders gave up or were proven dead. */
-export function settle(ledger: Ledger, runId: string, ns: readonly number[]): Ledger {
+/**
+ * Marks these attempts as settled: their POSTs were answered, or REQUEST_BOUND_MS has passed since their senders gave up or were
+ * proven dead.
+ */
+export function settle(ledger: Ledger, runId: string, numbers: readonly number[]): Ledger {
   return changeRun(ledger, runId, (run) => ({
     ...run,
-    attempts: run.attempts.map((a) => (ns.includes(a.n) ? { ...a, settled: true } : a)),
+    attempts: run.attempts.map((a) => (numbers.includes(a.n) ? { ...a, settled: true } : a)),
   }));
 }
 
@@ -167,48 +238,6 @@ export function recordRefusal(
     ...run,
     refusal: { ...refusal, count: (run.refusal?.count ?? 0) + 1 },
   }));
-}
-
-/** Claims, and runs that may have live pods. They exclude others, and the status shows them as active. */
-export function activeRuns(ledger: Ledger): Run[] {
-  return ledger.runs.filter(
-    (r) => !isOver(r) && (r.formerOwner === undefined || r.jobUID !== undefined),
-  );
-}
-
-/** It excludes no other run: its pods are gone, and lock.atLeastSeconds does not keep its locks. */
-export function isOver(run: Run): boolean {
-  return run.ended === true && run.keptUntil === undefined;
-}
-
-/** It is not over, and has no other slot of the same semaphore in place of this mutex. */
-export function needs(run: Run, mutex = ""): boolean {
-  const { semaphores = [], mutexes = [] } = run.lock ?? {};
-  const isSlot = semaphores.some(({ name }) => name === semaphoreOf(mutex));
-  return !isOver(run) && (!isSlot || run.waiting !== undefined || mutexes.includes(mutex));
-}
-
-export function changeRun(ledger: Ledger, runId: string, change: (run: Run) => Run): Ledger {
-  const run = findRun(ledger, runId);
-  return run === undefined ? ledger : replaceRun(ledger, change(run));
-}
-
-export function replaceRun(ledger: Ledger, run: Run): Ledger {
-  return { ...ledger, runs: ledger.runs.map((r) => (r.runId === run.runId ? run : r)) };
-}
-
-const activeJobNames = (ledger: Ledger): string[] => [
-  ...ledger.runs.filter(({ ended }) => ended !== true).map(({ jobName }) => jobName),
-  ...activeExternalJobs(ledger).map(({ name }) => name),
-];
-
-export function withEntry(ledger: Ledger, entry: Entry): Ledger {
-  const before = ledger.decisions.slice(-MAX_DECISIONS);
-  const kept =
-    before.length < MAX_DECISIONS
-      ? before
-      : withoutOldest(before, entry.at, activeJobNames(ledger));
-  return { ...ledger, decisions: [...kept, entry] };
 }
 
 /**
@@ -239,7 +268,7 @@ export function grant(
   return { ...replaceRun(ledger, granted), token: Math.max(ledger.token, token) };
 }
 
-/** The run waits for this mutex. */
+/** Records which mutex the run waits for. */
 export function keepWaiting(
   ledger: Ledger,
   runId: string,
@@ -256,13 +285,3 @@ export function keepWaiting(
  * reached it, because a run takes longer than a millisecond.
  */
 export const leap = (token: number, now: number): number => Math.max(token + 1, Math.floor(now));
-
-/** The Job has its changes. They may be secret, and the ledger has to stay small. */
-export function withoutChanges(manual: Manual): Manual {
-  const { changes: _, ...rest } = manual;
-  return rest;
-}
-
-/** When the newest restore was recognised, ms; 0: never. */
-export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
-  Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));

@@ -1,4 +1,4 @@
-/** What a line of the history says of its run, and how a write adds one to the ledger. Pure. */
+/** This file tells what a line of the history says of its run, and adds lines to the ledger. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import {
   type PastRun,
@@ -11,7 +11,10 @@ import { present } from "../../base/present.ts";
 import { kindOfRun } from "./run-kind.ts";
 import type { Ledger } from "../formats/ledger.ts";
 
-/** The policy wants no run beside an active one, a backfill starts the time, or a job in spec.after or a person has left it out. */
+/**
+ * Whether a time with this reason has the outcome Skipped, and not Missed: the policy wants no run beside an active one, a backfill
+ * starts the time, or a job in spec.after or a person has left it out.
+ */
 export const isSkipped = (reason: string): boolean =>
   reason === Reason.JobAlreadyActive ||
   reason === Reason.Backfill ||
@@ -21,18 +24,41 @@ export const isSkipped = (reason: string): boolean =>
 export const isSkippedByPerson = (reason: string | undefined): boolean =>
   reason === Reason.SkipRequested || reason === Reason.GivenUp;
 
-/** A person has skipped the time before its start, in this job or in one before it. So the next period begins at `previous`. */
+/**
+ * Whether a person has skipped the time before its start, in this job or in one before it. The next period then begins at `previous`:
+ * if Saturday 02:00 is skipped, Sunday's run begins at Friday 02:00.
+ */
 export const passesPeriodOn = ({ reason, job, previous }: PastRun): boolean =>
   reason === Reason.SkipRequested ||
   (reason === Reason.UpstreamSkipped && job === undefined && previous !== undefined);
 
-/** The line is no run, but a person's word on past times. `startedAt` is when it was recorded. */
+/**
+ * False for two kinds of line at whose time the next period does not begin. If an edit drops Saturday 02:00, no backfill can start
+ * that time, so the next period has to include its hours. If a job in spec.after has left a time out, the job that the time comes
+ * from knows the period. For a person's skip, ask `passesPeriodOn`.
+ */
+export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
+  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
+
+/** Whether the line is no run, but records that a person has confirmed or given up past times. `startedAt` is when it was recorded. */
 export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
   reason === Reason.Confirmed || reason === Reason.GivenUp;
 
-/** It had a Job, or a person has done its work. */
+/** Whether the run had a Job, or a person has done its work. */
 export const hasStarted = ({ outcome }: { outcome: string }): boolean =>
   outcome !== "Missed" && outcome !== "Skipped";
+
+/** Whether the line comes from the schedule, and not from a request, a further try, a confirmation or giving up. */
+export const isScheduled = (line: PastRun): boolean =>
+  !isResolution(line) && kindOfRun(line) === undefined;
+
+/** False for a trigger with other variables or arguments, which may not have done the usual work. */
+export const isUsual = ({ env, args }: Requested = {}): boolean =>
+  env === undefined && args === undefined;
+
+/** With these reasons, the outcome of a run does not tell whether its work was done. */
+export const isLostInRestore = (reason: string | undefined): boolean =>
+  reason === Reason.Restored || reason === Reason.MayHaveRun;
 
 /** What the history has of scheduled times that did not run. */
 export function missedRun(
@@ -43,7 +69,7 @@ export function missedRun(
   return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
 }
 
-/** A line of the history has its start and its duration in whole seconds, ms. */
+/** How far `endOf` may be off, ms, because a line has its start and its duration in whole seconds. */
 export const ROUNDING_MS = 2_000;
 
 /** When a run ended, ms. Without a known start, this is its scheduled time. */
@@ -59,13 +85,14 @@ const MAX_LINES = 10;
 /** The history gets so many runs at once. If a batch is lost, its runs are in the next one as well. */
 export const BATCH = 5;
 
+/** The past with the line of this run. Only the newest MAX_LINES stay, and `count` counts all. */
 export function addPast(past: Past | undefined, run: PastRun, requested?: Requested): Past {
   const { count = 0, lines = [] } = past ?? {};
   const line = lineOf({ ...run, ...present({ requested }) });
   return { count: count + 1, lines: [...lines, line].slice(-MAX_LINES) };
 }
 
-/** The runs that `after` has and `before` did not have. */
+/** The lines that `after` has and `before` did not have. */
 export function newIn(before: Past | undefined, after: Past | undefined): string[] {
   const added = (after?.count ?? 0) - (before?.count ?? 0);
   return added > 0 ? (after?.lines.slice(-added) ?? []) : [];
@@ -76,14 +103,7 @@ export function isBatch(before: Past | undefined, after: Past | undefined): bool
   return Math.ceil((after?.count ?? 0) / BATCH) > Math.ceil((before?.count ?? 0) / BATCH);
 }
 
-/** No backfill can start a time that an edit has dropped, so the next period includes it. Of an inherited time, its origin knows. */
-export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
-  reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
-
-export const isScheduled = (line: PastRun): boolean =>
-  !isResolution(line) && kindOfRun(line) === undefined;
-
-/** The line that this write has added gets further facts. */
+/** The ledger with further facts in its newest line, which the same write has added. */
 export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
   const { past } = ledger;
   const [run] = runsOfLines(past?.lines.slice(-1));
@@ -93,10 +113,3 @@ export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
     past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, ...more })] },
   };
 }
-
-/** A trigger with other variables or arguments may not have done the usual work. */
-export const isUsual = ({ env, args }: Requested = {}): boolean => (env ?? args) === undefined;
-
-/** With these reasons, the outcome of a run does not tell whether its work was done. */
-export const isLostInRestore = (reason: string | undefined): boolean =>
-  reason === Reason.Restored || reason === Reason.MayHaveRun;

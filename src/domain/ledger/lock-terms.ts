@@ -1,4 +1,4 @@
-/** spec.lock as one run has it, and the names of mutexes. Pure. */
+/** This file turns spec.lock into the terms of one run, and has the names of mutexes, their holders and their keys in Redis. Pure. */
 import { keyOf, splitKey } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -22,18 +22,24 @@ export interface Busy {
 }
 
 export const DEFAULT_LEASE_SECONDS = 30;
-/** As spec.lock.leaseSeconds allows. For locks of runs whose spec is not known any more, ms. */
+/** The longest lease that spec.lock.leaseSeconds allows, ms. It applies to locks of runs whose spec is not known any more. */
 export const LONGEST_LEASE_MS = 3_600_000;
 const DEFAULT_RETRY_SECONDS = 1;
-/** A day: two jobs with a common mutex run one after the other. */
+/** A day, so that two jobs with a common mutex run one after the other. */
 export const DEFAULT_WAIT_SECONDS = 86_400;
 
+interface Claiming {
+  /** The last moment at which the run may start, ms. */
+  lastStart: number;
+  now: number;
+  /** The process that claims. */
+  by: string;
+}
+
 /**
- * How a run that is claimed now is locked.
+ * The fields that say how a run that is claimed now is locked. Defaults are left out.
  *
  * @param mutexes as mutexesOf() names them
- * @param by the process that claims
- * @param lastStart the last moment at which the run may start, ms
  */
 export function locksOf(
   owner: LockedCronJob,
@@ -56,12 +62,6 @@ export function locksOf(
   });
 }
 
-interface Claiming {
-  lastStart: number;
-  now: number;
-  by: string;
-}
-
 function waitingOf({ spec }: LockedCronJob, { lastStart, now, by }: Claiming): Waiting {
   const { waitSeconds = DEFAULT_WAIT_SECONDS, retryIntervalSeconds = DEFAULT_RETRY_SECONDS } =
     spec.lock ?? {};
@@ -79,14 +79,14 @@ export function mayUse(namespace: string, mutex: string, shared: readonly string
   return home === namespace || shared.includes(home);
 }
 
-/** A name without a namespace belongs to the namespace of the LockedCronJob. */
+/** The name of a mutex or a semaphore as `namespace/name`. Without a namespace, it belongs to that of the LockedCronJob. */
 export const fullName = (namespace: string, name: string): string =>
   name.includes("/") ? name : keyOf(namespace, name);
 
 export const mutexNames = ({ metadata, spec }: LockedCronJob): string[] =>
   (spec.lock?.mutexes ?? []).map((name) => fullName(metadata.namespace, name));
 
-/** With their full names, each once. */
+/** The job's semaphores with their full names, each once. If the spec has both `db` and `team/db`, the smaller number of slots counts. */
 export function semaphoresOf({ metadata, spec }: LockedCronJob): Semaphore[] {
   const all = Map.groupBy(spec.lock?.semaphores ?? [], ({ name }) =>
     fullName(metadata.namespace, name),
@@ -134,10 +134,10 @@ export const clusterPrefix = (lockPrefix: string, clusterId: string): string =>
 /**
  * Key of a run's lock in Redis. A LockedCronJob has one lock. Runs that exclude no others have one each.
  *
- * @param apart what such a run is told apart by
+ * @param runSuffix what tells such a run from the others
  */
-export function runLockKey(prefix: string, key: string, apart?: string): string {
-  return `${prefix}:${key}${apart === undefined ? "" : `@${apart}`}`;
+export function runLockKey(prefix: string, key: string, runSuffix?: string): string {
+  return `${prefix}:${key}${runSuffix === undefined ? "" : `@${runSuffix}`}`;
 }
 
 /** Key of a mutex in Redis. It never equals the key of a run, which has a namespace in place of the word. */
@@ -145,7 +145,7 @@ export function mutexLockKey(prefix: string, mutex: string): string {
   return `${prefix}:mutex:${mutex}`;
 }
 
-/** undefined for the key of a run. */
+/** The mutex that a key in Redis stands for; undefined for the key of a run. */
 export const mutexOfKey = (lockKey: string): string | undefined =>
   /:mutex:([^:]*)$/.exec(lockKey)?.[1];
 
@@ -165,7 +165,7 @@ export interface Holder {
   jobName: string;
 }
 
-/** undefined when no operator wrote it. */
+/** Reads the text of `holderOf`; undefined when no operator wrote it. */
 export function parseHolder(text: string): Holder | undefined {
   const [namespace = "", name = "", lockValue = "", ...rest] = text.split("/");
   const runId = lockValue.slice(0, lockValue.lastIndexOf("#"));

@@ -1,13 +1,17 @@
-/** Missed times in the words of a message. */
+/** These functions put missed times into the words of a message. */
 import { Reason } from "../../api/reasons.ts";
 import { MAX_COUNTED } from "./backlog.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { rfc3339 } from "../../base/text.ts";
 
+/**
+ * Such as `run 2027-01-16T02:00:00Z was missed: …`.
+ * @param runs the `text` of `missedRuns`
+ */
 export const missedText = (runs: string, reason: Reason, why: string): string =>
   `${runs} ${reason === Reason.Backfill || reason === Reason.SkipRequested ? "skipped" : "missed"}: ${why}`;
 
-/** The runs after `from`, up to and including `latest`; `text` names them in a sentence that ends with "missed". */
+/** Counts the runs after `from`, up to and including `latest`. `text` names them as the beginning of a sentence, for `missedText`. */
 export function missedRuns(
   schedule: Schedule,
   from: number,

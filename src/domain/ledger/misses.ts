@@ -1,4 +1,4 @@
-/** Whether a job's own spec asks for a run that never started to be left out. If it does not, a person has to learn of it. Pure. */
+/** This file tells whether a job's own spec accepts that a run never started. If it does not, a person has to learn of that run. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { DEFAULT_WAIT_SECONDS } from "./lock-terms.ts";
@@ -42,6 +42,7 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
     // The run before this try counts as a failure.
     case Reason.RetryCancelled:
       return "tolerated";
+    // The spec lets a newer scheduled time do the work of an older one, but not that of a request or a try.
     case Reason.Superseded:
       return toleratedIf(job === undefined);
     case Reason.TooLate:
@@ -65,4 +66,5 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
   }
 }
 
+/** No later run does the work of a job with `@at`. */
 const hasLaterRuns = ({ schedule = "" }: LockedCronJobSpec): boolean => !schedule.includes("@at ");

@@ -1,4 +1,7 @@
-/** The stored list of the scheduled times that are not done (docs/design/launch.md#open-times). Pure. */
+/**
+ * These functions read and change the stored list of the scheduled times that are not done (docs/design/launch.md#open-times).
+ * periods/open-times/ chooses which change a write makes. Pure.
+ */
 import type { LockedCronJobSpec } from "../../api/spec/index.ts";
 import type { OpenState } from "../../api/status.ts";
 import { bisect } from "../../base/bisect.ts";
@@ -17,17 +20,19 @@ interface WithList {
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_OPEN_RANGES = 200;
 
+/** Whether the spec wants a run for each scheduled time, so that the job's open times are listed. */
 export const needsEachTime = (spec: LockedCronJobSpec): boolean =>
   (spec.concurrencyPolicy === "Queue" || spec.catchUp?.policy === "All") && !isManual(spec);
 
+/** Whether the ledger has lines that the list does not know. Releases up to 0.2.0 add lines, and leave the list alone. */
 export const isBehind = ({ openTimes, past }: WithList): boolean =>
   openTimes !== undefined && openTimes.lines !== (past?.count ?? 0);
 
-/** undefined while the list lacks what an older release has recorded. */
+/** The list; undefined while it lacks what a release up to 0.2.0 has recorded. */
 export const currentList = (ledger: WithList | undefined): OpenTimes | undefined =>
   ledger === undefined || isBehind(ledger) ? undefined : ledger.openTimes;
 
-/** A field that is undefined is removed. */
+/** The ledger with these fields of its list changed. A field that is undefined is removed. */
 export function withList<L extends WithList>(
   ledger: L,
   change: { [K in keyof OpenTimes]?: OpenTimes[K] | undefined },
@@ -36,8 +41,10 @@ export function withList<L extends WithList>(
   return { ...ledger, openTimes: { ...present(rest), lines } };
 }
 
+/** The last scheduled time of a range, ms. */
 export const lastOf = ({ first, ms, count }: OpenRange): number => first + ms * (count - 1);
 
+/** How many scheduled times the ranges have. */
 export const countOf = (ranges: readonly OpenRange[]): number =>
   ranges.reduce((sum, { count }) => sum + count, 0);
 
@@ -47,61 +54,69 @@ export const periodsOf = (ranges: readonly OpenRange[]): RunPeriod[] =>
 export const asRanges = (periods: readonly RunPeriod[], state: OpenState): OpenRange[] =>
   toRanges(periods).map(([first, ms, count]) => ({ first, ms, count, state }));
 
-/** The part from one instant to another, both included. */
+/** The ranges, cut to their times from one instant to another, both included. */
 export function between(
   ranges: readonly OpenRange[] = [],
   from = -Infinity,
   to = Infinity,
 ): OpenRange[] {
   return ranges.flatMap((range) => {
-    const [{ first, ms }, last] = [range, lastOf(range)];
+    const { first, ms } = range;
+    const last = lastOf(range);
     if (to < first || last < from) return [];
     if (from <= first && last <= to) return range;
-    const before = Math.max(0, Math.ceil((from - first) / ms));
-    const count = Math.floor((Math.min(to, last) - first) / ms) + 1 - before;
-    return count > 0 ? { ...range, first: first + before * ms, count } : [];
+    const countBefore = Math.max(0, Math.ceil((from - first) / ms));
+    const count = Math.floor((Math.min(to, last) - first) / ms) + 1 - countBefore;
+    return count > 0 ? { ...range, first: first + countBefore * ms, count } : [];
   });
 }
 
+/** This time as a range of its own; undefined when it is not listed. */
 export function openAt({ ranges = [] }: SharedTimes = {}, tick: number): OpenRange | undefined {
   const range = ranges[bisect(ranges, (one) => lastOf(one) >= tick)];
   return range && between([range], tick, tick)[0];
 }
 
+/** The span of all periods of a range. A time without a period stands for its own instant. */
 export const spanOfRange = (range: OpenRange): TimeSpan => ({
   from: range.first - Math.max(1, range.ms),
   to: lastOf(range),
 });
 
-/** The times whose periods share an instant with the span. */
+/** The times whose periods share an instant with the span. Of a daily job, that is also Sunday 02:00 if the span ends on Saturday 12:00. */
 export const overlapping = (
   ranges: readonly OpenRange[] = [],
   { from, to }: TimeSpan,
 ): OpenRange[] =>
   ranges.flatMap((range) => between([range], from + 1, to + Math.max(0, range.ms - 1)));
 
-/** The list would have this time if it were open. */
+/** Whether the list would have this time if it were open. */
 export function isCompleteAt(list: OpenTimes | undefined, tick: number): boolean {
   const { since = Infinity, unknown } = list ?? {};
-  return tick > since && (unknown === undefined || tick < unknown.first || unknown.last < tick);
+  const isOutsideUnknown = unknown === undefined || tick < unknown.first || unknown.last < tick;
+  return tick > since && isOutsideUnknown;
 }
 
-/** No run of it may have done the work. A state of a newer release counts as doubt. */
+/** Whether these times can run again, because no run of them may have done the work. A state of a newer release counts as doubt. */
 export const isRepeatable = ({ state, isClaimed }: OpenRange): boolean =>
   !isClaimed && ["Failed", "Stopped", "Missed", "Outdated"].includes(state);
 
+/** The ranges without the times from `from` to `to`, both included. */
 export const withoutSpan = (
   ranges: readonly OpenRange[] | undefined,
   from: number,
   to = from,
 ): OpenRange[] => [...between(ranges, -Infinity, from - 1), ...between(ranges, to + 1)];
 
+/** The ranges with `added`, which replaces what they had of its times. */
 function inserted(ranges: readonly OpenRange[], added: OpenRange): OpenRange[] {
-  const [{ first }, last] = [added, lastOf(added)];
-  // After an edit, times of two schedules lie between each other.
-  const isOther = (one: OpenRange): boolean =>
+  const { first } = added;
+  const last = lastOf(added);
+  // After an edit, times of two schedules lie between each other. If 02:30 is open, one range of 02:00 and 03:00 would replace it.
+  // So such a range is added in halves.
+  const isOfOtherSchedule = (one: OpenRange): boolean =>
     one.ms !== added.ms || (one.first - first) % one.ms !== 0;
-  if (added.count > 1 && between(ranges, first, last).some(isOther)) {
+  if (added.count > 1 && between(ranges, first, last).some(isOfOtherSchedule)) {
     const middle = first + added.ms * Math.floor(added.count / 2);
     return [...between([added], first, middle - 1), ...between([added], middle)].reduce(inserted, [
       ...ranges,
@@ -110,6 +125,7 @@ function inserted(ranges: readonly OpenRange[], added: OpenRange): OpenRange[] {
   return [...between(ranges, -Infinity, first - 1), added, ...between(ranges, last + 1)];
 }
 
+/** Neighbours become one range if they are alike, and their periods have the same length and no gap. */
 function joined(ranges: readonly OpenRange[]): OpenRange[] {
   const all: OpenRange[] = [];
   for (const next of ranges) {
@@ -126,6 +142,7 @@ function joined(ranges: readonly OpenRange[]): OpenRange[] {
   return all;
 }
 
+/** The list with these times in `unknown`, which keeps only their span and their number. */
 export function withUnknown<T extends SharedTimes>(list: T, { first, last, count }: TimeRange): T {
   const { unknown: old = { first, last, count: 0 } } = list;
   return {
@@ -147,16 +164,20 @@ function withRanges<T extends SharedTimes>(list: T, ranges: readonly OpenRange[]
     .reduce((next, range) => withUnknown(next, { ...range, last: lastOf(range) }), kept);
 }
 
-/** These times are open, whatever the list had of them. */
+/** The list in which these times are open, whatever it had of them. */
 export const opened = <T extends SharedTimes>(list: T, added: readonly OpenRange[]): T =>
   added.reduce((next, range) => withRanges(next, inserted(next.ranges ?? [], range)), list);
 
+/** The list without the times from `from` to `to`, both included. It is the same object if it had none of them. */
 export const closed = <T extends SharedTimes>(list: T, from: number, to = from): T =>
   between(list.ranges, from, to).length === 0
     ? list
     : withRanges(list, withoutSpan(list.ranges, from, to));
 
-/** A run that the list does not know may have done these times. Default: all. */
+/**
+ * The list in which the repeatable times of `ranges` have this state, because a run that the list does not know may have done them.
+ * @param ranges default: all of the list
+ */
 export const doubted = <T extends SharedTimes>(
   list: T,
   state: OpenState,

@@ -1,6 +1,6 @@
 /**
- * A backfill or a retry that the operator has accepted (docs/design/launch.md#requests). Its cursor is in `backfill` or `backfills` of
- * the ledger, where older replicas, checkpoints and fleets know it. Pure.
+ * These functions find and store the backfills and retries that the operator has accepted (docs/design/launch.md#requests). The cursor
+ * of a request is in `backfill` or `backfills` of the ledger, where checkpoints, fleets and releases up to 0.2.0 know it. Pure.
  */
 import type { Manual } from "../formats/run.ts";
 import type { RequestQueue, RunRequest } from "../formats/request.ts";
@@ -9,9 +9,10 @@ import type { RequestQueue, RunRequest } from "../formats/request.ts";
 export const MAX_OPEN_REQUESTS = 100;
 /** So many times of a request are fixed at once. */
 export const MAX_FIXED_TIMES = 1_000;
-/** Of the open requests as JSON, and again of those that have ended. etcd limits the size of a Ledger. */
+/** The bound for the open requests as JSON, and again for those that have ended. etcd limits the size of a Ledger. */
 export const MAX_REQUESTS_SIZE = 200_000;
 
+/** What the runs of a request have in `manual`. That is `backfill` also for a retry, because `retry` there means an automatic try. */
 export const asManual = ({ id }: { id: string }): Manual => ({ kind: "backfill", id });
 
 export const findRequest = (ledger: RequestQueue | undefined, id: string): RunRequest | undefined =>
@@ -19,7 +20,7 @@ export const findRequest = (ledger: RequestQueue | undefined, id: string): RunRe
 
 export const isOpenRequest = ({ state }: Pick<RunRequest, "state">): boolean => state === "Open";
 
-/** It has times left, or a job after it may have some. */
+/** Whether the request has times left, or a job after this one may have some. */
 export const isCancellable = (request: RunRequest): boolean =>
   isOpenRequest(request) || (request.downstream !== undefined && !request.downstream.isCancelled);
 

@@ -1,6 +1,7 @@
 /**
- * spec.retry. The write that records a failure also stores the next try. A try is claimed like a manual run, so it changes nothing
- * that is decided about scheduled times (docs/design/launch.md#retries). Pure.
+ * This file has the automatic tries of spec.retry, which the ledger calls `retries`; `lockedcron retry` makes a request instead
+ * (request-queue.ts). The write that records a failure also stores the next try. A try is claimed like a manual run, so it changes
+ * nothing that is decided about scheduled times (docs/design/launch.md#retries). Pure.
  */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -16,6 +17,7 @@ export const MAX_RETRIES = 100;
 export const DEFAULT_DELAY_SECONDS = 60;
 const DEFAULT_MAX_DELAY_SECONDS = 86_400;
 
+/** What the run of a try has in `manual`. */
 export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
 
 /**
@@ -26,7 +28,7 @@ export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry"
 export const jobOfTry = (name: string, first: string, number: number, tick: number): string =>
   manualJobName(name, requestOf({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
 
-/** The first Job of a run is try 1. */
+/** The number of a run's try. Its first Job is try 1. */
 export const tryOf = (request: Manual | undefined): number =>
   request?.kind === "retry" ? Number(request.id.slice(request.id.lastIndexOf("-") + 1)) : 1;
 
@@ -37,16 +39,19 @@ export function jobBeforeTry(name: string, retry: Pick<Retry, "id" | "tick">): s
   return number === 1 ? first : jobOfTry(name, first, number, retry.tick);
 }
 
-/** The first try was a run of the schedule, whose Job has digits there. */
+/** Whether try 1 was a run of the schedule. The id begins with the end of that Job's name, and only a scheduled Job has a digit there. */
 export const isOfSchedule = ({ id }: Pick<Retry, "id">): boolean => /^\d/.test(id);
 
-/** A trigger, or a try of one. The id of such a try begins with `m`, like the end of the trigger's Job name. */
+/** Whether a run is a trigger, or a try of one. The id of such a try begins with `m`, like the end of the trigger's Job name. */
 export const isOfTrigger = (request: Manual | undefined): boolean =>
   request?.kind === "trigger" || (request?.kind === "retry" && request.id.startsWith("m"));
 
 type Work = Pick<Run, "tick" | "manual">;
 
-/** All runs of one scheduled time do the same work. A trigger has its own, also if it shares its second with another run. */
+/**
+ * All runs of one scheduled time do the same work. A trigger has its own, also if it shares its second with another run. If a trigger
+ * of 02:00:00 and the scheduled run of 02:00 both fail, the claim of one's try would otherwise remove the try of the other.
+ */
 export function isSameWork(one: Work, other: Work): boolean {
   if (!isOfTrigger(one.manual) && !isOfTrigger(other.manual)) return one.tick === other.tick;
   return one.manual?.kind === other.manual?.kind && one.manual?.id === other.manual?.id;
@@ -58,7 +63,7 @@ export const workOfTry = (retry: Retry): Work => ({ tick: retry.tick, manual: re
 export const runsAtWork = ({ runs }: Ledger): Run[] =>
   runs.filter(({ ended, manual }) => !ended && !isOfTrigger(manual));
 
-/** Those runs, and the tries that wait. */
+/** The runs of `runsAtWork`, and the tries of scheduled times that wait. */
 export const workUnderWay = (ledger: Ledger): (Work & Pick<Run, "previous">)[] => [
   ...runsAtWork(ledger),
   ...(ledger.retries ?? [])
@@ -104,7 +109,7 @@ export function nextTry(
   return { id: `${first}-${failed + 1}`, tick, at, ...present({ previous }) };
 }
 
-/** In the order in which they may start. */
+/** Adds a try. The list stays in the order in which the tries may start. */
 export const withRetry = (ledger: Ledger, retry: Retry): Ledger => ({
   ...ledger,
   retries: [...(ledger.retries ?? []), retry].toSorted((a, b) => a.at - b.at),
@@ -115,7 +120,10 @@ export function withoutRetries(ledger: Ledger, isMeant: (retry: Retry) => boolea
   return { ...rest, ...present({ retries: orNone(retries.filter((one) => !isMeant(one))) }) };
 }
 
-/** Only the last failure of a time counts for pauseAfterFailures. When a try has no result, the one before it was the last. */
+/**
+ * Counts a failure for pauseAfterFailures, unless a run has succeeded since. Only the last failure of a time counts. So try 1, which
+ * fails at 02:10, does not count while try 2 waits. If try 2 is cancelled or has no result, that failure was the last, and counts now.
+ */
 export function countLastFailure(ledger: Ledger): Ledger {
   const { lastFailure = 0, lastSuccess = 0, consecutiveFailures = 0 } = ledger;
   return lastSuccess > lastFailure
@@ -124,7 +132,7 @@ export function countLastFailure(ledger: Ledger): Ledger {
 }
 
 /**
- * The try never starts, and the history says why.
+ * The ledger in which the try never starts, and a line says why.
  * @param name of the LockedCronJob
  */
 export function cancelRetry(
@@ -135,12 +143,12 @@ export function cancelRetry(
 ): Ledger {
   const job = manualJobName(name, requestOf({ id }), tick);
   const rest = withoutRetries(ledger, (one) => one.id === id);
-  // The try may have succeeded.
-  const counted = why.reason === Reason.MayHaveRun ? rest : countLastFailure(rest);
+  const mayHaveSucceeded = why.reason === Reason.MayHaveRun;
+  const counted = mayHaveSucceeded ? rest : countLastFailure(rest);
   return addMissedJob(counted, { ...why, tick, decision: "Missed" }, job);
 }
 
-/** In a lost version of the ledger, this run may have succeeded, or have had its next try. */
+/** The run that gets no try after a failure. In a lost version of the ledger, it may have succeeded, or have had its next try. */
 export function withoutFurtherTry(run: Run): Run {
   const { mayRetry: _, ...rest } = run;
   return rest;

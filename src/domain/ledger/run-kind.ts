@@ -1,4 +1,4 @@
-/** The names of the Jobs of manual runs, and the kind of run that a record is. Pure. */
+/** This file names the Jobs of manual runs, and tells from a record what kind of run it is. Pure. */
 import type { Manual } from "../formats/run.ts";
 import { hash32 } from "../../base/hash.ts";
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
@@ -34,6 +34,7 @@ export interface RunRecord {
   replica?: string | undefined;
 }
 
+/** Whether the record is of an external Job: see external-jobs.ts. */
 export const isExternal = ({ replica }: RunRecord): boolean => replica === FROM_CRON_JOB;
 
 /**

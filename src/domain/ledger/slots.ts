@@ -1,5 +1,5 @@
 /**
- * The names of the slots of a semaphore. Each slot is a mutex, such as `team/db.2`. No other mutex has a dot in its name. So the
+ * This file names the slots of a semaphore. Each slot is a mutex, such as `team/db.2`. No other mutex has a dot in its name. So the
  * slots of one semaphore stand together in the order in which runs take their mutexes. Pure.
  */
 
@@ -8,10 +8,10 @@ import type { Semaphore } from "../formats/run.ts";
 export const slotsOf = ({ name, slots }: Semaphore): string[] =>
   Array.from({ length: slots }, (_, i) => `${name}.${i + 1}`);
 
-/** What a run waits for until it has its slot. */
+/** What a run waits for until it has its slot, such as `team/db.*`. */
 export const anySlotOf = (semaphore: string): string => `${semaphore}.*`;
 
-/** Of a slot, or of the result of `anySlotOf`. undefined for a plain mutex. */
+/** The semaphore of a slot, or of the result of `anySlotOf`; undefined for a plain mutex. */
 export const semaphoreOf = (mutex: string): string | undefined =>
   /^(.*)\.(?:\d+|\*)$/.exec(mutex)?.[1];
 
