@@ -1,9 +1,9 @@
-/** The variables and arguments that a trigger gives its run, as its annotation and the ledger store them. */
+/** A trigger may give its run variables and arguments. This is the form in which its annotation and the ledger store them. */
 import { closedObject, fits, texts } from "./schema.ts";
 import * as v from "valibot";
 import { isRecord } from "../../base/is-record.ts";
 
-/** They belong to the run, so that each attempt creates the same Job. The values may be secret: no message has them. */
+/** The changes belong to the run, so that each attempt creates the same Job. The values may be secret: no message has them. */
 export interface Changes {
   /** Variables for each container, by their names. */
   env?: Record<string, string>;

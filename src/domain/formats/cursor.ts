@@ -1,4 +1,7 @@
-/** Where the next period of a job begins, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#periods). */
+/**
+ * The cursor says where the next period of a job begins (docs/design/scheduling.md#periods). A ledger, a checkpoint and a fleet store it
+ * in this form, and ledger/cursor.ts changes it.
+ */
 import * as v from "valibot";
 import type { RunPeriod } from "./period-ranges.ts";
 import { number, openObject } from "./schema.ts";

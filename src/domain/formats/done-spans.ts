@@ -1,5 +1,24 @@
-/** What is done, as a ledger, a checkpoint and a fleet store it (docs/design/scheduling.md#done-spans). */
+/**
+ * The done spans say what work is done (docs/design/scheduling.md#done-spans). A ledger, a checkpoint and a fleet store them in this form.
+ * open-times-json.ts has their schema, and ledger/done-spans.ts changes them.
+ */
 import type { TimeSpan } from "./span.ts";
+
+/** Each list is oldest first. The other lists lie over `succeeded`, so that no span of it is split and loses its number of runs. */
+export interface DoneSpans {
+  succeeded?: SucceededSpan[];
+  /** What was done more than once. */
+  again?: RepeatedSpan[];
+  confirmed?: TimeSpan[];
+  givenUp?: TimeSpan[];
+  /** These may overlap each other. */
+  inDoubt?: DoubtfulSpan[];
+  /** Spans whose records are lost or beyond the bound. A backfill of such a span may be its second run, so only a person closes it. */
+  unknown?: TimeSpan[];
+  counted?: Counted;
+  /** Only in a fleet. */
+  learned?: LearnedSpans;
+}
 
 export interface SucceededSpan extends TimeSpan {
   /** The successes in all of it. */
@@ -11,34 +30,19 @@ export interface RepeatedSpan extends TimeSpan {
   isUnasked?: true;
 }
 
-/** Of a run that may have finished. */
+/** The period of a run that may have finished. */
 export interface DoubtfulSpan extends TimeSpan {
   tick: number;
   job: string;
 }
 
-/** Which lines of this ledger the spans have. Another writer may add lines, and leave the spans alone: see legacy/done.ts. */
+/** Which lines of this ledger the spans have. Releases up to 0.3.0 add lines, and leave the spans alone: see legacy/done.ts. */
 export interface Counted {
   /** A hash of the newest line. Absent if lines may be lost. */
   line?: number;
   /** The spans have the result of each run up to this token, except those of `active`. */
   token: number;
   active?: number[];
-}
-
-/** Each list is oldest first. The others lie over `succeeded`, so that no span of it is split and loses its number of runs. */
-export interface DoneSpans {
-  succeeded?: SucceededSpan[];
-  again?: RepeatedSpan[];
-  confirmed?: TimeSpan[];
-  givenUp?: TimeSpan[];
-  /** These may overlap each other. */
-  inDoubt?: DoubtfulSpan[];
-  /** Its records are lost or beyond the bound. A backfill of it may be the second run, so only a person closes it. */
-  unknown?: TimeSpan[];
-  counted?: Counted;
-  /** Only in a fleet. */
-  learned?: LearnedSpans;
 }
 
 export const SPAN_LISTS = [
@@ -58,7 +62,7 @@ export interface SpansChange {
   after: SpanLists;
 }
 
-/** As the register of a fleet has them: see periods/done-shared.ts. */
+/** The spans as the register of a fleet has them: see periods/done-shared.ts. */
 export interface SharedSpans {
   spans: SpanLists;
   /** A version vector: `at` of the newest change of each cluster, by its name. */
@@ -66,10 +70,11 @@ export interface SharedSpans {
 }
 
 export interface OwnChange extends SpansChange {
-  /** ms. It grows with each change. */
+  /** When the change was made, ms. It grows with each change. */
   at: number;
 }
 
+/** The version of the register's spans that a ledger has last learned. */
 export interface LearnedSpans extends SharedSpans {
   /** The changes of this ledger that `spans` lacks, oldest first. */
   own?: OwnChange[];

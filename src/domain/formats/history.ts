@@ -1,4 +1,7 @@
-/** The History object of a LockedCronJob. Its texts are CSV, packed with gzip and base64, which a shell can unpack. */
+/**
+ * This file reads the History object of a LockedCronJob. Its texts are lines, packed with gzip and base64, which a shell can unpack.
+ * The lines of runs and days are CSV, and those of logs are JSON.
+ */
 import { kubectlIn } from "../../api/commands.ts";
 import * as v from "valibot";
 import { GROUP } from "../../api/names.ts";
@@ -27,6 +30,7 @@ export const EMPTY: History = { runs: [], days: [] };
 /** A number for each outcome, and how long the runs took together. */
 export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
 
+/** All that a History object holds. */
 export interface Kept extends History {
   /** Of the newest runs that failed, if the operator keeps them. */
   logs: readonly FailedLog[];
@@ -34,12 +38,18 @@ export interface Kept extends History {
   problem?: string;
 }
 
-/** The text in base64 and gzip. Node and browsers have different ways. */
+/** Unpacks a text from base64 and gzip. Node and browsers have different ways. */
 export type Unpack = (packed: string) => Promise<string>;
 
 const NOTHING: Kept = { ...EMPTY, logs: [] };
 
-/** What is in the object; nothing if it cannot be read. It belongs to each LockedCronJob of its name, also without owners. */
+const DAY_LINE = new RegExp(`^[^,]+(,-?[\\d.]+){${DAY_COLUMNS.length - 1}}$`);
+
+const LOGS = v.array(
+  openObject<FailedLog>()({ job: text, container: text, text, eviction: v.optional(text) }),
+);
+
+/** What the object holds; only a `problem` if it cannot be read. It belongs to each LockedCronJob of its name, also without owners. */
 export async function readHistory(
   object: HistoryObject | undefined,
   unpack: Unpack,
@@ -56,7 +66,7 @@ export async function readHistory(
     };
     const [unknown] = Object.keys(others);
     if (unknown !== undefined) return unreadable(object, `spec.${unknown} is unknown`);
-    if (!kept.days.every((line) => DAY.test(line)))
+    if (!kept.days.every((line) => DAY_LINE.test(line)))
       return unreadable(object, "spec.days has an unknown line");
     if (!fits(LOGS, kept.logs)) return unreadable(object, "spec.logs has an unknown line");
     // Lines of runs are never changed. So an unknown one stays as it is.
@@ -65,12 +75,6 @@ export async function readHistory(
     return unreadable(object, "its texts cannot be unpacked");
   }
 }
-
-const DAY = new RegExp(`^[^,]+(,-?[\\d.]+){${DAY_COLUMNS.length - 1}}$`);
-
-const LOGS = v.array(
-  openObject<FailedLog>()({ job: text, container: text, text, eviction: v.optional(text) }),
-);
 
 function unreadable({ metadata: { namespace, name } }: HistoryObject, why: string): Kept {
   const problem =

@@ -1,4 +1,4 @@
-/** The ledger as JSON. Only the operator may write it, and still each field is checked. */
+/** This file reads and writes the ledger as JSON. Only the operator may write a ledger, and still each field is checked. */
 import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
 import { DNS_LABEL } from "../../api/names.ts";
@@ -61,19 +61,24 @@ export function parseLedger(json: string | undefined): ParsedLedger {
   return { ok: true, ledger };
 }
 
-/** In the lowest version that has all its fields, so that replicas of the last release can read it during an upgrade. */
+/**
+ * The ledger as JSON, in the lowest version that has all its fields. So during any upgrade, replicas of the release before can read
+ * it. LEDGER_VERSION lists the versions.
+ */
 export function serializeLedger(ledger: Ledger): string {
-  // A replica that does not know of fleets, coordination or skips must not start their runs.
-  const least = (ledger.coordinated ?? ledger.retries) === undefined ? 1 : 5;
+  // A replica that does not know of fleets, coordination or skips must not start their runs. For example, release 0.2.0 would
+  // start a time that a person has skipped.
+  const isCoordinated = ledger.coordinated !== undefined || ledger.retries !== undefined;
+  const ofCoordination = isCoordinated ? 5 : 1;
   const ofFleet = ledger.turn === undefined ? 1 : 4;
   const ofSkips = ledger.openTimes?.skips === undefined ? 1 : 7;
   const version = Math.max(
-    ledger.needsVersion ?? least,
+    ledger.needsVersion ?? ofCoordination,
     ofFleet,
     ofSkips,
     ...ledger.runs.map(versionFor),
   );
-  // A run that is put back may need them until a later one is decided.
+  // A run that is put back may need the carried times, until a time after the anchor is decided.
   const carried = ledger.lastTick > ledger.anchor ? undefined : ledger.carried;
   return JSON.stringify({ ...ledger, version, runs: ledger.runs.map(toJson), carried });
 }
@@ -81,7 +86,8 @@ export function serializeLedger(ledger: Ledger): string {
 function versionFor({ manual, waiting, keptUntil, lock }: Run): number {
   if (manual?.kind === "retry" || lock?.semaphores !== undefined) return 5;
   if (manual?.changes !== undefined) return 3;
-  return (waiting ?? keptUntil) === undefined ? 1 : 2;
+  const waitsOrKeepsLocks = waiting !== undefined || keptUntil !== undefined;
+  return waitsOrKeepsLocks ? 2 : 1;
 }
 
 /** In JSON `formerOwner` is called `of`. */
@@ -99,17 +105,26 @@ function fromJson(run: StoredRun): Run {
   return { ...rest, formerOwner: of };
 }
 
-const DAY = 86_400;
+/** spec.lock of a run, as the annotation of its Job has it; undefined when it is not valid. */
+export function parseTerms(json: string | undefined): LockTerms | undefined {
+  // The usual case. Without this line each change of a Job would cost an exception.
+  if (json === undefined) return undefined;
+  const value = parseJson(json);
+  return fits(TERMS, value) ? value : undefined;
+}
+
+const DAY_SECONDS = 86_400;
+/** How many mutexes a spec may name, and how many semaphores. A run's `mutexes` also has one slot of each semaphore. */
 const MAX_NAMES = 8;
 const SEMAPHORE = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}$`);
-/** Or a slot of a semaphore. */
+/** The name of a mutex, or of a slot of a semaphore. */
 const MUTEX = new RegExp(`^${DNS_LABEL}/${DNS_LABEL}(\\.\\d{1,3})?$`);
 
 /** The limits are those of the CRD. */
 const TERMS = openObject<LockTerms>()({
   leaseSeconds: v.optional(integer(5, 3_600)),
-  atLeastSeconds: v.optional(integer(0, DAY)),
-  atMostSeconds: v.optional(integer(1, 7 * DAY)),
+  atLeastSeconds: v.optional(integer(0, DAY_SECONDS)),
+  atMostSeconds: v.optional(integer(1, 7 * DAY_SECONDS)),
   onLost: v.optional(v.picklist(["Suspend", "Delete"])),
   mutexes: v.optional(v.pipe(v.array(v.pipe(text, v.regex(MUTEX))), v.maxLength(2 * MAX_NAMES))),
   semaphores: v.optional(
@@ -327,11 +342,3 @@ const LEDGER = openObject<Ledger>()({
   handedOver: v.optional(openObject<Ledger["handedOver"]>()({ at: number, count: number })),
   turn: v.optional(TURN),
 });
-
-/** spec.lock of a run, as the annotation of its Job has it; undefined when it is not valid. */
-export function parseTerms(json: string | undefined): LockTerms | undefined {
-  // The usual case. Without this line each change of a Job would cost an exception.
-  if (json === undefined) return undefined;
-  const value = parseJson(json);
-  return fits(TERMS, value) ? value : undefined;
-}

@@ -1,4 +1,4 @@
-/** What release 0.3.0 stores in place of the cursor of periods. Only legacy/cursor.ts reads and writes it. Pure. */
+/** Release 0.3.0 stores these fields in place of the cursor of periods. Only legacy/cursor.ts reads and writes them. */
 
 import * as v from "valibot";
 import { number, openObject, instant } from "./schema.ts";

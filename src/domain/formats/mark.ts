@@ -1,8 +1,11 @@
-/** The checkpoint of a LockedCronJob as Redis stores it: what one version of its ledger had decided (docs/design/extensions.md#restores). */
+/**
+ * A checkpoint says what one version of a job's ledger had decided (docs/design/extensions.md#restores). This file reads and writes the
+ * form in which Redis stores it, and restore/mark.ts makes it from a ledger.
+ */
 import type { MovedTime } from "./ledger.ts";
 import type { OpenTimes } from "./open-times.ts";
 import { type PeriodCursor, CURSOR } from "./cursor.ts";
-import { type Past, runOfLine } from "./past-run.ts";
+import { type Past, type PastRun, runOfLine } from "./past-run.ts";
 import type { Manual } from "./run.ts";
 import { integer, openObject, number, texts, text, fits } from "./schema.ts";
 import * as v from "valibot";
@@ -19,7 +22,7 @@ export interface Position {
 export interface Mark extends Position {
   /** The start of the uid of the LockedCronJob, after those of its newest predecessors. */
   owners: string[];
-  /** As the ledger has it, or a hash of a long one. */
+  /** The schedule as the ledger has it, or the hash of a long schedule. */
   schedule: string;
   /** Each scheduled time up to this one got its Job, or was recorded as missed, ms. */
   settled: number;
@@ -52,7 +55,7 @@ export interface Mark extends Position {
   past?: Past | undefined;
   /** Only in the memory of a replica: this ledger is known to be of this cluster. */
   isHere?: boolean;
-  /** Only there as well, and with `endedAt`: the runs that had a Job and no result yet. */
+  /** Also only in memory, and with `endedAt`: the runs that had a Job and no result yet. */
   active?: readonly Trace[];
 }
 
@@ -67,25 +70,20 @@ export interface Trace {
   manual?: Manual | undefined;
 }
 
-export function markText(mark: Mark): string {
-  const { token, generation, isHere: _, active: __, ...rest } = mark;
-  return `${token} ${generation} ${JSON.stringify(rest)}`;
-}
-
-/** From here a token can still go on counting exactly. Dates end before it. */
-const count = integer(0, 2 ** 52);
+/** From this bound a token can still go on counting exactly, and each time up to it is a valid date. */
+const safeInteger = integer(0, 2 ** 52);
 
 const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
-  token: count,
+  token: safeInteger,
   generation: number,
   owners: texts,
   schedule: text,
-  settled: count,
-  gaps: v.optional(openObject<Mark["gaps"]>()({ until: count, open: v.array(count) })),
-  tried: count,
-  launched: count,
-  succeeded: v.optional(count),
-  failures: count,
+  settled: safeInteger,
+  gaps: v.optional(openObject<Mark["gaps"]>()({ until: safeInteger, open: v.array(safeInteger) })),
+  tried: safeInteger,
+  launched: safeInteger,
+  succeeded: v.optional(safeInteger),
+  failures: safeInteger,
   suspended: v.optional(v.boolean()),
   moved: v.optional(v.boolean()),
   movedTimes: v.optional(v.array(v.tuple([number, number]))),
@@ -95,11 +93,17 @@ const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
   retries: v.optional(texts),
   openTimes: v.optional(OPEN_TIMES),
   cursor: v.optional(CURSOR),
-  past: v.optional(openObject<Past>()({ count, lines: v.pipe(texts, v.readonly()) })),
-  endedAt: v.optional(count),
+  past: v.optional(openObject<Past>()({ count: safeInteger, lines: v.pipe(texts, v.readonly()) })),
+  endedAt: v.optional(safeInteger),
 });
 
-/** undefined for what no operator wrote. */
+/** The checkpoint as `TOKEN GENERATION JSON`, without the fields that stay in memory. */
+export function markText(mark: Mark): string {
+  const { token, generation, isHere: _, active: __, ...rest } = mark;
+  return `${token} ${generation} ${JSON.stringify(rest)}`;
+}
+
+/** Reads the text of `markText`; undefined for what no operator wrote. */
 export function parseMark(text: string): Mark | undefined {
   const [, token, generation, json = ""] = /^(\d+) (\d+) (.*)$/s.exec(text) ?? [];
   const rest = parseJson(json);
@@ -111,21 +115,22 @@ export function parseMark(text: string): Mark | undefined {
 }
 
 /** Whoever can write to Redis must not put a checked name into the history. Such lines go to the History at once, so few are lost. */
-const withoutVerifiedNames = ({ count: all, lines }: Past): Past => ({
-  count: all,
+const withoutVerifiedNames = ({ count, lines }: Past): Past => ({
+  count,
   lines: lines.filter((line) => {
     const run = runOfLine(line);
-    return (
-      run !== undefined &&
-      (run.requested?.verifiedUser ?? run.stoppedBy?.verifiedUser) === undefined
-    );
+    return run !== undefined && !hasVerifiedName(run);
   }),
 });
 
-/** The mark of a mutex is its token. */
+const hasVerifiedName = ({ requested, stoppedBy }: PastRun): boolean =>
+  requested?.verifiedUser !== undefined || stoppedBy?.verifiedUser !== undefined;
+
+/** The checkpoint of a mutex, which has only its token. */
 export const tokenText = (token: number): string => `${token} 0 {}`;
 
+/** The token of a checkpoint; 0 when the text has no valid one. */
 export function parseToken(text: string): number {
   const token = Number.parseInt(text, 10);
-  return fits(count, token) ? token : 0;
+  return fits(safeInteger, token) ? token : 0;
 }

@@ -1,4 +1,7 @@
-/** The list of open times as JSON, in a ledger, a checkpoint and the register of a fleet. */
+/**
+ * These schemas check the list of open times and the done spans, in a ledger, a checkpoint and the register of a fleet. The schema of
+ * `Requested` is here too, because a planned skip has one.
+ */
 import * as v from "valibot";
 import type { OpenState } from "../../api/status.ts";
 import type { Requested, TimeRange } from "./past-run.ts";
@@ -37,27 +40,31 @@ const RANGE = openObject<OpenRange>()({
   isClaimed: v.optional(flag),
 });
 
-const ENDS = { from: number, to: number };
-const SPANS = v.optional(v.array(openObject<TimeSpan>()(ENDS)));
+const SPAN_FIELDS = { from: number, to: number };
+const SPANS = v.optional(v.array(openObject<TimeSpan>()(SPAN_FIELDS)));
 
-const LISTS = {
-  succeeded: v.optional(v.array(openObject<SucceededSpan>()({ ...ENDS, runs: number }))),
-  again: v.optional(v.array(openObject<RepeatedSpan>()({ ...ENDS, isUnasked: v.optional(flag) }))),
+const LIST_FIELDS = {
+  succeeded: v.optional(v.array(openObject<SucceededSpan>()({ ...SPAN_FIELDS, runs: number }))),
+  again: v.optional(
+    v.array(openObject<RepeatedSpan>()({ ...SPAN_FIELDS, isUnasked: v.optional(flag) })),
+  ),
   confirmed: SPANS,
   givenUp: SPANS,
-  inDoubt: v.optional(v.array(openObject<DoubtfulSpan>()({ ...ENDS, tick: number, job: text }))),
+  inDoubt: v.optional(
+    v.array(openObject<DoubtfulSpan>()({ ...SPAN_FIELDS, tick: number, job: text })),
+  ),
   unknown: SPANS,
 };
-const SPAN_LISTS = openObject<SpanLists>()(LISTS);
-const VERSIONED = { spans: SPAN_LISTS, changes: v.record(text, number) };
-const OWN_CHANGE = openObject<OwnChange>()({ before: SPAN_LISTS, after: SPAN_LISTS, at: number });
+const ALL_LISTS = openObject<SpanLists>()(LIST_FIELDS);
+const SHARED_SPAN_FIELDS = { spans: ALL_LISTS, changes: v.record(text, number) };
+const OWN_CHANGE = openObject<OwnChange>()({ before: ALL_LISTS, after: ALL_LISTS, at: number });
 
-export const SHARED_SPANS = openObject<SharedSpans>()(VERSIONED);
+export const SHARED_SPANS = openObject<SharedSpans>()(SHARED_SPAN_FIELDS);
 
 const DONE_SPANS = openObject<DoneSpans>()({
-  ...LISTS,
+  ...LIST_FIELDS,
   learned: v.optional(
-    openObject<LearnedSpans>()({ ...VERSIONED, own: v.optional(v.array(OWN_CHANGE)) }),
+    openObject<LearnedSpans>()({ ...SHARED_SPAN_FIELDS, own: v.optional(v.array(OWN_CHANGE)) }),
   ),
   counted: v.optional(
     openObject<Counted>()({
@@ -68,7 +75,7 @@ const DONE_SPANS = openObject<DoneSpans>()({
   ),
 });
 
-const SHARED = {
+const SHARED_TIME_FIELDS = {
   ranges: v.optional(v.array(RANGE)),
   unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
   skips: v.optional(v.array(openObject<PlannedSkip>()({ tick: instant, by: REQUESTED }))),
@@ -76,9 +83,9 @@ const SHARED = {
   changes: v.optional(v.record(text, number)),
 };
 
-export const SHARED_TIMES = openObject<SharedTimes>()(SHARED);
+export const SHARED_TIMES = openObject<SharedTimes>()(SHARED_TIME_FIELDS);
 export const OPEN_TIMES = openObject<OpenTimes>()({
-  ...SHARED,
+  ...SHARED_TIME_FIELDS,
   since: v.optional(instant),
   lines: number,
   done: v.optional(DONE_SPANS),

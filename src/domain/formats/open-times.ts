@@ -1,4 +1,7 @@
-/** The stored list of the scheduled times that are not done (docs/design/launch.md#open-times). */
+/**
+ * The list of open times has the scheduled times that are not done (docs/design/launch.md#open-times). This is its stored form.
+ * open-times-json.ts has its schema, and ledger/open-times.ts changes it.
+ */
 import type { OpenState } from "../../api/status.ts";
 import type { Requested, TimeRange } from "./past-run.ts";
 import type { OldListFields } from "./legacy-fields.ts";
@@ -10,9 +13,9 @@ export interface OpenRange {
   ms: number;
   count: number;
   state: OpenState;
-  /** Of a run that may have finished, or that was at work on a result which is replaced. */
+  /** The Job of a run that may have finished, or that was at work on a result which is replaced. */
   job?: string;
-  /** Of a manual run that may have done its work. */
+  /** The Job of a manual run that may have done the work. */
   manualJob?: string;
   /** Only in a fleet: a cluster has claimed a new run of it. */
   isClaimed?: true;
@@ -39,9 +42,9 @@ export interface SharedTimes extends OldListFields {
 export interface OpenTimes extends SharedTimes {
   /** Each time that has become open since then is listed, ms. Absent while the job does not need each time. */
   since?: number;
-  /** `past.count` of the ledger when the list was last brought up to date. An older release adds lines, and leaves the list alone. */
+  /** `past.count` of the ledger when the list was last brought up to date. Releases up to 0.2.0 add lines, and leave the list alone. */
   lines: number;
-  /** Absent until the first line that this release writes. */
+  /** Absent until a release after 0.3.0 has written a line. */
   done?: DoneSpans;
 }
 

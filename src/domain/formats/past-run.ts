@@ -1,6 +1,6 @@
 /**
- * Runs that are over, as lines of CSV. The ledger keeps the newest lines, and the history all of them (history.ts). People get
- * the same lines from `lockedcron history`.
+ * This file writes and reads runs that are over as lines of CSV. The ledger keeps the newest lines, and the history all of them
+ * (history.ts). People get the same lines from `lockedcron history`.
  */
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -40,8 +40,8 @@ export interface PastRun {
   /** Of a manual run: the scheduled time whose work it may have done, ms. See history/manual-repairs.ts. */
   mayHaveDone?: number;
   /**
-   * Of an external Job. The line has it in the cell `job`, because 0.3.0 knows a trigger only by such a name. It would take
-   * `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
+   * The name that an external Job would have as a trigger. The line has it in the cell `job`, because 0.3.0 knows a trigger only
+   * by such a name. That release would take `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
    */
   alias?: string;
   /**
@@ -67,12 +67,18 @@ export interface Requested {
   note?: string;
 }
 
-/**
- * Stopped: by the operator, or because its Job was deleted. Skipped: see `isSkipped`.
- */
+/** A run is Stopped by the operator, or because its Job was deleted. For Skipped, see `isSkipped` in ledger/lines.ts. */
 export const OUTCOMES = ["Succeeded", "Failed", "Stopped", "Missed", "Skipped"] as const;
 export type Outcome = (typeof OUTCOMES)[number];
 
+/** The newest runs that are over. */
+export interface Past {
+  /** How many there were since the ledger was created. */
+  count: number;
+  lines: readonly string[];
+}
+
+/** `count` scheduled times from `first` to `last`, ms, both included. */
 export interface TimeRange {
   first: number;
   last: number;
@@ -85,6 +91,7 @@ export interface MayHaveRun extends TimeRange {
   at: number;
 }
 
+/** The cells that each line has. */
 export const COLUMNS = [
   "scheduled",
   "outcome",
@@ -100,10 +107,19 @@ export const COLUMNS = [
   "count",
 ] as const;
 
+/**
+ * The line of a run. Further cells follow COLUMNS, up to the last one that is not empty. Each release passes over the cells that it
+ * does not know, so a new cell goes to the end:
+ *
+ * - Since release 3fed74e7: who asked.
+ * - Since 0.3.0: the seconds of the period, who stopped the run, and the interval.
+ * - After 0.3.0: the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a
+ *   confirmed span.
+ */
 export function lineOf(run: PastRun): string {
   const { tick, startedAt, outcome, seconds, exitCode, attempt, token, job, count } = run;
   const period = run.previous === undefined ? "" : (tick - run.previous) / 1000;
-  const more = [
+  const furtherCells = [
     run.requested ? cellOf(run.requested) : "",
     period,
     run.stoppedBy ? cellOf(run.stoppedBy) : "",
@@ -116,21 +132,21 @@ export function lineOf(run: PastRun): string {
   return [
     rfc3339(tick),
     outcome,
-    word(run.reason),
+    safeWord(run.reason),
     startedAt === undefined ? "" : rfc3339(startedAt),
     seconds,
     exitCode,
-    word(run.exitReason),
+    safeWord(run.exitReason),
     attempt,
     token,
-    word(run.replica),
+    safeWord(run.replica),
     run.alias ?? job,
     count,
-    ...more.slice(0, more.findLastIndex((cell) => cell !== "") + 1),
+    ...furtherCells.slice(0, furtherCells.findLastIndex((cell) => cell !== "") + 1),
   ].join(",");
 }
 
-/** Older releases pass over the cells behind COLUMNS: who asked, the seconds of the period, who stopped it, the interval, the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a confirmed span. As the query of a URL, a person has no comma and no line break. */
+/** A person as the query of a URL, which has no comma and no line break. */
 function cellOf({
   unverifiedUser: user,
   verifiedUser,
@@ -158,7 +174,7 @@ function requestedIn(cell: string): Requested {
   });
 }
 
-/** undefined for a line that this release cannot read. */
+/** The run of a line; undefined for a line that this release cannot read. */
 export function runOfLine(line: string): PastRun | undefined {
   const [scheduled = "", outcome, reason = "", started = "", ...rest] = line.split(",");
   const [
@@ -207,20 +223,14 @@ export function runOfLine(line: string): PastRun | undefined {
   };
 }
 
+/** The runs of the lines that this release can read. */
 export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>
   lines.flatMap((line) => runOfLine(line) ?? []);
 
-/** Reasons come from other programs, too. */
-const word = (text = ""): string => text.replaceAll(/[^\w.-]/g, "").slice(0, 63);
+/** The text without what could break a line or make it long. Reasons come from other programs, too. */
+const safeWord = (text = ""): string => text.replaceAll(/[^\w.-]/g, "").slice(0, 63);
 
 const numberIn = (text = ""): number | undefined => (text === "" ? undefined : Number(text));
 
 const isOutcome = (text: unknown): text is Outcome =>
   (OUTCOMES as readonly unknown[]).includes(text);
-
-/** The newest runs that are over. */
-export interface Past {
-  /** How many there were since the ledger was created. */
-  count: number;
-  lines: readonly string[];
-}

@@ -1,4 +1,4 @@
-/** Scheduled times with their periods, in a form that is short for a regular schedule. Pure. */
+/** Ranges store scheduled times with their periods, in a form that is short for a regular schedule. This file makes and reads them. Pure. */
 
 export interface RunPeriod {
   /** The scheduled time, ms. */
@@ -12,12 +12,16 @@ export type PeriodRange = [first: number, ms: number, count: number];
 
 const lastIn = ([first, ms, count]: PeriodRange): number => first + ms * (count - 1);
 
-/** @param periods oldest first */
+/**
+ * The periods as ranges. Periods of the same length without a gap share one.
+ * @param periods oldest first
+ */
 export function toRanges(periods: readonly RunPeriod[]): PeriodRange[] {
   const ranges: PeriodRange[] = [];
   for (const { tick, previous = tick } of periods) {
     const range = ranges.at(-1);
-    if (range?.[1] === tick - previous && lastIn(range) === previous) range[2] += 1;
+    const continuesRange = range?.[1] === tick - previous && lastIn(range) === previous;
+    if (continuesRange) range[2] += 1;
     else ranges.push([tick, tick - previous, 1]);
   }
   return ranges;
@@ -32,12 +36,13 @@ export function periodAfter(ranges: readonly PeriodRange[], after: number): RunP
   return ms === 0 ? { tick } : { tick, previous: tick - ms };
 }
 
+/** The period of exactly this scheduled time; undefined when the ranges lack it. */
 export function periodAt(ranges: readonly PeriodRange[], tick: number): RunPeriod | undefined {
   const period = periodAfter(ranges, tick - 1);
   return period?.tick === tick ? period : undefined;
 }
 
-/** Oldest first. */
+/** All periods of the ranges, oldest first. */
 export const periodsIn = (ranges: readonly PeriodRange[]): RunPeriod[] =>
   ranges.flatMap(([first, ms, count]) =>
     Array.from({ length: count }, (_, index) => {
@@ -46,7 +51,7 @@ export const periodsIn = (ranges: readonly PeriodRange[]): RunPeriod[] =>
     }),
   );
 
-/** Each period begins where the one before it ends. */
+/** The periods of these times. Each begins where the one before it ends, and `beginOf` tells where the first one begins. */
 export const adjacentPeriods = (
   times: readonly number[],
   beginOf: (first: number) => number | undefined,
@@ -57,8 +62,7 @@ export const adjacentPeriods = (
 export const countAfter = (ranges: readonly PeriodRange[], after: number): number =>
   ranges.reduce((sum, range) => {
     const [first, ms, count] = range;
-    return (
-      sum +
-      (after < first ? count : after >= lastIn(range) ? 0 : Math.ceil((lastIn(range) - after) / ms))
-    );
+    if (after < first) return sum + count;
+    if (after >= lastIn(range)) return sum;
+    return sum + Math.ceil((lastIn(range) - after) / ms);
   }, 0);

@@ -1,8 +1,9 @@
-/** A backfill or a retry, as its annotation asks for it and as the ledger stores it (docs/design/launch.md#requests). */
+/** These types describe a backfill or a retry, as its annotation asks for it and as the ledger stores it (docs/design/launch.md#requests). */
 import type { PeriodRange } from "./period-ranges.ts";
 import type { RequestStatus } from "../../api/status.ts";
 import type { Requested } from "./past-run.ts";
 
+/** What the annotation `lockedcron.io/backfill` asks for. */
 export interface Backfill {
   id: string;
   /** First and last scheduled time, both included, ms. */
@@ -10,11 +11,11 @@ export interface Backfill {
   to: number;
   /** Whether its runs may run beside each other and beside others. */
   policy: "Forbid" | "Allow";
-  /** Of `--downstream`: the jobs in spec.after whose times run again, too. An older release refuses a request with this field. */
+  /** Of `--downstream`: the jobs in spec.after whose times run again, too. Releases up to bd616cb6 refuse a request with this field. */
   upstream?: readonly Rerun[];
   /** This job's token before the request. A run with a higher one may take the place of the request: see requests/succeeded.ts. */
   token?: number;
-  /** `from` is a time of the history, and runs although an edit has removed it. An older release refuses this, too. */
+  /** `from` is a time of the history, and runs although an edit has removed it. Releases up to bd616cb6 refuse this field, too. */
   recorded?: true;
 }
 
@@ -26,18 +27,23 @@ export interface Rerun extends Pick<Backfill, "from" | "to"> {
   periods?: PeriodRange[];
 }
 
+/** A request that the operator has accepted. */
 export interface RunRequest
   extends
     Omit<Backfill, "recorded">,
     Pick<RequestStatus, "kind" | "state" | "total" | "skipped" | "reason" | "message"> {
-  /** `Annotation`: only `lockedcron.io/backfill` has asked for it. `Upstream`: it was adopted from a job in spec.after. `List`: it has the open times of a range, and is not in that annotation. */
+  /**
+   * - `Annotation`: only `lockedcron.io/backfill` has asked for the request.
+   * - `Upstream`: it was adopted from a job in spec.after.
+   * - `List`: it has the open times of a range, and is not in that annotation.
+   */
   source: "Command" | "Annotation" | "Upstream" | "List";
   /** As in its annotation. */
   onlyOpen?: true;
   unfinished?: true;
   /** When it was accepted by the job that was asked, ms. */
   at: number;
-  /** After its end, only `downstream` needs them. */
+  /** The times that are fixed so far. After the end of the request, only `downstream` needs them. */
   periods: PeriodRange[];
   /** So many times follow `periods`. They are fixed by this schedule when they are next. */
   later?: { schedule: string; count: number };
@@ -55,6 +61,7 @@ export interface RunRequest
   downstream?: Downstream;
 }
 
+/** What a request with `--downstream` tells the jobs after its own. */
 export interface Downstream {
   /** The job that was asked. */
   origin: string;
@@ -64,10 +71,10 @@ export interface Downstream {
   isCancelled?: true;
 }
 
-/** The part of a ledger that requests/accept.ts, after/adopt.ts and requests/end.ts write. */
+/** The part of a ledger that requests/accept.ts, after/adopt.ts, requests/end.ts and runs/cancel.ts write. */
 export interface RequestQueue {
   /** The backfills and retries that are open, and those that have ended last. */
   requests?: RunRequest[];
-  /** It adopts no request that was accepted until then, because it may have done so and forgotten it, ms. */
+  /** The job adopts no request that was accepted until then, ms, because it may have adopted and forgotten it. */
   adoptsAfter?: number;
 }

@@ -1,21 +1,13 @@
-/** One run in the ledger, from its claim until no POST for it can arrive. */
+/** These types describe one run in the ledger, from its claim until no POST for it can arrive. */
 import type { Requested } from "./past-run.ts";
 import type { Reason } from "../../api/reasons.ts";
 import type { OnLost } from "../../api/types.ts";
 import type { Changes } from "./changes.ts";
 
-export interface Attempt {
-  /** 1, 2, … */
-  n: number;
-  /** The process that may send this attempt's POST: `<replica>/<nonce>`. */
-  by: string;
-  settled: boolean;
-}
-
 export interface Run {
   /** The scheduled time, ms since the epoch. */
   tick: number;
-  /** The scheduled time before it, where its period begins, ms. */
+  /** The scheduled time before it, where its period begins, ms. Releases up to bd616cb6 do not store it. */
   previous?: number;
   runId: string;
   jobName: string;
@@ -55,6 +47,16 @@ export interface Run {
   refusal?: { reason: string; message: string; at?: number; retryAt: number; count: number };
 }
 
+/** The permission to send one POST of the run's Job. */
+export interface Attempt {
+  /** 1, 2, … */
+  n: number;
+  /** The process that may send this attempt's POST: `<replica>/<nonce>`. */
+  by: string;
+  /** That POST can no longer arrive. */
+  settled: boolean;
+}
+
 /**
  * spec.lock as it was when the run was claimed. An edit applies to the next run. Defaults are left out, because each run writes
  * the ledger.
@@ -66,7 +68,7 @@ export interface LockTerms {
   onLost?: Exclude<OnLost, "Continue">;
   /** `namespace/name`, sorted: every run takes them in this order, so two runs never wait for each other. */
   mutexes?: string[];
-  /** When the run gets its first attempt, its slot of each is added to `mutexes`. */
+  /** When the run gets its first attempt, its slot of each semaphore is added to `mutexes`. */
   semaphores?: Semaphore[];
 }
 
@@ -90,10 +92,11 @@ export interface Semaphore {
 
 /** The request that a manual run belongs to, or a further try of a run (ledger/retries.ts). It changes no scheduled run. */
 export interface Manual {
-  /** Of the trigger or the backfill. Each id is carried out once. */
+  /** The id of the trigger, the backfill or the try. Each id is carried out once. */
   id: string;
+  /** `retry` is an automatic try. The runs of `lockedcron retry` have `backfill`. */
   kind: "trigger" | "backfill" | "retry";
-  /** Until the Job exists. */
+  /** What a trigger changes. The ledger keeps it only until the Job exists. */
   changes?: Changes;
   requested?: Requested;
 }

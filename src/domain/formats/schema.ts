@@ -1,6 +1,6 @@
 /**
- * Schemas for stored JSON. They only check: go on with the parsed value, not with the output of valibot. That is a copy without
- * the fields that a newer release has written.
+ * The schemas for stored JSON are built from these parts. A schema only checks: go on with the parsed value, not with the output of
+ * valibot. That is a copy without the fields that a newer release has written.
  */
 import * as v from "valibot";
 import { isRecord } from "../../base/is-record.ts";
@@ -30,7 +30,7 @@ export function openObject<T>(): ObjectOf<NonNullable<T>> {
   return (entries) => notAList(v.object(entries as v.ObjectEntries));
 }
 
-/** The same, but it refuses other fields. */
+/** Like `openObject`, but the schema refuses other fields. */
 export function closedObject<T>(): ObjectOf<NonNullable<T>> {
   return (entries) => notAList(v.strictObject(entries as v.ObjectEntries));
 }
@@ -43,8 +43,11 @@ export const number = v.custom<number>(Number.isFinite);
 export const integer = (least: number, most: number): Schema<number> =>
   v.pipe(v.number(), v.integer(), v.minValue(least), v.maxValue(most));
 
-/** As far as dates go, ms. */
+/** A time within the range of `Date`, ms. */
 export const instant = integer(-8.64e15, 8.64e15);
+
+/** We write only `true`. A `false` means the same as no field, and is no reason to rebuild a ledger. */
+export const flag = v.boolean() as Schema<boolean> as Schema<true>;
 
 /** One of a list of names that a newer release may extend. So any text fits. */
 export const anyName = <T extends string>(): Schema<T> => text as Schema<string> as Schema<T>;
@@ -78,6 +81,3 @@ export function problemIn(
   // Only the message of a `v.check` is ours. Those of valibot have the value.
   return `${field} ${type === "check" ? message : "has a value that is not allowed"}`;
 }
-
-/** We write only `true`. A `false` means the same as no field, and is no reason to rebuild a ledger. */
-export const flag = v.boolean() as Schema<boolean> as Schema<true>;

@@ -1,4 +1,4 @@
-/** Spans of time, in the form that programs get: after `from`, up to and including `to`. Pure. */
+/** This file has spans of time and their arithmetic. A span has the form that programs get: after `from`, up to and including `to`. Pure. */
 import { bisect } from "../../base/bisect.ts";
 import type { RunPeriod } from "./period-ranges.ts";
 
@@ -10,7 +10,7 @@ export interface TimeSpan {
 
 export const ALL_TIME: TimeSpan = { from: -Infinity, to: Infinity };
 
-/** A time without a known period, such as that of a first `@at`, stands for its own instant. */
+/** The span of a period. A time without a known period, such as that of a first `@at`, stands for its own instant. */
 export const spanOf = ({ tick, previous = tick - 1 }: RunPeriod): TimeSpan => ({
   from: previous,
   to: tick,
@@ -22,7 +22,7 @@ export const overlaps = (one: TimeSpan, other: TimeSpan): boolean =>
 export const contains = (outer: TimeSpan, inner: TimeSpan): boolean =>
   outer.from <= inner.from && inner.to <= outer.to;
 
-/** Oldest first. Spans that touch or overlap become one. */
+/** The spans, oldest first. Those that touch or overlap become one, and only `from` and `to` stay. */
 export function merged(spans: readonly TimeSpan[]): TimeSpan[] {
   const all: TimeSpan[] = [];
   for (const { from, to } of spans.toSorted((a, b) => a.from - b.from)) {
@@ -33,7 +33,10 @@ export function merged(spans: readonly TimeSpan[]): TimeSpan[] {
   return all;
 }
 
-/** @param sorted oldest first, and without overlap. Those at the ends of the span are cut */
+/**
+ * The parts of `sorted` that lie in the span. An entry that reaches beyond it is cut.
+ * @param sorted oldest first, and without overlap
+ */
 export function within<T extends TimeSpan>(sorted: readonly T[], span: TimeSpan): T[] {
   const first = bisect(sorted, ({ to }) => to > span.from);
   const end = bisect(sorted, ({ from }) => from >= span.to);

@@ -1,5 +1,9 @@
-/** The fields that a ledger has only in a fleet: see fleet/state.ts. */
+/** A ledger has these fields only in a fleet. A turn is one ownership of the job by a cluster: see fleet/state.ts. */
 
+/**
+ * fleet/learn.ts writes what the register says, and controller/fleet/turn.ts and runs/end.ts take the steps of a turn with
+ * ledger/turn.ts. fleet/request-order.ts writes `unserved`.
+ */
 export interface FleetPart {
   /** The name of the cluster that started the newest run. */
   lastCluster?: string;
@@ -12,6 +16,7 @@ export interface FleetPart {
 
 /** How far this cluster is with a turn. */
 export interface Turn {
+  /** The number of the turn in the job's register. */
   n: number;
   /**
    *   over   the turn has ended, and this ledger knows what it has decided
