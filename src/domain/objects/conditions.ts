@@ -1,3 +1,4 @@
+/** These functions read the conditions in the status of an object. */
 import { ConditionType } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 
@@ -10,8 +11,10 @@ export function conditionOf<C extends { type: string }>(
 }
 
 /**
- * Whether runs start as they should, and why not: the condition Ready, but false during any trouble. An older operator says that by
- * Ready alone, and leaves a Degraded of a newer one as it was.
+ * Whether runs start as they should, and why not: the condition Ready, but false during any trouble.
+ *
+ * Releases up to bd616cb6 say that by Ready alone, and leave the Degraded of a later release as it was. So Degraded counts only if
+ * Ready has the same reason. Otherwise a trouble from before a rollback would never end.
  */
 export function healthOf(
   object: { status?: { conditions?: readonly Condition[] } } = {},

@@ -1,4 +1,4 @@
-/** What the ledger and the history get of a request that is cancelled. Pure. */
+/** This file records in the ledger that a backfill or a retry is cancelled, and which of its times were not run. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger, Entry } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
@@ -27,7 +27,10 @@ import { rfc3339 } from "../../base/text.ts";
 import { commandFor } from "../../api/commands.ts";
 import { linesOfTimes } from "../history/outcome.ts";
 
-/** A time that has succeeded before is not missed, and neither is one that the schedule has still to decide. */
+/**
+ * The ledger after the cancellation. A backfill of Monday to Friday is cancelled after Tuesday, so one line records Wednesday to Friday
+ * as missed. A time that has succeeded before is not among them, and neither is a time that the schedule has still to decide.
+ */
 export function withRequestCancelled(
   facts: {
     owner: LockedCronJob;
@@ -44,14 +47,18 @@ export function withRequestCancelled(
     ...open,
     ...(open.downstream && { downstream: { ...open.downstream, isCancelled: true } }),
   };
+  // This job's part has ended, so only the jobs after it have something to cancel.
   if (!isOpenRequest(request)) return withStoredRequest(ledger, request);
   const dueUpTo = schedule?.unmovedAt(at) ?? at;
   const backlog = schedule && backlogOf(ledger, schedule);
+  const isLeftToSchedule = (tick: number): boolean =>
+    backlog?.schedule.lastFire(backlog.from, tick) === tick;
   const left = periodsLeft(ledger, request).filter(
-    ({ tick }) => tick <= dueUpTo && backlog?.schedule.lastFire(backlog.from, tick) !== tick,
+    ({ tick }) => tick <= dueUpTo && !isLeftToSchedule(tick),
   );
-  const later = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
-  const message = `${requestName(request)} was cancelled, because ${cause}${restText(facts, request, left, later)}`;
+  // Of the times whose periods are not fixed yet, only the number is known.
+  const laterCount = request.to <= dueUpTo ? (request.later?.count ?? 0) : 0;
+  const message = `${requestName(request)} was cancelled, because ${cause}${restText(facts, request, left, laterCount)}`;
   const unserved =
     request.upstream && left.filter(({ tick }) => whyServed(facts, request, tick) === undefined);
   const ended = withRequestEnded(
@@ -59,47 +66,55 @@ export function withRequestCancelled(
     request,
     { state: "Cancelled", reason, message },
   );
-  // Its times were open before, and stay so.
+
+  // The times of `retry --all` were open before, and stay so.
   if (request.source === "List") return ended;
   const piecesOf = piecesByPeriod(facts);
   const missed = left.filter((period) => !piecesOf(period).some(wasDone));
-  const [first, last] = [missed[0], missed.at(-1)];
+  const first = missed[0];
+  const last = missed.at(-1);
   if (first === undefined || last === undefined) return ended;
   const job = manualJobName(owner.metadata.name, asManual(request), first.tick);
   const entry: Entry = { at, tick: last.tick, decision: "Missed", reason, message, replica };
   return withMissedPeriod(
-    addMissedJob(ended, entry, job, undefined, missed.length + later),
+    addMissedJob(ended, entry, job, undefined, missed.length + laterCount),
     last.previous,
   );
 }
 
-/** Each job of a pipeline has its own rest, so the command has no `--downstream`. */
+/**
+ * The end of the message: which times were not run, and the command that runs them, if one is safe. Each job of a pipeline has its
+ * own rest, so the command has no `--downstream`.
+ */
 function restText(
   { owner, schedule, past }: PeriodRecords,
   { kind, to, source }: RunRequest,
   left: readonly RunPeriod[],
-  later: number,
+  laterCount: number,
 ): string {
-  const [first, last] = [left[0], left.at(-1)];
+  const first = left[0];
+  const last = left.at(-1);
   if (first === undefined || last === undefined) return "";
-  const count = left.length + later;
-  const [from, end] = [rfc3339(first.tick), rfc3339(later > 0 ? to : last.tick)];
+  const count = left.length + laterCount;
+  const from = rfc3339(first.tick);
+  const end = rfc3339(laterCount > 0 ? to : last.tick);
   const text = `. ${count === 1 ? `${from} was` : `${count} times from ${from} to ${end} were`} not run`;
   if (source === "List")
     return `${text}${ADVICE}${commandFor(owner.metadata, "retry", "--all", "--from", from, "--to", end)}`;
   // A backfill would repeat the time even if another retry has repaired it since.
   if (kind === "Retry") return text;
   const written = schedule?.origin ?? schedule;
-  const isSame = ({ tick }: RunPeriod, place: number): boolean =>
+  // After an edit from daily to hourly, a new backfill of Wednesday to Friday would have 49 times instead of three.
+  const isStillScheduled = ({ tick }: RunPeriod, place: number): boolean =>
     written === undefined ||
     (place === 0 ? hasTime(written, tick) : written.next(left[place - 1]?.tick ?? 0) === tick);
-  // The backfill of a follower would also repeat the times that it has had under an older schedule of its origin.
-  const isOlderTime = ({ tick }: RunPeriod): boolean =>
+  // The backfill of a follower would also repeat the times that it has had under an earlier schedule of its origin.
+  const isOfEarlierSchedule = ({ tick }: RunPeriod): boolean =>
     first.tick < tick &&
     tick < last.tick &&
     schedule?.origin !== undefined &&
     !hasTime(schedule.origin, tick);
-  if (!left.every(isSame) || linesOfTimes(owner, past).some(isOlderTime))
+  if (!left.every(isStillScheduled) || linesOfTimes(owner, past).some(isOfEarlierSchedule))
     return `${text}. A new backfill would have other times, so check it with --dry-run`;
   return `${text}${ADVICE}${commandFor(owner.metadata, "backfill", "--from", from, "--to", end)}`;
 }

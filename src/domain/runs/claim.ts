@@ -1,6 +1,6 @@
 /**
- * The claim of a run: from then on its scheduled time, or its manual request, is decided. The time is open again only if the run
- * ends without a Job that could have had a pod, and no POST of it can arrive (`putBack` in ledger/backlog.ts).
+ * This file adds the claim of a run to the ledger. From then on its scheduled time, or its manual request, is decided. The time is open
+ * again only if the run ends without a Job that could have had a pod, and no POST of it can arrive (`putBack` in ledger/backlog.ts).
  */
 import { withEndIfDone } from "../requests/end.ts";
 import { addMissed, MAX_REQUESTS } from "../ledger/ledger.ts";
@@ -11,12 +11,10 @@ import { withPassed, withTurnTaken } from "../requests/order.ts";
 import { cursorOf, withRequest } from "../requests/taken.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
 
-export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
-  [...old, added].slice(-MAX_REQUESTS);
-
 type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
 
 export interface Claim extends Names {
+  /** The process that claims, and that may send the first POST. */
   by: string;
   /** Earlier runs that this one replaces, and the entry that says so. */
   superseded?: { entry: Entry; count: number } | undefined;
@@ -45,14 +43,15 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   if (manual?.kind === "retry" && !ledger.retries?.some(({ id }) => id === manual.id)) {
     throw new Error(`try ${manual.id} is decided already`);
   }
-  // Any run of a time takes the place of its next try.
-  const open = withoutRetries(ledger, (retry) => isSameWork(workOfTry(retry), run));
-  const ended = outdated ? addMissed(open, outdated.entry, 1) : open;
-  const told = superseded ? addMissed(ended, superseded.entry, superseded.count) : ended;
+  // Any run of a time takes the place of its next try. If a backfill starts Saturday while try 2 of Saturday waits, that try would
+  // otherwise do the same work again.
+  let next = withoutRetries(ledger, (retry) => isSameWork(workOfTry(retry), run));
+  if (outdated) next = addMissed(next, outdated.entry, 1);
+  if (superseded) next = addMissed(next, superseded.entry, superseded.count);
   return {
     ...(manual
-      ? carriedOut(withTurnTaken(told, manual.kind), manual, names.tick)
-      : { ...withPassed(told, passed), ...decided(told, names.tick) }),
+      ? carriedOut(withTurnTaken(next, manual.kind), manual, names.tick)
+      : { ...withPassed(next, passed), ...decided(next, names.tick) }),
     token,
     runs: outdated ? inPlaceOf(ledger, outdated.runId, run) : [...ledger.runs, run],
   };
@@ -60,12 +59,17 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
 
 /** The scheduled runs that wait for mutexes, in the order of their claims. */
 export const waitingTimes = ({ runs }: Ledger): Run[] =>
-  runs.filter(
-    ({ waiting, manual, formerOwner, overruled }) =>
-      waiting !== undefined && (manual ?? formerOwner ?? overruled) === undefined,
-  );
+  runs.filter((run) => run.waiting !== undefined && isOwnScheduledRun(run));
 
-/** The job keeps its places in the queue: each later time moves up by one, and `added` gets the last place. */
+/** The run comes from the schedule, and belongs neither to a predecessor nor to a turn that another cluster has taken over. */
+const isOwnScheduledRun = ({ manual, formerOwner, overruled }: Run): boolean =>
+  manual === undefined && formerOwner === undefined && overruled === undefined;
+
+/**
+ * The runs without the outdated claim `runId`. The job keeps its places in the queue: each later time moves up by one, and `added`
+ * gets the last place. If 12:01 replaces the waiting 12:00, it waits since 12:00. Otherwise a job that runs each minute would go to
+ * the end of the queue each minute.
+ */
 function inPlaceOf(ledger: Ledger, runId: string, added: Run): Run[] {
   const claims = waitingTimes(ledger);
   const first = claims.findIndex((run) => run.runId === runId);
@@ -80,13 +84,14 @@ function inPlaceOf(ledger: Ledger, runId: string, added: Run): Run[] {
   });
 }
 
+/** The `lastTick` after the claim of a scheduled time. Throws if that time is decided already. */
 function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {
   if (tick <= lastTick)
     throw new Error(`run ${tick} is decided already (the last one is ${lastTick})`);
   return { lastTick: tick };
 }
 
-/** Each request is carried out once, and changes no scheduled run. */
+/** Notes the request as carried out, for a backfill up to `tick`, and throws if it was before. That changes no scheduled run. */
 function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   const { id, kind } = manual;
   if (kind === "retry") return ledger;
@@ -99,3 +104,7 @@ function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   const next = withRequest(ledger, manual, tick);
   return kind === "backfill" ? withEndIfDone(next, id) : next;
 }
+
+/** The list with one more entry, of which only the newest MAX_REQUESTS stay. */
+export const remember = <T>(old: readonly T[] = [], added: T): T[] =>
+  [...old, added].slice(-MAX_REQUESTS);

@@ -1,4 +1,4 @@
-/** How a run leaves the ledger. Pure. */
+/** This file records the result of a run, and removes the run from the ledger. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { putBack } from "../ledger/backlog.ts";
 import { hasFailedToStart, withTurn } from "../ledger/turn.ts";
@@ -40,23 +40,28 @@ export interface Ending {
   keptUntil?: number;
 }
 
-/** The run is over. It leaves the ledger now, or when its last attempt is settled. */
+/** Records the end of a run. The run leaves the ledger now, unless an attempt is not settled or lock.atLeastSeconds keeps its locks. */
 export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
   const run = findRun(before, runId);
-  const isOpen = (ending.later ?? ending.again) === true && run !== undefined;
-  const ledger = withStart(isOpen ? reopened(before, run, ending.entry.at) : before, run, ending);
+  const isStillToRun = ending.later === true || ending.again === true;
+  const isReopened = isStillToRun && run !== undefined;
+  const ledger = withAbilityToStart(
+    isReopened ? reopened(before, run, ending.entry.at) : before,
+    run,
+    ending,
+  );
   const past = ending.past && { ...ending.past, ...present({ previous: run?.previous }) };
   // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
-  const ofTry = isOpen && run.manual !== undefined && { job: run.jobName };
+  const ofTry = isReopened && run.manual !== undefined && { job: run.jobName };
   const entry = withResult({ ...ending.entry, ...ofTry }, past);
-  const told: Ledger = {
+  const recorded: Ledger = {
     ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
     ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
   };
-  const counted = withOutcome(told, run, ending);
+  const counted = withOutcome(recorded, run, ending);
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };
   const stays = run !== undefined && (hasUnsettled(run) || kept !== undefined);
-  return withoutTurn(
+  return withTurnEndedIfIdle(
     stays ? replaceRun(counted, { ...run, ...kept, ended: true }) : closeRun(counted, runId),
   );
 }
@@ -67,6 +72,7 @@ const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): 
     ? withRetry(ledger, { id: manual.id, tick, at, ...present({ previous }) })
     : putBack(ledger, tick);
 
+/** The ledger with the last success, the last failure and the failures in a row after this end, and with the try that follows. */
 export function withOutcome(
   ledger: Ledger,
   run: Pick<Run, "tick" | "manual"> | undefined,
@@ -77,15 +83,17 @@ export function withOutcome(
   if (success !== undefined) {
     return { ...withSuccess(ledger, run, success), consecutiveFailures: 0 };
   }
-  if (failure === undefined)
-    return run?.manual?.kind === "retry" && later !== true ? countLastFailure(ledger) : ledger;
+  if (failure === undefined) {
+    const isLastTryWithoutResult = run?.manual?.kind === "retry" && later !== true;
+    return isLastTryWithoutResult ? countLastFailure(ledger) : ledger;
+  }
   const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
   return retry === undefined
     ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }
     : withRetry(failed, retry);
 }
 
-/** The entry says what the history says. */
+/** The entry with the Job and the outcome of the run's line, so that the status says what the history says. */
 export function withResult(entry: Entry, past: PastRun | undefined): Entry {
   if (past?.job === undefined) return entry;
   const { job, outcome, mayHaveDone } = past;
@@ -98,21 +106,25 @@ export function withResult(entry: Entry, past: PastRun | undefined): Entry {
 }
 
 /** In a fleet, the turn ends with its last run. That saves a write. */
-function withoutTurn(ledger: Ledger): Ledger {
+function withTurnEndedIfIdle(ledger: Ledger): Ledger {
   const { turn, ahead } = ledger;
   const isLast = turn?.is === "ours" && ahead === undefined && activeRuns(ledger).length === 0;
   return isLast ? withTurn(ledger, { n: turn.n, is: "ended" }) : ledger;
 }
 
 /** In a fleet, a cluster that cannot start runs goes last, until one of its runs has begun. */
-function withStart(ledger: Ledger, run: Run | undefined, { again, entry }: Ending): Ledger {
+function withAbilityToStart(
+  ledger: Ledger,
+  run: Run | undefined,
+  { again, entry }: Ending,
+): Ledger {
   if (again === true) return hasFailedToStart(ledger, entry.at, run?.tick);
   if (entry.reason === Reason.NeverStarted) return hasFailedToStart(ledger, entry.at);
-  const { handedOver: _, ...able } = ledger;
-  return entry.decision === "Finished" ? able : ledger;
+  const { handedOver: _, ...rest } = ledger;
+  return entry.decision === "Finished" ? rest : ledger;
 }
 
-/** A placeholder has the name of the run's Job. So its open attempts can create nothing. */
+/** Records that a placeholder has the name of the run's Job. So the open attempts of the run can create nothing. */
 export function nameTaken(ledger: Ledger, runId: string, jobUID: string): Ledger {
   return changeRun(ledger, runId, (run) => withJob(run, jobUID));
 }
@@ -126,7 +138,7 @@ export function closeRun(ledger: Ledger, runId: string): Ledger {
   return { ...ledger, runs: ledger.runs.filter((r) => r.runId !== runId) };
 }
 
-/** lock.atLeastSeconds are over. The run excludes no other run any more, and leaves when its attempts are settled. */
+/** The ledger once lock.atLeastSeconds are over. The run excludes no other run any more, and leaves when its attempts are settled. */
 export function releaseKept(ledger: Ledger, runId: string): Ledger {
   const run = findRun(ledger, runId);
   if (run === undefined || !hasUnsettled(run)) return closeRun(ledger, runId);

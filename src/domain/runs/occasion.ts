@@ -1,4 +1,4 @@
-/** What the Job of a run is told of its period. Pure. */
+/** This file collects the times that the Job of a run is told. job/build.ts puts them into its variables. Pure. */
 import type { Run } from "../formats/run.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
 import { type Occasion, occasionOf } from "../job/build.ts";
@@ -8,8 +8,9 @@ import { isOfTrigger } from "../ledger/retries.ts";
 import { lastSuccessBefore } from "../history/last-success.ts";
 import { pendingBackfills } from "../requests/open.ts";
 
-/** A claim of an older release has no period. */
+/** The scheduled time of a run, with its period, the last success, and the backfill that has this time still to run. */
 export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
+  // Releases up to bd616cb6 store no period in a claim.
   const previous = run.previous ?? periodStart(facts, run);
   const { ledger, schedule } = facts;
   const isMoved = hasMovedPeriods(ledger, schedule) && !isOfTrigger(run.manual);
