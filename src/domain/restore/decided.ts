@@ -1,4 +1,7 @@
-/** Which scheduled times a lost ledger had decided, and which of them still waited for their Job. Pure. */
+/**
+ * Finds out which scheduled times a lost ledger had decided, and which of them still waited for their Job. Each source (the last
+ * version in memory, the checkpoint, the status) is brought into one form, so that rebuild.ts can compare them. Pure.
+ */
 import { decisionsOf, type Decided } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -10,6 +13,7 @@ import { mayBeMoved, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 
 /** What one source shows of one version of the ledger. Any source may be out of date. */
 export interface DecidedTimes {
@@ -23,11 +27,12 @@ export interface DecidedTimes {
   isComplete: boolean;
 }
 
+const isScheduledClaimWithoutJob = ({ jobUID, manual, formerOwner }: Run): boolean =>
+  jobUID === undefined && manual === undefined && formerOwner === undefined;
+
 export function timesInLedger(ledger: Ledger): DecidedTimes {
   const { token, lastLaunched = 0, lastTick, carried = [], runs } = ledger;
-  const claims = runs.filter(
-    ({ jobUID, manual, formerOwner }) => (jobUID ?? manual ?? formerOwner) === undefined,
-  );
+  const claims = runs.filter(isScheduledClaimWithoutJob);
   const open = [...carried.filter((tick) => tick > lastTick), ...claims.map(({ tick }) => tick)];
   return { token, launched: lastLaunched, until: ticksFrom(ledger), open, isComplete: true };
 }
@@ -49,27 +54,31 @@ export function timesInStatus(owner: LockedCronJob, schedule: Schedule | undefin
 
 /** The scheduled times that status.decisions shows as started or missed. */
 export function closedInStatus(owner: LockedCronJob, schedule: Schedule | undefined): number[] {
-  // An edit drops the times that the new schedule lacks, and keeps earlier times open. So such a miss decides no earlier time.
-  const isEditedAway = (told: Decided): boolean =>
-    told.reason === Reason.ScheduleChanged &&
-    (schedule === undefined || !hasTime(schedule, tickOf(told)));
+  // An edit drops the times that the new schedule lacks, and keeps earlier times open. 10:00 and 11:00 wait, and an edit to even
+  // hours records 11:00 as missed. If that miss counted here, 10:00 would look decided, and would never run.
+  const isEditedAway = (entry: Decided): boolean =>
+    entry.reason === Reason.ScheduleChanged &&
+    (schedule === undefined || !hasTime(schedule, tickOf(entry)));
   return scheduledDecisions(owner)
-    .filter((told) => told.decision !== "Waiting" && !isEditedAway(told))
+    .filter((entry) => entry.decision !== "Waiting" && !isEditedAway(entry))
     .map(tickOf);
 }
 
 const tickOf = ({ scheduledTime }: Decided): number => parseTime(scheduledTime);
 
-/** Only spec.businessDays makes a time due before it has come. */
+/**
+ * Whether the scheduled time `tick` can have been due at the instant `at`. Only spec.businessDays makes a time due before it has
+ * come. Users can edit a Job: if Monday's Job named Friday as its time, a rebuilt ledger would otherwise start nothing up to Friday.
+ */
 export const canBeDue = ({ spec }: LockedCronJob, tick: number, at: number): boolean =>
   tick <= at + MAX_CLOCK_SKEW_MS || mayBeMoved(spec);
 
 function scheduledDecisions(owner: LockedCronJob): Decided[] {
   const { metadata, status } = owner;
   return decisionsOf(status).filter(
-    (told) =>
-      kindOfRun(told, metadata.name) === undefined &&
-      canBeDue(owner, tickOf(told), parseTime(told.time)),
+    (entry) =>
+      kindOfRun(entry, metadata.name) === undefined &&
+      canBeDue(owner, tickOf(entry), parseTime(entry.time)),
   );
 }
 
@@ -78,9 +87,9 @@ function putBackInStatus(owner: LockedCronJob): number[] {
   const decisions = scheduledDecisions(owner);
   const isClosedLater = (tick: number, index: number): boolean =>
     decisions.slice(index).some((later) => later.decision !== "Waiting" && tickOf(later) >= tick);
-  return decisions.flatMap((told, index) => {
-    const isPutBack = told.decision === "Waiting" && told.reason === Reason.Suspended;
-    return isPutBack && !isClosedLater(tickOf(told), index) ? [tickOf(told)] : [];
+  return decisions.flatMap((entry, index) => {
+    const isPutBack = entry.decision === "Waiting" && entry.reason === Reason.Suspended;
+    return isPutBack && !isClosedLater(tickOf(entry), index) ? [tickOf(entry)] : [];
   });
 }
 
@@ -89,7 +98,7 @@ const LEAST_SECONDS = 1e9;
 
 /**
  * The scheduled time in the name of a Job; empty for a manual run.
- * @param decided a later scheduled time, which gives the rhythm of `@every`
+ * @param decided the newest decided time, which gives the rhythm of `@every`
  */
 function timeOfJob(
   { metadata }: LockedCronJob,
@@ -110,7 +119,10 @@ function timeOfJob(
   return tick !== null && tick < start + unitMs ? [tick] : [];
 }
 
-/** The times that still wait. For each time, the newest sources that know it must agree, because it may have run since. */
+/**
+ * The times that still wait for their Job. A time waits only if all the newest sources that know it say so. The status may show
+ * Monday 02:00 without a Job, while a newer checkpoint shows that it has started. To believe the status would run Monday twice.
+ */
 export function undecidedTimes(sources: readonly DecidedTimes[]): number[] {
   return [...new Set(sources.flatMap(({ open }) => open))].filter((tick) => {
     const knowing = sources.filter(({ until, open }) => tick <= until || open.includes(tick));
@@ -119,6 +131,7 @@ export function undecidedTimes(sources: readonly DecidedTimes[]): number[] {
   });
 }
 
+/** Whether `a` shows a later version of the ledger than `b`. Of two sources that are equally far, the complete one counts as newer. */
 function isNewer(a: DecidedTimes, b: DecidedTimes): boolean {
   if (a.token > b.token || a.launched > b.launched) return true;
   if (a.token < b.token || a.launched < b.launched) return false;

@@ -1,4 +1,7 @@
-/** The ledger of a LockedCronJob that has none: it is new, continues a namesake, was restored, or has lost its ledger. Pure. */
+/**
+ * Makes the ledger of a LockedCronJob that has none. The job is new, continues a deleted job of the same name (its predecessor), was
+ * restored from a backup, or has lost its ledger. Pure.
+ */
 import { GROUP } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -27,79 +30,95 @@ import {
 import { withCursor } from "../periods/cursor-record.ts";
 import { isFromVelero } from "../objects/velero.ts";
 
+/** What a first ledger can be made from, beside the LockedCronJob and its Jobs. */
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
-  /** What the Ledger object has, of a deleted LockedCronJob with the same name. */
+  /** The ledger of a deleted LockedCronJob with the same name, if the Ledger object still has it. */
   namesake: Ledger | undefined;
-  /** When that was deleted, ms. A deploy that deletes and creates can be faster than the garbage collector, and then it is Infinity. */
+  /** When that job was deleted, ms. Infinity if a deploy has deleted and created it faster than the garbage collector. */
   namesakeUntil?: number | undefined;
   /** The Ledger object was created with its contents, so it comes from a backup. */
   isCopy: boolean;
   mark: Mark | undefined;
-  /** Its pods that have not ended. */
+  /** The pods of jobs with this name that have not ended. */
   pods: readonly Trace[];
   /** When an administrator has last declared a restore, ms. */
   declaredAt: number | undefined;
 }
 
+/** The contents for the Ledger object. Its token is above all earlier ones, even if those are lost. */
 export function firstLedger(o: Origins, scene: Scene): Ledger {
   const { owner, now } = scene;
   const { uid, creationTimestamp } = owner.metadata;
   const created = Date.parse(creationTimestamp);
-  const newest = Math.max(o.last?.token ?? 0, o.namesake?.token ?? 0, owner.status?.token ?? 0);
-  const mark = o.mark !== undefined && o.mark.token >= newest ? o.mark : undefined;
+  const newestToken = Math.max(
+    o.last?.token ?? 0,
+    o.namesake?.token ?? 0,
+    owner.status?.token ?? 0,
+  );
+  // A checkpoint that is behind another source proves nothing. If it shows a deletion after 01:00 and the backup has the run of
+  // 03:00, it is that of an earlier predecessor. To trust its end would start 04:00, which may have run.
+  const mark = o.mark !== undefined && o.mark.token >= newestToken ? o.mark : undefined;
   const isOwnMark = mark?.owners.at(-1) === shortUid(uid);
   const isRestored = o.last === undefined && (o.isCopy || isFromVelero(owner));
-  const before =
-    o.last === undefined ? predecessor(o, isOwnMark ? undefined : mark, scene) : undefined;
+  const inherited =
+    o.last === undefined ? fromPredecessor(o, isOwnMark ? undefined : mark, scene) : undefined;
+  const lastKnown = o.last ?? inherited;
   let ledger = rebuildLedger({
     ...o,
     owner,
     jobs: scene.jobs.filter(({ ownerUid }) => ownerUid === uid),
-    last: o.last ?? before,
-    runs: before?.runs ?? o.runs,
+    last: lastKnown,
+    runs: inherited?.runs ?? o.runs,
     mark: isOwnMark ? mark : undefined,
     schedule: scene.schedule,
   });
+  ledger = withKnownRequests(ledger, lastKnown, scene);
+  ledger = withKnownList(ledger, lastKnown, owner);
+  const rebuilt = ledger;
 
-  ledger = withKnownList(
-    withKnownRequests(ledger, o.last ?? before, scene),
-    o.last ?? before,
-    owner,
-  );
-  const known = ledger;
-  // Only its own Ledger object, or the mark of its end, shows all that a predecessor has started.
-  const isWhole = (o.namesake !== undefined && !o.isCopy) || mark?.endedAt !== undefined;
-  const isUnknown = !isWhole && (before !== undefined || isRestored);
+  // Only its own Ledger object, or the checkpoint of its end, shows all that a predecessor has started. If any other checkpoint
+  // ends with 03:00 and the job is created at 05:01, then 04:00 and 05:00 may have run.
+  const hasLiveNamesake = o.namesake !== undefined && !o.isCopy;
+  const knowsAllStarts = hasLiveNamesake || mark?.endedAt !== undefined;
+  const mayLackStarts = !knowsAllStarts && (inherited !== undefined || isRestored);
   const { declaredAt = 0 } = o;
-  const isDeclared = Math.max(created, newest, mark?.token ?? 0) < declaredAt;
-  const unknownUntil = isDeclared ? declaredAt : isUnknown ? created : undefined;
-  const isOnlyMark = o.last === undefined && (o.namesake === undefined || o.isCopy);
-  const lost = mark && (isOnlyMark || isAhead(mark, ledger, Infinity)) ? mark : undefined;
-  if (lost !== undefined || unknownUntil !== undefined) {
-    ledger = moveForward(ledger, { mark: lost, unknownUntil }, scene);
+  // Tokens begin at the clock. So a token above the declaration shows that a ledger has handled that restore.
+  const isDeclared = Math.max(created, newestToken, mark?.token ?? 0) < declaredAt;
+  const unknownUntil = isDeclared ? declaredAt : mayLackStarts ? created : undefined;
+  const isOnlyMark = o.last === undefined && !hasLiveNamesake;
+  const newerMark = mark && (isOnlyMark || isAhead(mark, ledger, Infinity)) ? mark : undefined;
+  if (newerMark !== undefined || unknownUntil !== undefined) {
+    ledger = moveForward(ledger, { mark: newerMark, unknownUntil }, scene);
   }
-  if (before !== undefined && !isRestored)
+  if (inherited !== undefined && !isRestored)
     ledger = afterGap(ledger, scene, o.namesakeUntil ?? mark?.endedAt);
+
   // Only the last version of a predecessor shows that its runs have no line yet.
-  const isEndMark = before !== undefined && o.namesake === undefined && mark?.endedAt !== undefined;
+  const isEndMark =
+    inherited !== undefined && o.namesake === undefined && mark?.endedAt !== undefined;
   ledger = withTraces(ledger, [...o.pods, ...(isEndMark ? (mark.active ?? []) : [])], scene);
-  // After a restore, a run that waited in the backup may have started since.
-  if (before === undefined && !isRestored && !isDeclared) {
+  // After a restore, a run that waited in the backup may have started since, so nobody is told to ask for it again.
+  if (inherited === undefined && !isRestored && !isDeclared) {
     ledger = recordLostRequests(ledger, o.last, scene);
   }
-  if (isDeclared || (isRestored && isUnknown)) ledger = holdRequests(ledger, scene);
+  if (isDeclared || (isRestored && mayLackStarts)) ledger = holdRequests(ledger, scene);
   if (isDeclared || isRestored) ledger = asRestored(ledger, scene);
-  if (isRestored && o.namesake === undefined && (o.isCopy || mark === undefined)) {
-    ledger = asRestored(ledger, scene, withoutLedger(owner, o.isCopy));
+  const backupLacksLedger = isRestored && o.namesake === undefined;
+  if (backupLacksLedger && (o.isCopy || mark === undefined)) {
+    ledger = asRestored(ledger, scene, missingLedgerText(owner, o.isCopy));
   }
+
   ledger = withCoordinated(withoutTries(ledger, scene), owner);
-  // The lines of the remains are older than the list, and must raise no alert.
-  const facts = { ...scene, before: known };
+  // Only the lines that were added since the rebuild open times. The earlier lines are older than the list, and must raise no alert.
+  const facts = { ...scene, before: rebuilt };
   ledger = withOpenTimes(withCursor(ledger, facts), facts);
   return { ...ledger, token: leap(ledger.token, Math.max(now, declaredAt)) };
 }
 
-/** What remains of a ledger may be older than a try that has run. */
+/**
+ * What remains of a ledger may be older than a try that has run. It shows the second try of Monday as waiting for 02:30, and a lost
+ * version has started that try. Without the cancellation, the try would run twice.
+ */
 function withoutTries(ledger: Ledger, { owner, now: at, replica }: Scene): Ledger {
   const message = "the LockedCronJob or its Ledger was created again, which cancels further tries";
   const why = { at, replica, reason: Reason.RetryCancelled, message };
@@ -109,7 +128,8 @@ function withoutTries(ledger: Ledger, { owner, now: at, replica }: Scene): Ledge
   );
 }
 
-function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger | undefined {
+/** What the job takes over from its predecessor's ledger, or else from the checkpoint; undefined when there is neither. */
+function fromPredecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger | undefined {
   if (o.namesake === undefined) {
     return mark && withOwnTimes(fromMark(mark, scene), scene);
   }
@@ -118,7 +138,7 @@ function predecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger |
   return o.isCopy ? withRestoredJobs(ledger, scene, o.pods) : withOwnTimes(ledger, scene);
 }
 
-/** Runs whose Job may be gone, and the triggers that Jobs of a predecessor tell of. */
+/** Adds these runs, whose Job may be gone, as active. Each trigger for which a predecessor has a Job counts as carried out. */
 function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: Scene): Ledger {
   const triggers = jobs.flatMap(({ manual, ownerUid, placeholder }) =>
     manual?.kind === "trigger" && ownerUid !== ledger.owner && placeholder === undefined
@@ -131,7 +151,7 @@ function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: Scene): Le
   );
 }
 
-function withoutLedger(
+function missingLedgerText(
   { metadata: { namespace, name } }: LockedCronJob,
   isCorrupt: boolean,
 ): string {

@@ -1,4 +1,8 @@
-/** Manual runs that a lost ledger had claimed, and that have no Job. Their requests count as taken, so they get a record. Pure. */
+/**
+ * Records as missed the manual runs that a lost ledger had claimed, and that have no Job. A trigger of 10:00 waits for a mutex, and
+ * the Ledger is deleted at 10:05. The rebuilt ledger drops the claim, but the trigger still counts as taken. Without this record, the
+ * run would never start, and nothing would say so. Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -11,14 +15,17 @@ import type { Run } from "../formats/run.ts";
 
 type Claim = Pick<Run, "jobName" | "tick" | "manual">;
 
-/** @param last the last version of the lost ledger that this process saw */
+/**
+ * The rebuilt ledger, with an entry `Missed` for each such claim that has no Job, run or record yet.
+ * @param last the last version of the lost ledger that this process saw
+ */
 export function recordLostRequests(
   rebuilt: Ledger,
   last: Ledger | undefined,
   scene: Scene,
 ): Ledger {
   const { owner, jobs, now, replica } = scene;
-  const accounted = new Set([
+  const accountedJobs = new Set([
     ...jobs.filter(({ placeholder }) => placeholder === undefined).map(({ name }) => name),
     ...rebuilt.runs.map(({ jobName }) => jobName),
     ...[...rebuilt.decisions, ...decisionsOf(owner.status)]
@@ -27,7 +34,7 @@ export function recordLostRequests(
   ]);
   let ledger = rebuilt;
   for (const { jobName: job, tick, manual } of joblessClaims(last, scene)) {
-    if (accounted.has(job)) continue;
+    if (accountedJobs.has(job)) continue;
     const command = kindOfRun({ job }, owner.metadata.name) ?? "trigger";
     const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner.metadata, command)}`;
     const reason = Reason.LedgerMissing;
@@ -37,13 +44,13 @@ export function recordLostRequests(
   return ledger;
 }
 
-/** From the last version, or from the status if that is newer. */
+const isManualClaimWithoutJob = ({ manual, jobUID, formerOwner }: Run): boolean =>
+  manual !== undefined && jobUID === undefined && formerOwner === undefined;
+
+/** The manual claims without a Job, by the last version of the ledger, or by the status if that is newer. */
 function joblessClaims(last: Ledger | undefined, { owner, now }: Scene): Claim[] {
   const { token = 0, active = [], backfill } = owner.status ?? {};
-  const known = (last?.runs ?? []).filter(
-    ({ manual, jobUID, formerOwner }) =>
-      manual !== undefined && (jobUID ?? formerOwner) === undefined,
-  );
+  const known = (last?.runs ?? []).filter(isManualClaimWithoutJob);
   if (last !== undefined && last.token >= token) return known;
   return active.flatMap(({ name, uid }): Claim[] => {
     const kind = kindOfRun({ job: name }, owner.metadata.name);

@@ -1,6 +1,7 @@
 /**
- * The high-water mark of a LockedCronJob: what one version of its ledger had decided. It is kept outside of etcd, so a restore
- * does not turn it back. A mark can only prevent a start (docs/design/extensions.md#restores). Pure.
+ * Makes the checkpoint (`Mark`) of a ledger, and compares checkpoints with ledgers. A checkpoint says what one version of the ledger
+ * had decided. It is kept outside of etcd, so a restore does not turn it back, and it can only prevent a start
+ * (docs/design/extensions.md#restores). formats/mark.ts has its fields. Pure.
  */
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -15,6 +16,7 @@ import { cursorOfPeriods } from "../periods/cursor-record.ts";
 import { newestTime } from "../ledger/cursor.ts";
 import type { Trace, Mark, Position } from "../formats/mark.ts";
 
+/** The runs that have a Job and have not ended. */
 export const activeTraces = ({ runs }: Ledger): Trace[] =>
   runs.flatMap(({ jobName: name, jobUID: uid, runId, tick, token, manual, ended }) =>
     uid === undefined || ended === true ? [] : [{ name, uid, runId, tick, token, manual }],
@@ -27,17 +29,24 @@ export interface Loss {
   unknownUntil?: number | undefined;
 }
 
-/** Longer than most outages and accidents go unnoticed. The marks of living jobs are renewed. */
+/** Longer than most outages and accidents go unnoticed. The checkpoints of jobs that exist are renewed. */
 export const MARK_TTL_MS = 14 * 86_400_000;
 
 export const shortUid = (uid: string): string => uid.slice(0, 8);
 
-/** So a mark stays small. */
+/** These two limits keep a checkpoint small: the open times in `gaps`, and the characters of the schedule. */
 const MAX_OPEN = 100;
 const MAX_SCHEDULE = 500;
+
+/** The schedule as a checkpoint has it: its text, or the hash of a long text. */
 export const shortSchedule = (text: string): string =>
   text.length <= MAX_SCHEDULE ? text : `#${hash32(text)}`;
 
+/**
+ * The checkpoint of this version of the ledger. If 10:00 is claimed and has no Job, and 11:00 was skipped, `settled` ends right
+ * before 10:00, so that a restore does not drop that run. `gaps` then tells that 11:00 is decided too.
+ * @param generation of the Ledger object
+ */
 export function markOf(ledger: Ledger, generation: number): Mark {
   const { token, lastTick, lastLaunched = 0, carried = [], backfill } = ledger;
   const jobless = withClaims(ledger).filter(({ jobUID }) => jobUID === undefined);
@@ -58,11 +67,11 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     tried: Math.max(lastLaunched, ...scheduled.filter(hasUnsettled).map(({ tick }) => tick)),
     launched: lastLaunched,
     failures: ledger.consecutiveFailures ?? 0,
-    done: doneIn(ledger, unsent),
+    done: doneRequestsIn(ledger, unsent),
     ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended, moved: ledger.moved }),
     ...present({
-      retries: orNone(retriesIn(ledger, unsent)),
-      open: openIn(ledger),
+      retries: orNone(unsentTriesIn(ledger, unsent)),
+      open: openRequestsIn(ledger),
       movedTimes: ledger.movedTimes,
       openTimes: listForMark(ledger),
       past: ledger.past,
@@ -72,8 +81,15 @@ export function markOf(ledger: Ledger, generation: number): Mark {
   };
 }
 
-/** @param unsent runs that wait for a mutex, or were refused */
-function doneIn({ done = [], triggers = [], backfills = [] }: Ledger, unsent: Run[]): string[] {
+/**
+ * The digests of the requests that were carried out. A trigger whose run has had no POST is left out, because that run may still
+ * start after a restore.
+ * @param unsent runs that wait for a mutex, or were refused
+ */
+function doneRequestsIn(
+  { done = [], triggers = [], backfills = [] }: Ledger,
+  unsent: Run[],
+): string[] {
   const requests: Manual[] = [
     ...triggers
       .filter((id) => !unsent.some(({ manual }) => manual?.kind === "trigger" && manual.id === id))
@@ -83,24 +99,27 @@ function doneIn({ done = [], triggers = [], backfills = [] }: Ledger, unsent: Ru
   return [...done, ...requests.map(digestOf)];
 }
 
-const openIn = ({ requests }: Ledger): string[] | undefined =>
+const openRequestsIn = ({ requests }: Ledger): string[] | undefined =>
   requests && orNone(requests.filter(isOpenRequest).map(asManual).map(digestOf));
 
-const retriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
+const unsentTriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
   ...retries.map(({ id }) => id),
   ...unsent.flatMap(({ manual }) => (manual?.kind === "retry" ? [manual.id] : [])),
 ];
 
+/** If Tuesday of a backfill is claimed and has had no POST, the cursor ends right before Tuesday. Else a restore would drop that run. */
 function progressOf(backfill: NonNullable<Ledger["backfill"]>, unsent: Run[]) {
-  const [{ id, cursor }, last] = [backfill, lastTimeOf(backfill)];
+  const { id, cursor } = backfill;
+  const last = lastTimeOf(backfill);
   const isUnsent = unsent.some(({ manual, tick }) => manual?.id === id && tick === last);
   return { digest: digestOf({ kind: "backfill", id }), cursor: isUnsent ? last - 1 : cursor };
 }
 
+/** Whether `a` is a later version of the ledger than `b`. */
 export const isLater = (a: Position, b: Position): boolean =>
   a.token > b.token || (a.token === b.token && a.generation > b.generation);
 
-/** The mark knows more than this version. */
+/** Whether the checkpoint knows more than this version of the ledger: a later token, a later write, or a later Job. */
 export function isAhead(
   mark: Position & Pick<Mark, "launched">,
   { token, lastLaunched = 0 }: Ledger,
@@ -109,11 +128,18 @@ export function isAhead(
   return isLater(mark, { token, generation }) || mark.launched > lastLaunched;
 }
 
-/** It was made from this ledger, or from that of a successor. Two clusters with one clusterId share the key, and no uid. */
+/**
+ * Whether the checkpoint was made from this ledger, or from that of a successor. Two clusters with one clusterId share the key in
+ * Redis, but no uid. Without this check, Monday's run in one cluster would look like a restore in the other, which would skip Monday.
+ */
 export const descendsFrom = ({ owners }: Mark, { owner }: Ledger): boolean =>
   owners.includes(shortUid(owner));
 
-/** The latest time in a mark that lies in the future. Obeyed, it would prevent each run until then. A moved time can be decided that early. */
+/**
+ * The latest time in a checkpoint, if that lies further in the future than the tolerance of clocks explains; else undefined. To obey
+ * on Monday a checkpoint that names Friday would prevent each run until Friday. A job with moved times is exempt, because
+ * spec.businessDays can make a time due that early.
+ */
 export function futureIn(
   { settled, gaps, tried, launched, cursor, moved }: Mark,
   now: number,

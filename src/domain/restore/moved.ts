@@ -1,6 +1,10 @@
 /**
- * The creation of a job and a restore are instants, and a ledger has unmoved times. Only the calendars of spec.businessDays tell which
- * of them were due by then, and a calendar or the job in spec.after may come later. So this is a step of its own. Pure.
+ * The rules of the step `noteMoves`, which applies spec.businessDays to the creation of a job and to a restore. Those are instants,
+ * but a ledger counts in unmoved times. A job is created on Sunday, and its time of Saturday is moved to Monday. Counted from Sunday,
+ * Saturday would look past, and Monday would have no run.
+ *
+ * Only the calendars tell which times were due by an instant. A calendar, or the job in spec.after, may come later than the ledger, so
+ * this is a step of its own. Pure.
  */
 import { leastAnchor } from "../ledger/backlog.ts";
 import { ticksFrom, restoredAt } from "../ledger/ledger.ts";
@@ -10,6 +14,7 @@ import type { Schedule } from "../schedule/index.ts";
 import { holdDue, type Scene } from "./restore.ts";
 import type { Results } from "../after/results.ts";
 
+/** Whether the ledger needs the step `noteMoves`, and the schedule is known well enough for it. */
 export const lacksMoves = ({ moved, unknownUntil }: Ledger, schedule: Schedule): boolean =>
   // A job that has its times from another one has no expression while that one is missing or not valid.
   unknownUntil === undefined ? schedule.isMoved && moved !== true : schedule.resolved.length > 0;
@@ -38,8 +43,11 @@ export function unmovedAnchor(ledger: Ledger, schedule: Schedule, source?: Resul
 }
 
 /**
- * An edit of the source has moved a time from before this job's creation or resumption into the future. The anchor then goes back,
- * as that of the source has in `carryOver`. After a restore it stays, because it may stand for runs that have lost their record.
+ * The earlier anchor that a follower needs when an edit of its source has moved a time from before the follower's creation or
+ * resumption into the future. The follower counts from Monday 05:00, and the source now runs Monday 04:00 on Tuesday. Unless the
+ * anchor goes back, as that of the source has in `carryOver`, the follower has no run for 04:00.
+ *
+ * After a restore the anchor stays, because it may stand for runs that have lost their record.
  * @returns undefined when there is no such time
  */
 export function reopenedAnchor(ledger: Ledger, source: Results, now: number): number | undefined {
@@ -55,6 +63,7 @@ export function reopenedAnchor(ledger: Ledger, source: Results, now: number): nu
   return (times.next(least) ?? Infinity) <= anchor ? least : undefined;
 }
 
+/** The ledger with this unmoved anchor. If a restore has left `unknownUntil`, the times that were due by then are held back. */
 export function withMoves(before: Ledger, scene: Scene, anchor: number): Ledger {
   const { unknownUntil, ...rest } = before;
   const ledger: Ledger = { ...rest, anchor, moved: true };

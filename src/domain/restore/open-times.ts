@@ -1,23 +1,27 @@
-/** The list of open times in a checkpoint, and after a ledger has lost versions. Pure. */
+/** Puts the list of open times into a checkpoint, and gets the list back after a ledger has lost versions or was rebuilt. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { asRanges, doubted, isBehind, openAt, opened } from "../ledger/open-times.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { listOfStatus } from "../requests/open-times-status.ts";
 
-/** A checkpoint is read when later versions may be lost. So a run that may have a Job has an unknown end. */
+/**
+ * The list for a checkpoint, in which each run that may have a Job is `MayHaveRun`. A checkpoint is read when later versions may be
+ * lost. If it was made while Monday ran, the failure at 02:10 may be among them, and Monday would otherwise not be listed.
+ */
 export function listForMark(ledger: Ledger): OpenTimes | undefined {
   const { openTimes: list, runs } = ledger;
   if (list === undefined) return undefined;
+  const isTracked = ({ tick }: Run): boolean =>
+    list.since !== undefined || openAt(list, tick) !== undefined;
+  const mayHaveJob = (run: Run): boolean =>
+    run.jobUID !== undefined || (run.manual !== undefined && hasUnsettled(run));
   const active = runs.filter(
-    (run) =>
-      (list.since ?? openAt(list, run.tick)) !== undefined &&
-      !run.ended &&
-      !isOfTrigger(run.manual) &&
-      (run.jobUID !== undefined || (run.manual !== undefined && hasUnsettled(run))),
+    (run) => isTracked(run) && !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run),
   );
   const known = isBehind(ledger) ? withLostLines(list) : list;
   return opened(
@@ -26,7 +30,10 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
   );
 }
 
-/** The next write notes from when the list is complete again, and looks in the History for what the done spans lack. */
+/**
+ * The list when it may lack some results, so its open times are in doubt. The next write notes from when the list is complete again,
+ * and looks in the History for what the done spans lack.
+ */
 function withLostLines(list: OpenTimes): OpenTimes {
   const { counted } = list.done ?? {};
   const done = counted
@@ -36,7 +43,9 @@ function withLostLines(list: OpenTimes): OpenTimes {
 }
 
 /**
- * ORDER: before the restore adds its lines.
+ * The ledger with the open times of the checkpoint. If later versions may be lost, these times are in doubt: Saturday is listed as
+ * failed, but a retry on Monday may have done it.
+ * ORDER: before the restore adds its lines, because the list counts each line that the ledger has now as folded in.
  * @param isNewest no version after the checkpoint can be lost
  */
 export function withListOfMark(
@@ -55,7 +64,8 @@ export function withListOfMark(
 }
 
 /**
- * For a ledger that is rebuilt. Its last version and the status may both be older than a repair.
+ * A rebuilt ledger with the open times of its last version and of the status. Unless that version is the newest, they are in doubt,
+ * because both sources may be older than a repair.
  * @param last the last version that this process saw, or what a predecessor has left
  */
 export function withKnownList(

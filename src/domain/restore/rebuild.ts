@@ -1,4 +1,7 @@
-/** A lost ledger, rebuilt from what remains: the status, the Jobs, and the last version that this process saw. Pure. */
+/**
+ * Rebuilds a lost ledger from what remains: the status, the Jobs, the checkpoint, and the last version that this process saw. A new
+ * job has none of these, and gets an empty ledger the same way (docs/design/launch.md#the-ledger). Pure.
+ */
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
@@ -29,11 +32,11 @@ export interface Remains {
   jobs: readonly JobView[];
   /** The last version that this process saw, or what a predecessor has left. The real one may have been newer. */
   last: Ledger | undefined;
-  /** The mark of this same LockedCronJob. */
+  /** The checkpoint of this same LockedCronJob. */
   mark?: Mark | undefined;
-  /** undefined when it is not valid. */
+  /** undefined when the schedule is not valid. */
   schedule?: Schedule | undefined;
-  /** The token beside the contents, which may be lost. */
+  /** The token that the Ledger object has beside its contents. It remains when the contents are corrupt. */
   storedToken: number;
   /** Runs that are known from elsewhere. */
   runs: readonly Run[];
@@ -43,6 +46,7 @@ export interface Remains {
   sharedMutexNamespaces: readonly string[];
 }
 
+/** A ledger with the runs that the Jobs show, the highest token of any source, and all that was decided or carried out. */
 export function rebuildLedger(remains: Remains): Ledger {
   const { owner, jobs, last, storedToken, runs: others } = remains;
   const { status } = owner;
@@ -59,7 +63,8 @@ export function rebuildLedger(remains: Remains): Ledger {
     newLedger({
       owner: owner.metadata.uid,
       schedule: specText(owner.spec),
-      // The job whose times it has may be triggered in the second of the creation.
+      // A follower is created at 10:00:00, and the job whose times it has is triggered in that second. Only times after the anchor
+      // count, so the follower needs an anchor before 10:00:00.
       anchor: Date.parse(owner.metadata.creationTimestamp) - (timesFrom(owner.spec) ? 1 : 0),
       ...present({
         lastSuccess: parseTime(status?.lastSuccessfulTime) || undefined,
@@ -68,7 +73,7 @@ export function rebuildLedger(remains: Remains): Ledger {
         past: remains.mark?.past,
       }),
       decisions: entriesIn(status),
-      // Else an old request would end a pause.
+      // The annotation of Monday's resume is still there. Taken as a new request, it would end a pause that began on Wednesday.
       ...(resume === undefined ? {} : { resumes: [resume] }),
     });
   const ledger: Ledger = {
@@ -108,18 +113,18 @@ function manualRunsIn(
     status?.backfill?.id === id ? parseTime(status?.backfill?.cursor) : 0,
     ...jobs.map((j) => (j.manual?.kind === "backfill" && j.manual.id === id ? (j.tick ?? 0) : 0)),
   );
-  const isKnown = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
+  const isLastUpToDate = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
   const others = [...(last?.backfills ?? []), last?.backfill ?? []]
     .flat()
     .filter((one) => one.id !== id);
   return present({
     backfills: orNone(others),
     triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
-    backfill: id === undefined ? undefined : isKnown ? last?.backfill : { id, cursor },
+    backfill: id === undefined ? undefined : isLastUpToDate ? last?.backfill : { id, cursor },
   });
 }
 
-/** 0 for a manual run, and for a Job that claims to be older than its scheduled time. */
+/** The scheduled time that a Job has used up. 0 for a manual run, and for a Job that was created before the time that it names. */
 function scheduledTimeOf(owner: LockedCronJob, { tick = 0, manual, createdAt }: JobView): number {
   return manual === undefined && canBeDue(owner, tick, createdAt) ? tick : 0;
 }
@@ -140,18 +145,25 @@ function withDecidedTimes(ledger: Ledger, { owner, jobs, last, mark, schedule }:
     ...runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
   ]);
   // A fleet may replace the anchor, which is all that keeps a started time decided while an earlier one is open.
-  const floor = (owner.spec.fleet ?? ledger.turn) === undefined ? 0 : lastLaunched;
+  // If 10:00 waits and 11:00 has started, to reopen 10:00 could then run 11:00 twice.
+  const isInFleet = owner.spec.fleet !== undefined || ledger.turn !== undefined;
+  const reopensAfter = isInFleet ? lastLaunched : 0;
   const open = undecidedTimes(sources.filter((source) => source !== undefined)).filter(
-    (tick) => tick > floor && !closed.has(tick),
+    (tick) => tick > reopensAfter && !closed.has(tick),
   );
   const lastTick = Math.max(ledger.lastTick, lastLaunched, inStatus.until);
-  // moveForward records the times of a mark with a newer token. A miss or an edit raises no token.
-  const marked = inMark !== undefined && last !== undefined ? inMark.until : 0;
-  const isMarkAhead = mark?.token === ledger.token && marked > Math.max(lastTick, ledger.anchor);
-  return withUndecided({ ...ledger, lastTick, ...(isMarkAhead && { anchor: marked }) }, open);
+  // moveForward records the times of a checkpoint with a newer token. But a miss or an edit raises no token: if the last version
+  // ends with 10:00, a checkpoint with the same token may know that 11:00 was skipped. The anchor then keeps 11:00 decided.
+  const decidedInMark = inMark !== undefined && last !== undefined ? inMark.until : 0;
+  const isMarkAhead =
+    mark?.token === ledger.token && decidedInMark > Math.max(lastTick, ledger.anchor);
+  return withUndecided(
+    { ...ledger, lastTick, ...(isMarkAhead && { anchor: decidedInMark }) },
+    open,
+  );
 }
 
-/** The status keeps showing them, and the next rebuild needs them. */
+/** The entries of status.decisions, as the ledger stores them. So the status keeps showing them, and the next rebuild finds them. */
 function entriesIn(status: LockedCronJobStatus | undefined): Entry[] {
   return decisionsOf(status)
     .slice(-MAX_DECISIONS)
@@ -205,7 +217,7 @@ function runOf(job: JobView, remains: Remains): Run | undefined {
   };
 }
 
-/** As the election makes it: the id of the run, and a random number. */
+/** Whether the text has the form of this run's lock value, as the election makes it: the id of the run, and a random number. */
 export const isLockValue = (text: string, runId: string): boolean =>
   text.startsWith(runId) && /^#[\da-z]{1,10}$/.test(text.slice(runId.length));
 
@@ -220,6 +232,7 @@ export function isLockKeyOf(lockKey: string, lockPrefix: string, key: string): b
   return lockKey.startsWith(own) && /^(@[-.\da-z]{1,63})?$/.test(lockKey.slice(own.length));
 }
 
+/** undefined if the Job names a mutex that its namespace may not use. Else an edited Job could claim the mutex of another tenant. */
 function allowedTerms(
   terms: LockTerms | undefined,
   { owner, sharedMutexNamespaces }: Remains,

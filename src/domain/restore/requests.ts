@@ -1,4 +1,7 @@
-/** The requests of a lost ledger. One goes on only if its times and its cursor are known. Pure. */
+/**
+ * Decides what becomes of the backfills and retries of a lost ledger. A request goes on only if its times and its cursor are known.
+ * A backfill of Monday to Friday has reached Wednesday: without its cursor it would run Monday again, so it is cancelled. Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withEntry } from "../ledger/ledger.ts";
@@ -11,7 +14,10 @@ import { namedBackfill, remainingOf, unacceptedBackfills } from "../requests/ope
 import { asManual, findRequest, isOpenRequest, requestName } from "../ledger/request-queue.ts";
 import { requestOfStatus } from "../requests/status.ts";
 
-/** @param last the last version that this process saw, or what a predecessor has left */
+/**
+ * The rebuilt ledger, in which each request has ended that the status shows as ended, or that cannot go on.
+ * @param last the last version that this process saw, or what a predecessor has left
+ */
 export function withKnownRequests(
   rebuilt: Ledger,
   last: Ledger | undefined,
@@ -19,7 +25,7 @@ export function withKnownRequests(
 ): Ledger {
   const isCurrent = last !== undefined && last.token >= rebuilt.token;
   const shown = (owner.status?.requests ?? []).map(requestOfStatus);
-  // A namesake adopts nothing from before its creation, so only a lost ledger needs the field.
+  // A namesake adopts nothing from before its creation, so only a lost ledger needs `adoptsAfter`.
   const mayHaveAdopted =
     !isCurrent && owner.spec.after !== undefined && owner.status?.token !== undefined;
   let ledger = mayHaveAdopted ? { ...rebuilt, adoptsAfter: now } : rebuilt;
@@ -34,11 +40,10 @@ export function withKnownRequests(
   const begun = jobs.flatMap(({ manual }) => (manual?.kind === "backfill" ? manual.id : []));
   for (const request of open) {
     const { id, periods, kind } = request;
-    const hasCursor =
-      isCurrent ||
-      rebuilt.backfill?.id === id ||
-      (remainingOf(ledger, request) === request.total && open.length === 1 && !begun.includes(id));
-    // The annotation is accepted again.
+    const hasNotBegun = (): boolean =>
+      remainingOf(ledger, request) === request.total && open.length === 1 && !begun.includes(id);
+    const hasCursor = isCurrent || rebuilt.backfill?.id === id || hasNotBegun();
+    // A backfill that is still in the annotation `backfill` is accepted again, and gets its times then.
     const hasTimes = periods.length > 0 || (kind === "Backfill" && namedBackfill(owner)?.id === id);
     if (hasCursor && hasTimes) continue;
     const message = `${requestName(request)} has ended, because the Ledger was deleted. To see what has run: ${commandFor(owner.metadata, "history")}`;
@@ -47,8 +52,9 @@ export function withKnownRequests(
     const entry: Entry = { at: now, tick: request.to, decision: "Missed", replica, job, ...why };
     ledger = withEntry(withRequestEnded(ledger, request, { state: "Cancelled", ...why }), entry);
   }
-  const unknown = unacceptedBackfills(owner, ledger).filter(
+  // These annotations would be accepted as new, and would repeat the times that their Jobs have run.
+  const begunWithoutCursor = unacceptedBackfills(owner, ledger).filter(
     ({ id }) => begun.includes(id) && cursorOf(ledger, id) === undefined,
   );
-  return withDone(ledger, unknown.map(asManual).map(digestOf));
+  return withDone(ledger, begunWithoutCursor.map(asManual).map(digestOf));
 }

@@ -1,4 +1,8 @@
-/** A ledger that has lost its newest versions moves forward, so that nothing that they may have started starts again. Pure. */
+/**
+ * Moves a ledger forward that has lost its newest versions, so that nothing that they may have started starts again. What the
+ * checkpoint shows as decided is recorded as `Restored`. What no record tells is held back as `MayHaveRun`, for a person to review
+ * (docs/design/extensions.md#restores). Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -55,10 +59,10 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
 import { laterCursor } from "../ledger/cursor.ts";
 
-/** What a ledger is fixed with. */
+/** What is known of the job at the moment when its ledger is made or moved forward. */
 export interface Scene {
   owner: LockedCronJob;
-  /** undefined when it is not valid. Then it has no times. */
+  /** undefined when the schedule is not valid. Then the job has no times. */
   schedule: Schedule | undefined;
   /** Reads the schedule of a ledger. */
   scheduleOf(text: string): Schedule | undefined;
@@ -76,10 +80,16 @@ export type Why = keyof typeof WHY;
 
 export const isOfRestore = (reason: Reason): reason is Why => reason in WHY;
 
-/** The history has the older ones. */
+/** `mayHaveRun` keeps so many ranges. The history has the earlier ones. */
 const MAX_RANGES = 50;
+/** `restore.problem` keeps so many characters. */
 const MAX_PROBLEM = 1_000;
 
+/**
+ * The ledger after the loss. An hourly job is restored at 17:30 from a backup of 12:05, and its checkpoint ends with 15:00. Then 13:00
+ * to 15:00 are recorded as `Restored`, and 16:00 and 17:00 are left to the catch-up policy. With `unknownUntil`, each further time up
+ * to that instant is held back too.
+ */
 export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
   const { mark, unknownUntil } = loss;
   let ledger = before.ahead === undefined ? before : adopt(before, before.ahead);
@@ -88,6 +98,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     const isJobless = run.jobUID === undefined && jobOf(scene.jobs, run.runId) === undefined;
     const why = isJobless ? whyNot(run, loss) : undefined;
     if (why !== undefined) ledger = withoutRun(ledger, run, why, scene);
+    // A run that is active in the backup may have failed since, and may have had its next try.
     if (!isJobless) ledger = replaceRun(ledger, withoutFurtherTry(run));
   }
   for (const retry of ledger.retries ?? []) {
@@ -97,32 +108,37 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
   if (mark !== undefined) ledger = upToMark(ledger, mark, scene);
   if (unknownUntil === undefined) return ledger;
   const { spec } = scene.owner;
-  const isMoved =
-    (spec.businessDays ?? ledger.moved) !== undefined || scene.schedule?.isMoved === true;
-  // The schedule of the scene may lack a calendar: see moved.ts.
-  return isMoved
+  const hasMovedTimes =
+    spec.businessDays !== undefined ||
+    ledger.moved !== undefined ||
+    scene.schedule?.isMoved === true;
+  // The schedule of the scene may still lack a calendar. So the ledger keeps `unknownUntil`, and moved.ts holds back the rest.
+  return hasMovedTimes
     ? { ...passOverDue(ledger, unknownUntil, scene), unknownUntil }
     : holdDue(ledger, unknownUntil, scene);
 }
 
+/** Records the times that the checkpoint has decided or tried, and takes over its counters, its requests and its open times. */
 function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
   const { settled, launched, tried, gaps } = mark;
-  // Only the mark has an anchor that is an unmoved time.
+  // If the backup is from before the step `noteMoves`, only the checkpoint has an anchor that is an unmoved time.
   const anchor = Math.min(before.anchor, gaps?.until ?? settled);
   let ledger: Ledger =
     mark.moved === true && before.moved !== true ? { ...before, moved: true, anchor } : before;
   // A lost edit may have passed over moved times that were still to come. No run has their period, so a person decides.
   const isEdited = ledger.moved === true && mark.schedule !== shortSchedule(ledger.schedule);
-  const [sure, last] = [isEdited ? Math.min(settled, launched) : settled, Math.max(settled, tried)];
-  ledger = passOver(ledger, (s, from) => s.lastFire(from, sure), Reason.Restored, scene);
-  ledger = passOver(ledger, (s, from) => s.lastFire(from, last), Reason.MayHaveRun, scene);
-  // A time that only the lost schedule has. The next period must not cover it again.
+  const decidedUntil = isEdited ? Math.min(settled, launched) : settled;
+  // If the POST for 14:00 was on its way at the checkpoint, nothing shows whether it has created the Job.
+  const triedUntil = Math.max(settled, tried);
+  ledger = passOver(ledger, (s, from) => s.lastFire(from, decidedUntil), Reason.Restored, scene);
+  ledger = passOver(ledger, (s, from) => s.lastFire(from, triedUntil), Reason.MayHaveRun, scene);
+  // The POST was for a time that only the lost schedule has. The next period must not cover that time again.
   if (isEdited && tried > Math.max(launched, ledger.lastTick)) {
     const entry = entryFor(tried, Reason.MayHaveRun, `run ${rfc3339(tried)} was`, scene);
     ledger = record(ledger, entry, { first: tried, count: 1 }, scene);
   }
-  ledger = withBackfills(withFacts(ledger, mark), mark, scene);
-  // The mark of an older release has no end of its backfill.
+  ledger = withBackfills(withFactsOfMark(ledger, mark), mark, scene);
+  // Releases up to 0.2.0 do not move the cursor to the end of a finished backfill, so their checkpoints do not show that end.
   if (mark.backfill !== undefined)
     ledger = withEndIfExhausted(scene.owner, ledger, scene.scheduleOf(mark.schedule));
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
@@ -131,15 +147,16 @@ function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
 const passOverDue = (ledger: Ledger, until: number, scene: Scene): Ledger =>
   passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
 
-/** Each open time that was due by this instant may have run. */
+/** The ledger in which each undecided time that was due by the instant `until` is held back, because it may have run. */
 export function holdDue(ledger: Ledger, until: number, scene: Scene): Ledger {
   const held = passOverDue(ledger, until, scene);
-  // The job whose times this one has may be restored later, and bring further times.
+  // The job from which a follower has its times may be restored later, and bring further times. The anchor keeps those decided too.
   const anchor =
     timesFrom(scene.owner.spec) === undefined ? 0 : (scene.schedule?.unmovedAt(until) ?? until);
   return { ...held, anchor: Math.max(held.anchor, anchor) };
 }
 
+/** Cancels a try that may have started since the backup, and tells a person how to retry the run. */
 function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Scene): Ledger {
   const { owner } = scene;
   const what = `try ${tryOf(requestOf(retry))} of run ${rfc3339(retry.tick)} was`;
@@ -148,7 +165,10 @@ function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Sce
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 
-/** The mark has decided times after one that still waited, such as those that policy Skip has skipped. They stay decided. */
+/**
+ * Keeps the times decided that the checkpoint has after a time that still waited. 10:00 had no Job yet, and the policy Skip had
+ * skipped 11:00. Then 10:00 may still start. Without this, 11:00 would be due again too.
+ */
 function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
   if (gaps === undefined) return before;
   const carried = timesInLedger({ ...before, runs: [] }).open;
@@ -159,25 +179,32 @@ function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
     ledger = passOver(ledger, (s, from) => s.lastFire(from, end - 1), Reason.Restored, scene);
     if (end <= gaps.until) ledger = { ...ledger, lastTick: end };
   }
-  // Only the mark may know where the open times of `@every` lie.
-  const isKnown = scene.schedule === undefined || ticksFrom(before) >= gaps.until;
-  if (isKnown && ledger.past === before.past) return before;
+  // Only the checkpoint may know where the open times of `@every` lie.
+  const needsNoAnchor = scene.schedule === undefined || ticksFrom(before) >= gaps.until;
+  const hasRecordedNothing = ledger.past === before.past;
+  if (needsNoAnchor && hasRecordedNothing) return before;
   const later = carried.filter((tick) => tick > gaps.until);
   const anchor = Math.max(ledger.anchor, gaps.until);
   return withUndecided({ ...ledger, anchor }, [...waiting, ...later]);
 }
 
-/** `@every` counts from where the mark does. An edit in the lost versions may have moved its times. */
+/**
+ * `@every` counts from where the checkpoint does, because edits in the lost versions may have moved its times. If the backup has
+ * `@every 2h` at 10:00 and the checkpoint ends with 12:30, the next time is 14:30, and not 14:00.
+ */
 function withRhythm(ledger: Ledger, mark: Mark, { schedule }: Scene): Ledger {
   const { settled, gaps } = mark;
   if (typeof schedule?.intervalSeconds !== "number" || gaps !== undefined) return ledger;
   if (mark.schedule !== shortSchedule(ledger.schedule) || settled <= ticksFrom(ledger))
     return ledger;
-  // A mark with too many open times for `gaps` ends right before the first of them.
+  // A checkpoint with too many open times for `gaps` ends right before the first of them.
   return schedule.next(ticksFrom(ledger)) === settled + 1 ? ledger : { ...ledger, anchor: settled };
 }
 
-/** Why a claim without a Job must not get one; undefined when it still waited at the mark. */
+/**
+ * Why a claim of the backup must not get a Job; undefined when the checkpoint shows that it still waited. The backup has the claim of
+ * 13:00 without a Job. If the checkpoint has settled 13:00, the Job came after the backup, and a POST would run that time twice.
+ */
 export function whyNot(
   { tick, manual }: Pick<Run, "tick" | "manual">,
   { mark, unknownUntil }: Loss,
@@ -188,11 +215,11 @@ export function whyNot(
   if (manual.kind === "retry")
     return mark.retries?.includes(manual.id) ? undefined : Reason.MayHaveRun;
   const digest = digestOf(manual);
-  const isPassed = mark.backfill?.digest === digest && tick <= mark.backfill.cursor;
-  return isPassed || mark.done.includes(digest) ? Reason.MayHaveRun : undefined;
+  const isBehindCursor = mark.backfill?.digest === digest && tick <= mark.backfill.cursor;
+  return isBehindCursor || mark.done.includes(digest) ? Reason.MayHaveRun : undefined;
 }
 
-/** Behind a placeholder it stays as an ended run, because its open attempts keep the finalizer there. */
+/** Removes the claim. If it has a placeholder and open attempts, it stays as an ended run, which keeps the placeholder's finalizer. */
 function endClaim(ledger: Ledger, run: Run, { jobs }: Scene): Ledger {
   const placeholder = jobs.find(({ runId }) => runId === run.runId);
   if (placeholder === undefined || !hasUnsettled(run))
@@ -201,17 +228,17 @@ function endClaim(ledger: Ledger, run: Run, { jobs }: Scene): Ledger {
   return changeRun(taken, run.runId, (one) => ({ ...one, ended: true }));
 }
 
-/** Records a claim that must not get a Job. */
+/** The ledger in which a claim that must not get a Job has ended, and is recorded with the reason `why`. */
 export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
   const { tick, jobName, manual } = run;
   const rest = endClaim(ledger, run, scene);
   if (manual?.kind === "retry") return holdRetry(rest, { ...manual, tick }, scene);
   const entry = entryFor(tick, why, `Job ${jobName} was`, scene);
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);
-  const told = addMissedJob(rest, entry, jobName, manual);
+  const recorded = addMissedJob(rest, entry, jobName, manual);
   return manual.kind === "backfill"
-    ? withRange(told, { first: tick, last: tick, count: 1 }, scene)
-    : asRestored(told, scene, triggerHeld(manual, scene.owner));
+    ? withHeldRange(recorded, { first: tick, last: tick, count: 1 }, scene)
+    : asRestored(recorded, scene, heldTriggerText(manual, scene.owner));
 }
 
 /** The open times up to the one that `lastOf` finds are decided, and recorded. */
@@ -236,6 +263,7 @@ function entryFor(tick: number, reason: Why, what: string, { now, replica }: Sce
   return { at: now, tick, decision: "Missed", reason, message, replica };
 }
 
+/** A time that may have run counts as missed, and is listed for review. A time that was decided only gets a line `Skipped`. */
 function record(
   ledger: Ledger,
   entry: Entry,
@@ -243,14 +271,18 @@ function record(
   scene: Scene,
 ): Ledger {
   if (entry.reason === Reason.MayHaveRun) {
-    return withRange(addMissed(ledger, entry, count), { first, last: entry.tick, count }, scene);
+    return withHeldRange(
+      addMissed(ledger, entry, count),
+      { first, last: entry.tick, count },
+      scene,
+    );
   }
   const past = addPast(ledger.past, { ...missedRun(entry, count), outcome: "Skipped" });
   return { ...withEntry(ledger, entry), past };
 }
 
-/** A range that goes on where the last one ends becomes a part of it. */
-function withRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
+/** Adds times to `mayHaveRun`. If they continue the last range of the same restore, that range grows. */
+function withHeldRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
   const { mayHaveRun: ranges = [] } = ledger;
   const range = { ...times, at: scene.now };
   const before = ranges.at(-1);
@@ -261,23 +293,27 @@ function withRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
   return { ...ledger, mayHaveRun };
 }
 
-/** @param problem what a person has to know of this restore. Those of earlier ones stay until a person has seen them. */
+/**
+ * The ledger with the note that it was restored now.
+ * @param problem what a person has to know of this restore. The problems of earlier restores stay until a person has reviewed them.
+ */
 export function asRestored(ledger: Ledger, { owner, now }: Scene, problem?: string): Ledger {
   const { at = 0, problem: earlier } = ledger.restore ?? {};
-  const isSeen = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
-  const problems = new Set([isSeen ? undefined : earlier, problem].flatMap((one) => one ?? []));
+  const isReviewed = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
+  const problems = new Set([isReviewed ? undefined : earlier, problem].flatMap((one) => one ?? []));
   const text = [...problems].join(". ").slice(-MAX_PROBLEM);
   return { ...ledger, restore: { at: now, ...(text !== "" && { problem: text }) } };
 }
 
-function withFacts(before: Ledger, mark: Mark): Ledger {
+/** Takes from the checkpoint the token, the cursor, the results and the requests that were carried out, where they are newer. */
+function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
     ...withDone(before, mark.done),
     ...present({ cursor: mark.cursor && laterCursor(mark.cursor, before.cursor) }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
-    // The schedule of the mark may have had other times.
+    // The restored schedule may lack the time that was tried, or may be invalid. That time must be decided all the same.
     lastTick: Math.max(before.lastTick, tried),
     ...(launched > (before.lastLaunched ?? 0) && { lastLaunched: launched }),
     ...(succeeded > (before.lastSuccess ?? 0) && { lastSuccess: succeeded }),
@@ -286,7 +322,10 @@ function withFacts(before: Ledger, mark: Mark): Ledger {
   };
 }
 
-/** The newest backfill of the mark goes on from its cursor. Of another one that had begun, the cursor is lost. */
+/**
+ * A checkpoint has only the cursor of its newest backfill, which goes on from there. Any other request that had begun and was still
+ * open is held back, because from its cursor in the backup it would repeat times.
+ */
 function withBackfills(before: Ledger, { backfill, done, open = [] }: Mark, scene: Scene): Ledger {
   const all = [...askedBackfills(scene.owner), ...(before.requests ?? [])];
   const known = new Map(all.map((one) => [digestOf(asManual(one)), one]));
@@ -305,7 +344,7 @@ function withBackfills(before: Ledger, { backfill, done, open = [] }: Mark, scen
   return lost.length === 0 ? ledger : asRestored(withDone(ledger, lost), scene, problem);
 }
 
-/** The times that it had left may have run. */
+/** Cancels a backfill or a retry, because the times that it had left in the backup may have run since. */
 function holdBackfill(ledger: Ledger, asked: AskedBackfill | RunRequest, scene: Scene): Ledger {
   const { owner, schedule = NO_TIMES, now } = scene;
   const request = "state" in asked ? asked : newRequest(owner, asked, now);
@@ -332,19 +371,22 @@ function holdBackfill(ledger: Ledger, asked: AskedBackfill | RunRequest, scene: 
   });
   return held === undefined || isListed
     ? asRestored(ended, scene, message)
-    : withRange(ended, held, scene);
+    : withHeldRange(ended, held, scene);
 }
 
-const triggerHeld = ({ id }: Manual, owner: LockedCronJob): string =>
+const heldTriggerText = ({ id }: Manual, owner: LockedCronJob): string =>
   `Trigger ${id} had no Job in the backup, and may have run since. To start a run now: ${commandFor(owner.metadata, "trigger")}`;
 
-/** What is still asked for may have been carried out after the backup. So it does not start. */
+/**
+ * The ledger in which no request of the backup starts any more. The backup of 12:05 has a trigger in its annotation, which the
+ * operator has carried out at 12:06. Without a checkpoint that shows this, the restored annotation would start a second run.
+ */
 export function holdRequests(before: Ledger, scene: Scene): Ledger {
   const { owner, now } = scene;
   let ledger = owner.spec.after === undefined ? before : { ...before, adoptsAfter: now };
   for (const request of requestsOf(owner)) {
     if (request.kind === "trigger" && !isTaken(owner, ledger, request))
-      ledger = asRestored(withRequest(ledger, request, 0), scene, triggerHeld(request, owner));
+      ledger = asRestored(withRequest(ledger, request, 0), scene, heldTriggerText(request, owner));
   }
   for (const backfill of [...(ledger.requests ?? []), ...unacceptedBackfills(owner, ledger)])
     ledger = holdBackfill(ledger, backfill, scene);
@@ -353,13 +395,13 @@ export function holdRequests(before: Ledger, scene: Scene): Ledger {
 
 export type PastOf = Pick<Ledger, "owner" | "past" | "restore">;
 
-/** A restore lies between the two versions, whether the ledger has moved forward since or not. */
+/** Whether a restore lies between the two versions of a ledger, also if the ledger has not moved forward yet. */
 export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
   now.owner === before.owner &&
   ((now.restore?.at ?? 0) > (before.restore?.at ?? 0) ||
     (now.past?.count ?? 0) < (before.past?.count ?? 0));
 
-/** For the event of a restore that was recognised at `now`. */
+/** The message for the event of a restore that was recognised at `now`. */
 export function restoredText(ledger: Ledger, { owner, now }: Scene): string {
   const ranges = (ledger.mayHaveRun ?? []).filter(({ at }) => at === now);
   const count = ranges.reduce((sum, range) => sum + range.count, 0);

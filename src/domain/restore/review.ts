@@ -1,4 +1,4 @@
-/** What a person has still to look at after a restore from a backup. */
+/** Makes status.restore and the text of the condition `Restored`, which tell what a person has still to review after a restore. */
 import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -10,15 +10,16 @@ import { rfc3339 } from "../../base/text.ts";
 import { restoredAt } from "../ledger/ledger.ts";
 import { timesText } from "../ledger/missed-text.ts";
 
-/** A person has dealt with each restore up to then, ms. */
+/** The instant up to which a person has reviewed each restore, ms; 0 when there was no review. */
 export const reviewedAt = ({ metadata }: LockedCronJob): number =>
   parseInstant(metadata.annotations?.[REVIEWED_ANNOTATION] ?? "") ?? 0;
 
-/** Without what a person has reviewed. While the ledger is not known, the status stays. */
+/** status.restore, without what a person has reviewed; undefined when nothing is left. While the ledger is not known, the status stays. */
 export function restoreStatus(owner: LockedCronJob, ledger?: Ledger): RestoreStatus | undefined {
   if (ledger === undefined) return owner.status?.restore;
   const { restore, mayHaveRun = [] } = ledger;
-  const [newest, reviewed] = [restoredAt(ledger), reviewedAt(owner)];
+  const newest = restoredAt(ledger);
+  const reviewed = reviewedAt(owner);
   if (newest <= Math.max(0, reviewed)) return undefined;
   const ranges = mayHaveRun
     .filter(({ at }) => at > reviewed)
@@ -32,7 +33,7 @@ export function restoreStatus(owner: LockedCronJob, ledger?: Ledger): RestoreSta
 }
 
 export const needsReview = (status: RestoreStatus | undefined): status is RestoreStatus =>
-  (status?.problem ?? status?.mayHaveRun) !== undefined;
+  status?.problem !== undefined || status?.mayHaveRun !== undefined;
 
 /** The reason and the message of the condition; undefined when there is nothing to look at. */
 export function reviewOf(
@@ -41,7 +42,8 @@ export function reviewOf(
 ): { reason: Reason; message: string } | undefined {
   if (!needsReview(status)) return undefined;
   const { problem, mayHaveRun = [] } = status;
-  const [firsts, lasts] = [mayHaveRun.map((r) => r.first), mayHaveRun.map((r) => r.last)];
+  const firsts = mayHaveRun.map((range) => range.first);
+  const lasts = mayHaveRun.map((range) => range.last);
   const count = mayHaveRun.reduce((sum, range) => sum + range.count, 0);
   const times = timesText(count, firsts.toSorted()[0] ?? "", lasts.toSorted().at(-1) ?? "");
   // ORDER: the problem comes last, because a long message is cut.

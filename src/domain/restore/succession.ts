@@ -1,4 +1,7 @@
-/** A LockedCronJob continues the deleted one of the same name: from its ledger, or from its mark (docs/design/extensions.md#restores). Pure. */
+/**
+ * A LockedCronJob continues its predecessor, which is the deleted job of the same name. This file takes over the predecessor's ledger
+ * or checkpoint, its undecided times, and its Jobs that still run (docs/design/extensions.md#restores). Pure.
+ */
 import { DONE_UNTIL_ANNOTATION, runIdOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -22,7 +25,10 @@ import { specText } from "../schedule/index.ts";
 export const LONGEST_GAP_MS = 600_000;
 const MAX_FORMER_OWNERS = 4;
 
-/** The runs of the predecessor get no Job any more. Those that have one are active until their pods are gone. */
+/**
+ * The predecessor's ledger, with this job as its owner. The predecessor's runs get no Job any more. Those that have a Job are active
+ * until their pods are gone.
+ */
 export function fromLedger(old: Ledger, { owner, jobs }: Scene): Ledger {
   const ledger = old.ahead === undefined ? old : adopt(old, old.ahead);
   const runs = ledger.runs
@@ -45,20 +51,21 @@ export function fromLedger(old: Ledger, { owner, jobs }: Scene): Ledger {
   };
 }
 
-/** What else the mark knows comes with moveForward. */
+/** A new ledger that begins where the predecessor's checkpoint ends. `moveForward` adds what else the checkpoint knows. */
 export function fromMark(mark: Mark, { owner }: Scene): Ledger {
   const schedule = specText(owner.spec);
   const resume = resumeOf(owner);
+  // Any other checkpoint may be that of a job in another cluster with the same clusterId, whose past is not ours.
+  const isOfThisCluster = mark.endedAt !== undefined || mark.isHere === true;
   return newLedger({
     owner: owner.metadata.uid,
     schedule: mark.schedule === shortSchedule(schedule) ? schedule : mark.schedule,
     anchor: mark.gaps?.until ?? mark.settled,
     ...present({ carried: mark.gaps?.open, cursor: mark.cursor, suspended: mark.suspended }),
     ...(mark.moved === true && { moved: true }),
-    // Else an old request would end a pause.
+    // The annotation of Monday's resume may still be there. Taken as a new request, it would end a pause that began on Wednesday.
     ...(resume !== undefined && { resumes: [resume] }),
-    // Else it may be the mark of a twin in another cluster.
-    ...((mark.endedAt !== undefined || mark.isHere === true) && {
+    ...(isOfThisCluster && {
       formerOwners: mark.owners.slice(-MAX_FORMER_OWNERS),
       ...present({ past: mark.past }),
     }),
@@ -68,40 +75,47 @@ export function fromMark(mark: Mark, { owner }: Scene): Ledger {
 const createdAt = ({ metadata }: LockedCronJob): number => Date.parse(metadata.creationTimestamp);
 
 /**
- * Another schedule counts as an edit at the creation. The open times of the predecessor are dropped if a CronJob or another
- * cluster may have run them. In a fleet, the register tells.
+ * The inherited ledger with the schedule of this job. Another schedule counts as an edit at the creation.
+ *
+ * The undecided times of the predecessor are dropped if a CronJob or another cluster may have run them. A job is moved back to a
+ * CronJob at 01:55 and migrated again at 02:03: its old ledger has not decided 02:00, but the CronJob has run it. If both the job and
+ * its predecessor belong to a fleet, the register tells what has run.
  */
 export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
   const { metadata, spec } = scene.owner;
   const schedule = specText(spec);
-  const isShared =
+  const mayHaveRunElsewhere =
     metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined ||
     (spec.fleet !== undefined) !== (ledger.turn !== undefined);
-  if (schedule === ledger.schedule && !isShared) return ledger;
+  if (schedule === ledger.schedule && !mayHaveRunElsewhere) return ledger;
   const created = createdAt(scene.owner);
-  const old = isShared ? undefined : scene.scheduleOf(ledger.schedule);
+  const old = mayHaveRunElsewhere ? undefined : scene.scheduleOf(ledger.schedule);
   if (old !== undefined && scene.schedule !== undefined) {
     const edited = carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
     return withEditWarning(ledger, edited, old, scene.schedule);
   }
   const { carried: _, ...rest } = ledger;
-  const counts = schedule === ledger.schedule || scene.schedule?.isMoved === true;
+  const anchorsBySchedule = schedule === ledger.schedule || scene.schedule?.isMoved === true;
   return {
     ...rest,
     schedule,
-    anchor: anchorAt(ledger, counts ? scene.schedule : undefined, created),
+    anchor: anchorAt(ledger, anchorsBySchedule ? scene.schedule : undefined, created),
     ...(scene.schedule?.isMoved === true && { moved: true }),
   };
 }
 
-/** After a long gap, the times before the creation are recorded as missed. */
+/**
+ * After a long gap, the times before the creation are recorded as missed. A deploy that deletes the job at 01:59 and creates it at
+ * 02:01 still gets the run of 02:00. A job that is created again on Friday does not catch up the days since its deletion on Monday.
+ * @param endedAt when the predecessor was deleted, ms
+ */
 export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
   if (scene.schedule === undefined) return ledger;
   const created = createdAt(scene.owner);
   const { from, schedule } = backlogOf(ledger, scene.schedule);
   const tick = schedule.lastDue(from, created);
-  const since = Math.max(endedAt, schedule.movedAt(schedule.next(from) ?? 0));
-  if (tick === null || created - since <= LONGEST_GAP_MS) return ledger;
+  const gapBegins = Math.max(endedAt, schedule.movedAt(schedule.next(from) ?? 0));
+  if (tick === null || created - gapBegins <= LONGEST_GAP_MS) return ledger;
   const { count, text } = missedRuns(schedule, from, tick);
   const message = `${text} missed: the LockedCronJob of this name was deleted`;
   const { now: at, replica } = scene;
@@ -110,8 +124,8 @@ export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
 }
 
 /**
- * In a restored ledger, each Job has a new uid, or was not restored: then its result is unknown. No POST for the cluster of the
- * backup can arrive.
+ * Matches the runs of a restored ledger with the Jobs that exist. A restored Job has a new uid. If a Job was not restored, its result
+ * is unknown, and its run ends as `Stopped`. All attempts are settled, because no POST for the cluster of the backup can arrive.
  */
 export function withRestoredJobs(ledger: Ledger, scene: Scene, pods: readonly Trace[]): Ledger {
   let { past } = ledger;
@@ -130,25 +144,30 @@ export function withRestoredJobs(ledger: Ledger, scene: Scene, pods: readonly Tr
   return { ...ledger, ...present({ past }), runs };
 }
 
-/** A Job that still runs, and that a predecessor or a lost version of the ledger has started. */
+/**
+ * Whether the ledger has to take this Job as an active run: it still runs, and a predecessor or a lost version of the ledger has
+ * started it. Otherwise the run of 03:00 would start beside the Job of 02:00, even with the policy Forbid.
+ */
 export function isToInherit(job: JobView, ledger: Ledger): boolean {
   if (job.outcome !== undefined || job.deleting || job.placeholder !== undefined) return false;
   const isOwn = job.runId === runIdOf(job.name, ledger.owner);
-  if (isOwn && (job.token ?? Infinity) >= (ledger.restore?.at ?? 0)) return false;
+  // A restore raises the token to the clock, so each later claim has a token from `restore.at` on.
+  const isOfLostVersion = (job.token ?? Infinity) < (ledger.restore?.at ?? 0);
+  if (isOwn && !isOfLostVersion) return false;
   const run = ledger.runs.find(({ runId }) => runId === job.runId);
-  if (run === undefined) return isRun(job) && ledger.runs.length < MAX_RUNS;
+  if (run === undefined) return describesRun(job) && ledger.runs.length < MAX_RUNS;
   return run.ended !== true && run.jobUID !== undefined && run.jobUID !== job.uid;
 }
 
-const isRun = ({ name, runId, tick, token }: Trace): boolean =>
+const describesRun = ({ name, runId, tick, token }: Trace): boolean =>
   runId?.startsWith(`${name}.`) === true && tick !== undefined && token !== undefined;
 
-/** From now on it is an active run, without a lock. */
+/** The ledger with this Job or pod as an active run, which has no lock. A run that the ledger has already only gets the new uid. */
 export function inherit(ledger: Ledger, trace: Trace): Ledger {
   const { name: jobName, uid: jobUID, runId = "", tick = 0, token = 0, manual } = trace;
   const known = findRun(ledger, runId);
   if (known !== undefined) return replaceRun(ledger, { ...known, jobUID });
-  if (!isRun(trace) || ledger.runs.length >= MAX_RUNS) return ledger;
+  if (!describesRun(trace) || ledger.runs.length >= MAX_RUNS) return ledger;
   const run: Run = {
     tick,
     runId,
