@@ -1,4 +1,4 @@
-/** A claim ahead of time that a replica of release d0ec88d has made: see domain/legacy/ahead.ts. */
+/** Decides about a run that a replica of release d0ec88d has claimed ahead of its time: see domain/legacy/ahead.ts. */
 import { Reason } from "../../api/reasons.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Run } from "../formats/run.ts";
@@ -10,8 +10,8 @@ import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /**
- * At its time it becomes a run with an open attempt. Nothing else may start until then, ten seconds at most.
- * ORDER: not earlier. Its process would take the run for due, and send the POST at once.
+ * At its time the claim becomes a run with an open attempt. Nothing else may start until then, which is ten seconds at most.
+ * ORDER: not earlier. If the claim for 02:00 became a run at 01:59:52, its process would take it for due, and send the POST at once.
  */
 export function decideAhead(input: DecisionInput, ahead: Run): Decision {
   const message = `${ahead.attempts[0]?.by} has claimed run ${rfc3339(ahead.tick)}`;

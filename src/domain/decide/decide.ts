@@ -1,6 +1,7 @@
 /**
- * What to do next for one LockedCronJob: a pure function from everything that is known to one step with its reason. The order
- * of the questions follows CronJob's syncCronJob (kubernetes, pkg/controller/cronjob).
+ * Decides what to do next for one LockedCronJob. It is a pure function from everything that is known to one step with its reason.
+ * This file has the order of the questions, which follows CronJob's syncCronJob (kubernetes, pkg/controller/cronjob). The other files
+ * of the folder answer them, and return undefined when they have no step.
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -35,18 +36,24 @@ import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 /** As long as a request may take by default, ms. */
 const HANGS_MS = 10_000;
 
-/** A step that has failed may hang again, at a webhook. So it comes after all others, and `dropFinalizer` not right before a run. */
+/**
+ * The next step, or `nothing` with the reason and with the time of the next look.
+ *
+ * A step that has failed may hang again, at a webhook. So it comes after all others, and `dropFinalizer` does not come right before a
+ * run: tried again at 01:59:55, it could hold up the run of 02:00 until 02:00:05.
+ */
 export function decideWith(extensions: DecisionExtensions, snapshot: Snapshot): Decision {
   const { pausedUntil, now } = snapshot;
   if (pausedUntil === undefined) return decideStep(extensions, snapshot);
   const forEver = (id: string): number => (pausedUntil(id) > 0 ? Infinity : 0);
-  const fresh = decideStep(extensions, { ...snapshot, pausedUntil: forEver });
-  if (fresh.do !== "nothing") return fresh;
-  const again = decideStep(extensions, snapshot);
-  const isNear = (fresh.nextRunAt ?? Infinity) - now < HANGS_MS;
-  return again.do === "dropFinalizer" && isNear ? fresh : again;
+  const withoutFailed = decideStep(extensions, { ...snapshot, pausedUntil: forEver });
+  if (withoutFailed.do !== "nothing") return withoutFailed;
+  const withFailed = decideStep(extensions, snapshot);
+  const isRunNear = (withoutFailed.nextRunAt ?? Infinity) - now < HANGS_MS;
+  return withFailed.do === "dropFinalizer" && isRunNear ? withoutFailed : withFailed;
 }
 
+/** One pass through all questions. The decision gets, as `at`, the earliest time that any of them has asked to wait for. */
 function decideStep(extensions: DecisionExtensions, snapshot: Snapshot): Decision {
   let at = Infinity;
   const wait = (when: number): void => {
@@ -54,9 +61,12 @@ function decideStep(extensions: DecisionExtensions, snapshot: Snapshot): Decisio
   };
   const jobsByName = new Map(snapshot.jobs.map((job) => [job.name, job]));
   const input = { ...snapshot, wait, jobsByName, extensions };
-  const now = decideNow(input);
-  const upkeep = now.do === "nothing" ? (extensions.upkeep(input) ?? upkeepOf(input)) : undefined;
-  const decision = extensions.amend(input, upkeep ? { ...upkeep, nextRunAt: now.nextRunAt } : now);
+  const step = decideNow(input);
+  const upkeep = step.do === "nothing" ? (extensions.upkeep(input) ?? upkeepOf(input)) : undefined;
+  const decision = extensions.amend(
+    input,
+    upkeep ? { ...upkeep, nextRunAt: step.nextRunAt } : step,
+  );
   return at === Infinity ? decision : { ...decision, at };
 }
 
@@ -65,7 +75,8 @@ function decideNow(input: DecisionInput): Decision {
   if (input.ledger.state === "newer") {
     return nothing(Reason.LedgerUnreadable, input.ledger.message);
   }
-  // ORDER: first. A restored ledger has claims whose runs are long over.
+  // ORDER: first. A restored ledger has claims whose runs are long over. Monday's backup has the claim of 02:00 without a Job, and
+  // after a restore on Wednesday a further attempt would run Monday again.
   const restore = decideRestore(input) ?? input.extensions.beforeRuns(input, ledger);
   if (restore !== undefined) return restore;
   const queue = decideQueue(input, ledger);
@@ -83,15 +94,16 @@ function decideNow(input: DecisionInput): Decision {
   if (step !== undefined) return step;
   if (ledger?.ahead !== undefined) return decideAhead(input, ledger.ahead);
   if (ledger === undefined) return DELETED;
-  const known = prepare(input, owner, ledger);
-  if (!("do" in known)) return input.extensions.nextRun(known, decideTick);
-  return known.do === "nothing" ? (input.extensions.whenBlocked(input, ledger) ?? known) : known;
+  const prepared = prepareNextRun(input, owner, ledger);
+  if (!("do" in prepared)) return input.extensions.nextRun(prepared, decideTick);
+  if (prepared.do !== "nothing") return prepared;
+  return input.extensions.whenBlocked(input, ledger) ?? prepared;
 }
 
 const DELETED = nothing(Reason.Deleted, "the LockedCronJob is being deleted");
 
-/** What the next run is decided on. Or else the step that comes first, or why no run can start. */
-function prepare(
+/** The facts on which the next run is decided. A `Decision` in their place is a step that comes first, or says why no run can start. */
+function prepareNextRun(
   input: DecisionInput,
   owner: LockedCronJob | undefined,
   ledger: Ledger,
@@ -103,7 +115,7 @@ function prepare(
   const first =
     decideCoordinated(owner, ledger) ??
     decideInherit(input, ledger) ??
-    // ORDER: before an edit or the fleet replaces the schedule of the ledger.
+    // ORDER: before an edit or the fleet replaces the schedule of the ledger, which alone tells whether the backfill had finished.
     decideBackfillEnd(input, owner, ledger);
   if (first !== undefined) return first;
   if (schedule.ok) return { input, owner, ledger, schedule: schedule.schedule };
@@ -112,19 +124,20 @@ function prepare(
   return warning(input, reason, reason, message, once);
 }
 
+/** Brings the ledger in line with an edit, moved times and a suspension, and then decides about the next run. */
 function decideTick(known: PolicyInput): Decision {
   const { input, owner, ledger } = known;
-  // ORDER: before anything that our clock measures is written. A claimed run of the future, or an anchor in the future, would
-  // stop all runs until then.
+  // ORDER: before anything that our clock measures is written. If a clock shows Friday on Monday, its claim or its anchor would
+  // stop all runs until Friday.
   if (isClockWrong(input)) {
     lookSoon(input);
     return nothing(Reason.ClockSkew, clockSkewMessage(input.clockSkewMs));
   }
   const schedule = specText(owner.spec);
-  // Without the pruned fields, the schedule would look edited.
-  if (ledger.schedule !== schedule && isPruned(owner, ledger))
-    return nothing(Reason.FieldsPruned, PRUNED_TEXT);
-  if (ledger.schedule !== schedule && known.standsBack === undefined) {
+  const looksEdited = ledger.schedule !== schedule;
+  // After a rollback of the CRD has removed spec.businessDays, the schedule differs although nobody has edited it.
+  if (looksEdited && isPruned(owner, ledger)) return nothing(Reason.FieldsPruned, PRUNED_TEXT);
+  if (looksEdited && known.standsBack === undefined) {
     const then =
       owner.spec.onScheduleChange === "CatchUp"
         ? "missed runs of the new one start late"

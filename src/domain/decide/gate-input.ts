@@ -1,4 +1,4 @@
-/** How a decision asks the gates. */
+/** Collects what the gates need to know from a decision, and asks them about a run that is already claimed. */
 import { claimedRun } from "../gates/candidates.ts";
 import { checkGates } from "../gates/chain.ts";
 import { OPEN, type Answer, type GateInput } from "../gates/types.ts";
@@ -17,7 +17,10 @@ export function gateInput({ input, owner, ledger }: Omit<PolicyInput, "schedule"
 /** Each rank records the end of a Job in this time after the one before, unless its pods still run, ms. */
 const RECORD_MS = 5_000;
 
-/** Policy Skip must not drop a run because of a Job that has just ended. */
+/**
+ * Whether a run whose Job has ended or is gone counts as having a live pod. The policy Skip must not drop the run of 03:00 because
+ * of a Job that has ended at 02:59:59, and whose end is only not recorded yet.
+ */
 function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boolean {
   const { outcome, finishedAt = 0 } = input.jobsByName.get(jobName) ?? {};
   if (outcome === undefined || ended === true) return input.passOver?.has(runId) === true;
@@ -26,7 +29,8 @@ function hasPodLeft(input: DecisionInput, { runId, jobName, ended }: Run): boole
 
 /** What the gates say of a run that is claimed, and has no Job. */
 export function checkClaim(input: DecisionInput, run: Run): Answer {
-  const [{ owner }, ledger] = [input, ledgerOf(input)];
+  const { owner } = input;
+  const ledger = ledgerOf(input);
   if (owner === undefined || ledger === undefined) return OPEN;
   const answer = checkGates(
     claimedRun(run),

@@ -1,4 +1,7 @@
-/** A run that is claimed, and has no Job: it gets another attempt, or is given up. */
+/**
+ * Decides about a run that is claimed and has no Job: it gets another attempt, or is given up. A run that still waits for its mutexes
+ * has no attempt, and is decided in mutex-wait.ts.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../formats/run.ts";
@@ -11,18 +14,21 @@ import { checkClaim } from "./gate-input.ts";
 import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
+/** The next step for the claim; undefined while it has to wait. */
 export function decideJobless(input: DecisionInput, run: Run): Decision | undefined {
   const fates = run.attempts.map((a) => (a.settled ? "past" : input.fateOf(run, a)));
   const noneInFlight = !fates.some(mayArrive);
   const handOver = input.extensions.handOver(input, run);
   const end = endWithoutJob(input, run);
   if (end !== undefined) {
-    // It gets no new Job. Its open claims only have to end.
+    // The run gets no further attempt. Its open attempts only have to be settled.
     const left = leftToSuccessor(input, run, end);
     if (noneInFlight) return left;
-    // A late Job of a predecessor would run beside those of its successor.
     const isAwaited = hasMutexes(run) || handOver.isAwaited;
-    const isInTheWay = isAwaited || (run.formerOwner !== undefined && left === end);
+    // A predecessor's POST for 02:00 may still arrive, and its Job would run beside the successor's run of 03:00. That is no reason
+    // for a placeholder if the time is left to the successor, which needs the name.
+    const mayOverlapSuccessor = run.formerOwner !== undefined && left === end;
+    const isInTheWay = isAwaited || mayOverlapSuccessor;
     if (end.reason === Reason.Deleted && isInTheWay) return giveUp(input, run, end, noneInFlight);
     lookSoon(input);
     return settleOver(input, run);
@@ -38,7 +44,7 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
   const answer = checkClaim(input, run);
   if (answer.is === "wait" && answer.isRetried !== true) {
     return SUSPENSIONS.includes(answer.reason)
-      ? suspended(input, run, noneInFlight)
+      ? decideSuspended(input, run, noneInFlight)
       : lookSoon(input);
   }
   if (answer.is !== "skip") return createJob(input, run, fates, answer.until);
@@ -52,7 +58,8 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
 
 /**
  * ORDER: a run counts as missed only when no POST of it can create a Job any more. While one may still arrive, a placeholder
- * takes the name of the Job first: a Job without pods, whose finalizer stays until the attempts are settled.
+ * takes the name of the Job first: a Job without pods, whose finalizer stays until the attempts are settled. Otherwise 02:00 is
+ * recorded as missed at 02:01, a person backfills it, and the POST of a paused replica starts it again at 02:03.
  */
 function giveUp(
   input: DecisionInput,
@@ -68,16 +75,22 @@ function giveUp(
   return unlessPaused(input, { do: "takeName", run, reason: end.reason, message: end.message });
 }
 
-/** Other LockedCronJobs may wait for them. */
+/** Other LockedCronJobs may wait for the mutexes of such a run. */
 const hasMutexes = ({ lock }: Run): boolean => lock?.mutexes !== undefined;
 
 const SUSPENSIONS: readonly Reason[] = [Reason.Suspended, Reason.PausedAfterFailures];
 
-function suspended(input: DecisionInput, run: Run, noneInFlight: boolean): Decision | undefined {
-  // ORDER: after the ledger has the mark. Our copy of the LockedCronJob may be old.
+/** A suspension ends the claim, and may leave its time open. */
+function decideSuspended(
+  input: DecisionInput,
+  run: Run,
+  noneInFlight: boolean,
+): Decision | undefined {
+  // ORDER: after the ledger has the flag `suspended`. Our copy of the LockedCronJob may be old.
   if (ledgerOf(input)?.suspended !== true) return undefined;
   const end = whileSuspended(input, run, `${whyJobless(run)}, and the LockedCronJob was suspended`);
-  // A placeholder would take its name for good, and the run is still wanted.
+  // The run of 02:00 is to start after the resume, and a placeholder would take its name for good. So the claim waits until no POST
+  // can arrive, unless other jobs need its mutexes.
   const isKept = "later" in end && !noneInFlight && !hasMutexes(run);
   return isKept ? lookSoon(input) : giveUp(input, run, end, noneInFlight);
 }
@@ -85,10 +98,10 @@ function suspended(input: DecisionInput, run: Run, noneInFlight: boolean): Decis
 /** Each attempt without a known result waits longer than the one before: the API server may fail for every one, ms. */
 const ATTEMPT_PAUSE = { baseMs: 500, maxMs: 60_000 };
 
-/** In a fleet, each attempt without an answer delays the hand-over. So they end, also if dry runs work. */
+/** In a fleet, each attempt without an answer delays the hand-over. So a run gets at most so many, also if dry runs work. */
 const MOST_PROBED = 6;
 
-/** A single lost answer costs no time. */
+/** The pause before the next attempt, ms. The second attempt has none, so a single lost answer costs no time. */
 function attemptPauseMs({ attempts }: Run): number {
   const failed = attempts.length - 1;
   return failed < 1 ? 0 : backoffMs(failed, ATTEMPT_PAUSE.baseMs, ATTEMPT_PAUSE.maxMs);
@@ -115,7 +128,7 @@ function createJob(
   if (input.ledger.state === "present" && input.ledger.leaving !== undefined)
     return lookSoon(input);
   if (run.refusal !== undefined)
-    return retry(input, run, run.refusal, !fates.some(mayArrive), endsAt);
+    return retryRefused(input, run, run.refusal, !fates.some(mayArrive), endsAt);
   // Its last attempts are in doubt. When none of them can arrive any more, another cluster starts the run.
   const probes = input.extensions.handOver(input, run).leaves !== undefined;
   const { n = 0, by } = run.attempts.at(-1) ?? {};
@@ -130,8 +143,11 @@ function createJob(
 /** A refused run is tried once more so long before it would be given up, ms. */
 const LAST_TRY_MS = 1_500;
 
-/** The API server refused the last attempt. */
-function retry(
+/**
+ * The next attempt after the API server has refused one; undefined until it is due. If a full quota refuses the Job, the back-off
+ * ends at 02:06 and the deadline is 02:05, the run gets a last attempt just before 02:05. The quota may have room by then.
+ */
+function retryRefused(
   input: DecisionInput,
   run: Run,
   { retryAt, reason, at: refusedAt = Infinity }: NonNullable<Run["refusal"]>,

@@ -1,4 +1,4 @@
-/** A ledger that is missing, cannot be used, or has to change its version. */
+/** Decides about a ledger that is missing, cannot be used, or has to change its version. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isNoted, isPruned } from "../ledger/coordinated.ts";
@@ -9,7 +9,11 @@ import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { dueAfter } from "../ledger/backlog.ts";
 
-/** No rank waits for another, because a replica of an older release may rank first. */
+/**
+ * The step `noteCoordinated`, if the ledger does not show yet which version the job's fields need. No rank waits for another, because
+ * the first one may be of a release that never takes this step: releases up to 3fed74e7 know none of these fields, and bd616cb6 lacks
+ * `businessDays` and `require: All`.
+ */
 export function decideCoordinated(owner: LockedCronJob, ledger: Ledger): Decision | undefined {
   if (isNoted(owner, ledger) || isPruned(owner, ledger)) return undefined;
   const message = "the ledger has to show whether replicas of an older release may start runs";
@@ -40,9 +44,10 @@ export const withProblem = (message: string, state: LedgerState): string =>
 
 /** What each rank leaves to the one before it, ms. */
 const LEDGER_HEAD_START_MS = 10_000;
-/** Velero does not replace what exists. So it gets this time for the Ledger, the History and the Jobs, ms. */
+/** Velero does not replace what exists. So it gets this time to restore the Ledger, the History and the Jobs, ms. */
 const AWAIT_VELERO_MS = 20_000;
 
+/** The step `initLedger`, or `nothing` while Velero or a replica of an earlier rank may still create the ledger. */
 export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
   const createdAt = Date.parse(owner.metadata.creationTimestamp);
@@ -55,11 +60,12 @@ export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision
     (input.ledger.state === "orphan" && input.ledger.why === "namesake");
   const schedule = input.schedule?.ok === true ? input.schedule.schedule : undefined;
   const next = schedule && dueAfter(schedule, schedule.unmovedAt(createdAt));
-  const first = isSuccessor ? createdAt : next;
-  // The first run must not wait for a replica that is dead.
+  const firstDueAt = isSuccessor ? createdAt : next;
+  // The first run must not wait for a replica that is dead. For a job that is created at 01:59:58 and due at 02:00, the second rank
+  // acts right after 02:00, and not at 02:00:08.
   const headStartMs = Math.min(
     LEDGER_HEAD_START_MS * input.rank,
-    (first ?? Infinity) - createdAt + input.standByMs,
+    (firstDueAt ?? Infinity) - createdAt + input.standByMs,
   );
   if (input.rank > 0 && !isTime(input, createdAt + headStartMs)) {
     return nothing(Reason.StandBy, "another replica creates the ledger");

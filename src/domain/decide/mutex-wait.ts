@@ -1,3 +1,7 @@
+/**
+ * Decides about a run that is claimed and waits for its mutexes (docs/design/launch.md#mutexes). The file also says how any claim
+ * without a Job ends after a deletion or in a suspension, which jobless.ts needs too.
+ */
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { outdatedClaims, type OutdatedClaim } from "../gates/outdated.ts";
@@ -13,7 +17,7 @@ import { checkClaim, gateInput } from "./gate-input.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
-/** An older waiter that could take its mutexes, and has not for so long, holds up no other run, ms. */
+/** A run at the front of a queue that could take its mutexes, and has not for so long, holds up no other run, ms. */
 const IDLE_MS = 15_000;
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
@@ -22,7 +26,11 @@ export function endWithoutJob(input: DecisionInput, run: Run): Decision | undefi
   return abandon(run, Reason.Deleted, "the LockedCronJob was deleted before its Job was created");
 }
 
-/** When no POST can arrive: the time of a deleted LockedCronJob stays open for its successor, unless that has gone on. */
+/**
+ * The step `end`, changed so that the time of a deleted LockedCronJob stays open for its successor. 02:00 waits for a mutex, and a
+ * deploy deletes and creates the job at 02:01: the new job starts 02:00. If a later time has started, or the successor has a run of
+ * its own, `end` stays as it is. The step may be taken only when no POST can arrive.
+ */
 export function leftToSuccessor(input: DecisionInput, run: Run, end: Decision): Decision {
   const { lastLaunched = 0, runs = [] } = ledgerOf(input) ?? {};
   if (end.do !== "abandon" || end.reason !== Reason.Deleted) return end;
@@ -40,7 +48,10 @@ export function endsBySuspension(input: DecisionInput, run: Run): boolean {
   return ledgerOf(input)?.suspended === true && !isRequest && input.clusterPause === undefined;
 }
 
-/** A run without a Job must not block manual runs and mutexes during a suspension. With onResume CatchUp, its time is still due afterwards. */
+/**
+ * The step that ends a claim without a Job in a suspension. If the claim of Monday 02:00 stayed until the resume on Friday, it would
+ * block manual runs and mutexes all week. Unless onResume is FromNow, its time is still due afterwards.
+ */
 export function whileSuspended(input: DecisionInput, run: Run, message: string): Decision {
   const { runsElsewhere, mayPutBack } = input.extensions.handOver(input, run);
   // Any other run of its time takes the place of a try.
@@ -56,11 +67,15 @@ export function whileSuspended(input: DecisionInput, run: Run, message: string):
 }
 
 function outdatedIn(input: DecisionInput): OutdatedClaim[] {
-  const [{ owner }, ledger] = [input, ledgerOf(input)];
+  const { owner } = input;
+  const ledger = ledgerOf(input);
   return owner && ledger ? outdatedClaims(gateInput({ input, owner, ledger })) : [];
 }
 
-/** The claim of the next time ends an outdated one. If none comes, the outdated claim ends alone, and the job loses its place. */
+/**
+ * The claim of 02:00 still waits when 03:00 is due. The write that claims 03:00 ends it, so the job keeps its place in the queue for
+ * the mutex. Only if no such claim comes within IDLE_MS does this step end the outdated claim alone, and the job loses its place.
+ */
 function giveWay(
   input: DecisionInput,
   { run, reason, message, hasSuccessor }: OutdatedClaim,
@@ -75,8 +90,8 @@ function giveWay(
 }
 
 /**
- * A run that is claimed and waits for its mutexes. It has no attempt, so no POST can arrive. To give up needs one
- * compare-and-set, and no proof that a process is dead.
+ * The next step of a run that waits for its mutexes; undefined while there is none. The run has no attempt, so no POST can arrive. To
+ * give it up needs one compare-and-set, and no proof that a process is dead.
  */
 export function decideWaiting(
   input: DecisionInput,
@@ -103,17 +118,18 @@ export function decideWaiting(
   const outdated = outdatedIn(input).find((claim) => claim.run.runId === run.runId);
   if (outdated !== undefined) return giveWay(input, outdated);
   const { namespace = "", name = "" } = input.owner?.metadata ?? {};
-  const busy = blockerOf(keyOf(namespace, name), run, input.mutexQueues, input.now);
-  const idleMs = busy?.idle === undefined ? -Infinity : input.askedForMs(`queue ${busy.idle}`);
-  const isPassing = isTime(input, input.now + IDLE_MS - idleMs);
-  const queue = isPassing ? undefined : busy?.queue;
+  const blocker = blockerOf(keyOf(namespace, name), run, input.mutexQueues, input.now);
+  const idleMs =
+    blocker?.idle === undefined ? -Infinity : input.askedForMs(`queue ${blocker.idle}`);
+  const mayOvertakeIdleWaiter = isTime(input, input.now + IDLE_MS - idleMs);
+  const queue = mayOvertakeIdleWaiter ? undefined : blocker?.queue;
+  const isBlocked = blocker !== undefined && (blocker.isHeld || queue?.mutex === blocker.mutex);
   // The ledger has the wait, and the caches show when it is over. So there is nothing to ask now.
-  const isBlocked = busy !== undefined && (busy.isHeld || queue?.mutex === busy.mutex);
-  const isKnown =
-    isBlocked && answer.is !== "skip" && busy.mutex === on?.mutex && input.now <= until;
-  // The time of an older waiter may end without a write.
-  if (isKnown) input.wait(busy.shortensAt);
-  if (!isTime(input, Math.max(input.oursAt(run), isKnown ? until + 1 : 0))) return undefined;
+  const isWaitRecorded =
+    isBlocked && answer.is !== "skip" && blocker.mutex === on?.mutex && input.now <= until;
+  // lock.waitSeconds of a run that has waited longer may end without a write, so no watch reports it.
+  if (isWaitRecorded) input.wait(blocker.shortensAt);
+  if (!isTime(input, Math.max(input.oursAt(run), isWaitRecorded ? until + 1 : 0))) return undefined;
   if (input.schedule?.ok !== true) {
     // No Job can be built. The run still gives up in time, so that others get its mutexes.
     if (!isTime(input, until + 1)) return lookSoon(input);
@@ -121,12 +137,13 @@ export function decideWaiting(
       "the schedule became invalid while it waited for mutexes, and lock.waitSeconds are over";
     return abandon(run, Reason.TooLate, message);
   }
-  // If the mutex is the cause, the next step says so.
-  const isMutexLate = busy !== undefined && input.now >= until;
+  // If lock.waitSeconds are over too, the step `lockMutexes` gives the run up, so that its reason names the busy mutex.
+  const isMutexLate = blocker !== undefined && input.now >= until;
   if (answer.is === "skip" && !isMutexLate) return abandon(run, answer.reason, answer.message);
-  const [reason, message] =
-    busy === undefined
-      ? [Reason.Due, `Job ${run.jobName} needs ${queuesOf(run.lock).join(", ")}`]
-      : [Reason.MutexBusy, `Job ${run.jobName} finds ${lockText(busy.mutex)} busy`];
+  const reason = blocker === undefined ? Reason.Due : Reason.MutexBusy;
+  const message =
+    blocker === undefined
+      ? `Job ${run.jobName} needs ${queuesOf(run.lock).join(", ")}`
+      : `Job ${run.jobName} finds ${lockText(blocker.mutex)} busy`;
   return { do: "lockMutexes", run, ...(queue && { queue }), reason, message };
 }

@@ -27,15 +27,19 @@ import { jobsBefore } from "../after/upstream.ts";
 /** A run that starts later than this is reported as CaughtUp, ms. */
 const LATE_MS = 10_000;
 
+/**
+ * The first step among the candidates: requests that start no run, a try, the scheduled time, a trigger and a backfill. If none has a
+ * step, the result says why the schedule starts nothing.
+ */
 export function decideNextRun(known: PolicyInput): Decision {
   const { input, ledger, standsBack } = known;
   const manual = [
     triggeredRun(known, input.now, known.trigger),
     ...backfilledRuns(known).filter((run) => isWanted(known, run)),
   ];
-  // ORDER: all of them, so that the head start of other replicas passes while another run goes first.
+  // ORDER: each manual run is decided now, so that the head start of other replicas passes while another run goes first.
   const [trigger, ...backfills] = manual.map((run) => run && decideCandidate(known, run));
-  // A request that waits, as for a suspension or another job, holds up no other one.
+  // A request that waits, as for a suspension or another job, holds up no other request.
   const backfill = backfills.find((step) => step?.do !== "nothing");
   const retry = retriedRuns(known)
     .map((run) => decideCandidate(known, run))
@@ -46,15 +50,16 @@ export function decideNextRun(known: PolicyInput): Decision {
     idle === undefined
       ? scheduledRun({ ...known, upstream: input.upstream }, input.now)
       : undefined;
-  const scheduled = idle ?? byCalendar(known, due);
+  const scheduled = idle ?? decideScheduled(known, due);
   const requests = decideRequests(known);
   const inOrder = [
     requests,
     // A try is older than the times that are due, and there are only so many.
     retry,
+    // A trigger that has let 10:00 go first goes before 10:01. Else a job whose next time is always due would never start it.
     wasPassed(ledger, "trigger") ? trigger : undefined,
     wasPassed(ledger, "backfill") ? backfill : undefined,
-    passing(scheduled, manual),
+    withPassedRequests(scheduled, manual),
   ];
   // While another replica starts the scheduled run, this one must not start a manual one in its place.
   if (scheduled.reason !== Reason.StandBy) inOrder.push(trigger, backfill);
@@ -67,7 +72,10 @@ export function decideNextRun(known: PolicyInput): Decision {
   return event === undefined ? scheduled : { ...scheduled, event };
 }
 
-/** The step that accepts or cancels a request may have a pause. */
+/**
+ * Whether the backfill is accepted, and nobody has cancelled it. queue.ts has usually seen to both, but its step may have failed and
+ * have a pause. A cancelled backfill must start no run meanwhile.
+ */
 function isWanted({ input, owner, ledger }: PolicyInput, run: Candidate): boolean {
   const request = findRequest(ledger, run.request?.id ?? "");
   return (
@@ -75,14 +83,19 @@ function isWanted({ input, owner, ledger }: PolicyInput, run: Candidate): boolea
   );
 }
 
-function passing(scheduled: Decision, manual: readonly (Candidate | undefined)[]): Decision {
+/** The launch of a scheduled run notes the kinds of request that wait for it, so that they go first the next time. */
+function withPassedRequests(
+  scheduled: Decision,
+  manual: readonly (Candidate | undefined)[],
+): Decision {
   const passed = manual.flatMap((run) => run?.request?.kind ?? []);
   return scheduled.do === "launch" && passed.length > 0
     ? { ...scheduled, passed: [...new Set(passed)] }
     : scheduled;
 }
 
-function byCalendar(known: PolicyInput, run: Candidate | undefined): Decision {
+/** The step for the scheduled time that is due, or `nothing` with the next time. */
+function decideScheduled(known: PolicyInput, run: Candidate | undefined): Decision {
   const { from, schedule } = run?.due ?? backlogOf(known.ledger, known.schedule);
   const next = schedule.next(run?.due?.latest ?? from);
   const nextRunAt = next === null ? Infinity : schedule.dueAt(next);
@@ -109,13 +122,14 @@ export function decideCandidate(
       ? (standBy(input, retry.at, `decides ${runText(run)}`) ?? step)
       : step;
   }
-  // Of a request, only this replica knows when it was first seen. Only progress restarts that time, and no further request.
+  // A request has no due time, so the head start of other replicas counts from when this replica first saw it. Only progress
+  // restarts that time. If each further trigger did, a trigger each second would keep the second rank from replacing a dead first.
   const { triggers, backfill } = known.ledger;
-  const asked = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
-  if (due === undefined) input.askedForMs(asked);
+  const waitId = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
+  if (due === undefined) input.askedForMs(waitId);
   if (step.do === "nothing") return step;
   if (due === undefined)
-    return isOurTurn(input, asked) ? step : nothing(Reason.StandBy, step.message);
+    return isOurTurn(input, waitId) ? step : nothing(Reason.StandBy, step.message);
   const dueAt = due.schedule.dueAt(step.do === "launch" ? run.tick : due.latest);
   const since = (answer.is === "skip" ? answer.since : undefined) ?? dueAt;
   return standBy(input, since, `decides ${runText(run)}`) ?? step;
@@ -137,9 +151,9 @@ function stepFor(known: PolicyInput, run: Candidate, answer: Answer): Decision {
       : { do: "stop", run: replaced, ...why };
   }
   const waits = nothing(reason, `${runText(run)} waits: ${message}`);
-  const isTold =
+  const getsEvent =
     reason === Reason.JobAlreadyActive && known.input.rank === 0 && run.due !== undefined;
-  return isTold ? { ...waits, event: alreadyActive(run) } : waits;
+  return getsEvent ? { ...waits, event: alreadyActive(run) } : waits;
 }
 
 const notAllowed = ({ input, owner }: PolicyInput, message: string): Decision =>
@@ -151,7 +165,7 @@ const notAllowed = ({ input, owner }: PolicyInput, message: string): Decision =>
     `mutexes of generation ${owner.metadata.generation ?? 0}`,
   );
 
-/** In the words of CronJob. */
+/** The event for a time that meets an active run, in the words of the CronJob controller. */
 function alreadyActive({ policy, due }: Candidate): NonNullable<Decision["event"]> {
   return {
     reason: EventReason.JobAlreadyActive,
@@ -204,6 +218,7 @@ function launch(known: PolicyInput, run: Candidate): Decision {
       message,
     };
   }
+  // A follower of 02:00 that starts at 02:40, after the job before it, is not late.
   const isLate = input.upstream === undefined && input.now - due.schedule.dueAt(tick) > LATE_MS;
   const before = due.schedule.lastFire(due.from, tick - 1);
   return {

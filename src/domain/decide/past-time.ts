@@ -1,4 +1,7 @@
-/** The time of `@at` had passed when the operator first saw the schedule. It gets no run, and its record tells a person so. */
+/**
+ * Records the time of `@at` as missed if it had passed when the operator first saw the schedule. A job for 02:00 that is deployed at
+ * 02:05 gets no run, because times count from the creation. Without the record, nothing would tell a person so.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -15,9 +18,10 @@ export function decidePastTime(known: PolicyInput): Decision | undefined {
   const { lastTick, lastSuccess = 0, restore, suspended } = ledger;
   const isPassedOver =
     Math.max(lastTick, lastSuccess) < tick && tick <= backlogOf(ledger, schedule).from;
-  // Before a restore it may have run, and a record would invite a second run.
+  // Before a restore the time may have run, and a record would invite a second run.
   if (!isPassedOver || restore !== undefined) return undefined;
-  const isPaused = suspended === true || (input.clusterPause ?? standsBack) !== undefined;
+  const isPaused =
+    suspended === true || input.clusterPause !== undefined || standsBack !== undefined;
   if (isPaused || !isOurTurn(input, `past time ${tick}`)) return undefined;
   const message =
     `run ${rfc3339(tick)} was missed: that time had passed when the operator first saw the schedule. ` +

@@ -1,4 +1,7 @@
-/** The ledger has a mark while a suspension or a pause after failures lasts, so that onResume can be obeyed afterwards. */
+/**
+ * Sets the ledger's flag `suspended` while a suspension or a pause after failures lasts, and removes it afterwards. A job that is
+ * suspended on Monday and resumed on Friday has the same spec as before. Only the flag shows that onResume applies to the days between.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { whileStopped } from "../gates/pauses.ts";
 import { isMarked, resumeOf } from "../suspend/pause.ts";
@@ -7,6 +10,7 @@ import type { PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
+/** The step `resetFailures`, `resume` or `noteSuspend`; undefined when the ledger is up to date, or another rank goes first. */
 export function decidePause({ input, owner, ledger }: PolicyInput): Decision | undefined {
   const request = resumeOf(owner);
   const isNew = request !== undefined && ledger.resumes?.includes(request) !== true;
@@ -25,12 +29,14 @@ export function decidePause({ input, owner, ledger }: PolicyInput): Decision | u
   }
   const { until = Infinity, reason, message } = stopped;
   input.wait(until);
-  // Another replica, whose clock is ahead, has removed the mark already.
+  // The suspension ends at 06:00, and a replica whose clock is ahead has removed the flag already. If this one set it again at its
+  // own 05:59:55, the two replicas would undo each other's writes.
   const hasEnded =
     ledger.suspended !== true &&
     ledger.suspendedUntil === until &&
     until - input.now <= MAX_CLOCK_SKEW_MS;
   if (hasEnded || isMarked(ledger, until)) return undefined;
+  // The first rank has its head start again for each edit that suspends, and for each new pause.
   const version = reason === Reason.Suspended ? owner.metadata.generation : ledger.lastFailure;
   return isOurTurn(input, `${reason} ${version}`)
     ? { do: "noteSuspend", until, reason, message }

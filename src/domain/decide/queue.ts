@@ -1,6 +1,7 @@
 /**
- * The changes of the queue of backfills and retries. Each rank makes them at once, so that none decides a scheduled time without
- * knowing what is asked for. In a fleet they need no ownership.
+ * Decides the changes of the queue of backfills and retries, and of the list of open times. Each rank makes them at once, so that no
+ * replica decides a scheduled time without knowing what is asked for: a skip that arrives at 01:59:59 must stop the run of 02:00. In a
+ * fleet these steps need no ownership.
  */
 import { Reason } from "../../api/reasons.ts";
 import { hash32 } from "../../base/hash.ts";
@@ -12,7 +13,7 @@ import { hasAllTimes, outdatedBackfill } from "../requests/backfill-end.ts";
 import { isPruned } from "../ledger/coordinated.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { cursorOf, isAnswered } from "../requests/taken.ts";
-import type { Backfill } from "../formats/request.ts";
+import type { Backfill, RunRequest } from "../formats/request.ts";
 import { replacedIn } from "../requests/replaced.ts";
 import { isBehind } from "../ledger/open-times.ts";
 import { nextResolution } from "../requests/resolve.ts";
@@ -40,20 +41,20 @@ import { isAlive, type DecisionInput, type PolicyInput } from "./types.ts";
 
 type Known = Omit<PolicyInput, "schedule">;
 
+/** The first change that is due and has no pause; undefined when there is none. */
 export function decideQueue(
   input: DecisionInput,
   ledger: Ledger | undefined,
 ): Decision | undefined {
   const { owner, upstream } = input;
   if (ledger === undefined || !isAlive(owner)) return undefined;
-  if (
+  const hasNothingToChange =
     upstream === undefined &&
     !isBehind(ledger) &&
     !ledger.openTimes?.ranges &&
     hasNoRequests(owner, ledger) &&
-    replacedIn(owner).length === 0
-  )
-    return undefined;
+    replacedIn(owner).length === 0;
+  if (hasNothingToChange) return undefined;
   if (isClockWrong(input) || isPruned(owner, ledger) || ledgerTroubleOf(input.ledger))
     return undefined;
   for (const decideOne of [noteLines, resolve, endElsewhere, cancel, extend, accept, adopt]) {
@@ -63,23 +64,25 @@ export function decideQueue(
   return undefined;
 }
 
+/** Releases up to 0.2.0 add lines to the ledger, and leave the list of open times as it is. */
 function noteLines({ ledger }: Known): Decision | undefined {
   const message = "an older release has recorded runs";
   return isBehind(ledger) ? { do: "noteLines", reason: Reason.LedgerVersion, message } : undefined;
 }
 
+/** Records a confirmation or a skip that a person has asked for. */
 function resolve({ owner, ledger }: Known): Decision | undefined {
   const asked = ledger.ahead ? undefined : nextResolution(owner, ledger);
   const reason = asked?.action === "Confirm" ? Reason.Confirmed : Reason.SkipRequested;
   return asked && { do: "resolve", asked, reason, message: `request ${asked.id} is new` };
 }
 
+/** Ends a request that is still open although it is over. Another cluster, a checkpoint and releases up to 0.2.0 move only its cursor. */
 function endElsewhere({ owner, ledger }: Known): Decision | undefined {
+  const hasNoTimeLeft = (one: RunRequest): boolean =>
+    one.later === undefined && nextPeriod(ledger, one) === undefined;
   const request = ledger.requests?.find(
-    (one) =>
-      isOpenRequest(one) &&
-      (hasEndedElsewhere(owner, ledger, one) ||
-        (one.later ?? nextPeriod(ledger, one)) === undefined),
+    (one) => isOpenRequest(one) && (hasEndedElsewhere(owner, ledger, one) || hasNoTimeLeft(one)),
   );
   if (request === undefined) return undefined;
   const message = `${requestName(request)} has ended in another cluster, under an older release, or before a restore`;
@@ -87,7 +90,7 @@ function endElsewhere({ owner, ledger }: Known): Decision | undefined {
 }
 
 function cancel({ input, owner, ledger }: Known): Decision | undefined {
-  // The times of a request that is not accepted may never be known.
+  // A request can be cancelled before it is accepted, because its times may never be known, as with a schedule that stays invalid.
   const asked = unacceptedBackfills(owner, ledger)
     .filter((one) => scheduleToAccept({ input, owner, ledger }, one) === undefined)
     .map((one) => newRequest(owner, one, Math.floor(input.now)));
@@ -101,19 +104,20 @@ function cancel({ input, owner, ledger }: Known): Decision | undefined {
   return undefined;
 }
 
-/** undefined while it is not valid, or inherited times may still be added. */
+/** The schedule with this text; undefined while it is not valid, or inherited times may still be added. */
 function scheduleOf({ input, owner }: Known, text: string): Schedule | undefined {
   const { schedule: parsed, upstream } = input;
   const current = parsed?.ok === true ? parsed.schedule : undefined;
   const schedule = text === specText(owner.spec) ? current : input.scheduleOf?.(text);
   if (schedule === undefined || !hasAllTimes({ schedule: text }, schedule)) return undefined;
   if (timesFrom(owner.spec) === undefined || upstream?.ok !== true) return schedule;
-  const isAsked = (job: Results): boolean =>
+  const hasUnacceptedBackfill = (job: Results): boolean =>
     job.ledger !== undefined &&
     pendingBackfills(job.owner, job.ledger, job.schedule).some(({ request }) => !request);
-  return jobsBefore(upstream).some(isAsked) ? lookSoon(input) : schedule;
+  return jobsBefore(upstream).some(hasUnacceptedBackfill) ? lookSoon(input) : schedule;
 }
 
+/** A long backfill stores its times in batches. It gets the next batch when the stored ones are used up. */
 function extend(known: Known): Decision | undefined {
   const { owner, ledger } = known;
   const request = ledger.requests?.find((one) => one.later && !nextPeriod(ledger, one));
@@ -125,19 +129,23 @@ function extend(known: Known): Decision | undefined {
   return { do: "extendRequest", request, schedule, reason: Reason.Backfill, message };
 }
 
-/** An edit that has come after the request does not change its times. @returns undefined while it cannot be accepted */
+/**
+ * The schedule that gives a request its times; undefined while the request cannot be accepted. An edit that has come after the
+ * request does not change them. While the operator is down, a person asks for Monday 02:00, and a deploy moves the job to 04:00. The
+ * ledger still has the schedule that the person meant.
+ */
 function scheduleToAccept(
   known: Known,
   asked: AskedBackfill,
 ): { schedule: Schedule; scheduleText: string } | undefined {
   const { owner, ledger } = known;
   const cursor = cursorOf(ledger, asked.id);
-  const isOlder =
-    asked.retry ?? (cursor !== undefined || asked.schedule === hash32(ledger.schedule));
-  const scheduleText = isOlder ? ledger.schedule : specText(owner.spec);
+  const meansStoredSchedule =
+    asked.retry === true || cursor !== undefined || asked.schedule === hash32(ledger.schedule);
+  const scheduleText = meansStoredSchedule ? ledger.schedule : specText(owner.spec);
   const schedule = scheduleOf(known, scheduleText);
   if (schedule === undefined) return undefined;
-  // backfill-end.ts ends these.
+  // A backfill that is only in the annotation `backfill`, and is over or outdated, is not accepted. backfill-end.ts ends it.
   const isOver =
     asked.uid === undefined &&
     findRequest(ledger, asked.id) === undefined &&
@@ -159,7 +167,7 @@ function editedBackfills({ owner, ledger }: Known): Backfill[] {
 
 function accept(known: Known): Decision | undefined {
   const { owner, ledger } = known;
-  // These are cancelled next, and so get a record.
+  // A backfill that another one has replaced in the annotation is accepted too. It is cancelled next, and so gets a record.
   const replaced = replacedIn(owner).flatMap(({ backfill }) =>
     backfill && !isAnswered(owner, ledger, backfill) ? backfill : [],
   );
@@ -176,6 +184,7 @@ function accept(known: Known): Decision | undefined {
   return undefined;
 }
 
+/** A follower takes its part of a request with `--downstream` from the jobs in spec.after. */
 function adopt({ input, owner, ledger }: Known): Decision | undefined {
   const { upstream } = input;
   const request = offeredRequest({ owner, ledger }, upstream);

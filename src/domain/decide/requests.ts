@@ -1,4 +1,4 @@
-/** Triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
+/** Decides about triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import { runsOfLines } from "../formats/past-run.ts";
@@ -26,11 +26,13 @@ import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 import { present } from "../../base/present.ts";
 
+/** The step that records such a request, or `nothing` with a warning about invalid annotations; else undefined. */
 export function decideRequests(known: PolicyInput): Decision | undefined {
   const { input, owner, ledger } = known;
   // ORDER: no time is recorded as missed while the cluster is paused.
   if (input.clusterPause !== undefined) return undefined;
-  const step = dropReplaced(known) ?? dropStopped(known) ?? passOver(known) ?? passServed(known);
+  const step =
+    dropReplaced(known) ?? dropStopped(known) ?? passRepeated(known) ?? passServed(known);
   if (step !== undefined) return isOurTurn(input, `request ${step.message}`) ? step : undefined;
   const invalid = [
     askedTriggers(owner, ledger).find(({ ok }) => !ok),
@@ -74,8 +76,11 @@ function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefine
   return undefined;
 }
 
-/** The annotation of a request was copied or restored, or has come back after many others. */
-function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
+/**
+ * The annotation of a request that was carried out is there again: it was copied or restored, or has come back after many others. A
+ * manifest that was exported after Monday's trigger, and is applied on Friday, must not start a second run.
+ */
+function passRepeated({ owner, ledger }: PolicyInput): Decision | undefined {
   for (const request of singleRequests(owner)) {
     if (hasRequest(ledger, request) || isDropped(ledger, request)) continue;
     if (!wasDoneBefore(owner, ledger, request)) continue;
@@ -87,7 +92,10 @@ function passOver({ owner, ledger }: PolicyInput): Decision | undefined {
   return undefined;
 }
 
-/** By the lines of the ledger. The launch also reads the History. */
+/**
+ * Passes the next time of a request if it needs no run, as when a run has succeeded for it since the request was made. This function
+ * knows only the lines of the ledger. The launch also reads the History.
+ */
 function passServed(known: PolicyInput): Decision | undefined {
   const { owner, ledger, schedule } = known;
   for (const { request, next: cursor } of pendingBackfills(owner, ledger, schedule)) {
@@ -105,7 +113,10 @@ function passServed(known: PolicyInput): Decision | undefined {
   return undefined;
 }
 
-/** A calendar has taken a due time away. The schedule would pass it only with its next run, which may be in a month. */
+/**
+ * Whether a calendar has since excluded this time of a request, which is due and not decided. The schedule would pass the time only
+ * with its next run, so the request of a monthly job would wait for a month.
+ */
 const isExcludedSince = (
   { input, ledger, schedule }: PolicyInput,
   request: RunRequest,

@@ -1,4 +1,7 @@
-/** The ways out of a run that goes nowhere: a person stops it, its pods do not start in time or have an outdated template, or its Job stays suspended. */
+/**
+ * Ends a run that would not end by itself: a person stops it, its pods do not start in time or have an outdated template, or its Job
+ * stays suspended.
+ */
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import { dueIn } from "../ledger/backlog.ts";
@@ -20,12 +23,15 @@ export function stopOf(
     : undefined;
 }
 
-/** Most pods are ready sooner, and cost no request, ms. */
+/** The pods of a Job are first looked at so long after its start. Most are ready sooner, and cost no request, ms. */
 const FIRST_LOOK_MS = 30_000;
 /** What each rank leaves to the one before it when the time of a run is over, ms. */
 const HEAD_START_MS = 2_000;
 
-/** No watch tells why a pod waits. So the first replica in rank looks at the pods of a Job that has no ready one. */
+/**
+ * The step `lookAtPods`, when it is due. No watch tells why a pod waits, so the first replica in rank reads the pods of a Job that
+ * has no ready pod. The other ranks do so only when pendingTimeoutSeconds are over.
+ */
 export function lookAtPods(input: DecisionInput, run: Run): Decision | undefined {
   const job = input.jobsByName.get(run.jobName);
   if (job === undefined || job.uid !== run.jobUID || job.deleting) return undefined;
@@ -36,6 +42,7 @@ export function lookAtPods(input: DecisionInput, run: Run): Decision | undefined
   const step = { do: "lookAtPods", run, job, reason: Reason.PodsPending, message } as const;
   if (job.unready !== true) {
     if (run.pending === undefined) return undefined;
+    // A pod has become ready, and the step removes the cause that the ledger has stored.
     return input.rank === 0 ? { ...step, isLate: false } : lookSoon(input);
   }
   if (isClockWrong(input)) return lookSoon(input);
@@ -57,7 +64,7 @@ function hasOldTemplate(input: DecisionInput, { templateHash }: JobView): boolea
   return current !== templateHash && hasWaited(input, `template ${current}`, DEPLOY_MS);
 }
 
-/** A scheduled time waits. Or one has come since the Job was created, and was skipped, missed or started beside it. */
+/** Whether a scheduled time waits, or has come since the Job was created and was skipped, missed or started beside it. */
 function isNextTimeDue(input: DecisionInput, run: Run, job: JobView): boolean {
   const ledger = ledgerOf(input);
   if (ledger === undefined || input.schedule?.ok !== true) return false;
@@ -67,7 +74,10 @@ function isNextTimeDue(input: DecisionInput, run: Run, job: JobView): boolean {
   return hasCome || dueIn(ledger, schedule, input.now) !== undefined;
 }
 
-/** The end of a run whose time is over, or whose template is outdated, does not wait until the next run can start. */
+/**
+ * The step `lookAtPods` only if it may end the run, because a time limit is over or the template is outdated. Such a look comes
+ * before the next run. Any other look is upkeep, and comes after it.
+ */
 export function afterTimeLimit(input: DecisionInput, run: Run): Decision | undefined {
   const step = lookAtPods(input, run);
   return step?.do === "lookAtPods" && (step.isLate || step.isOutdated === true) ? step : undefined;
@@ -75,7 +85,8 @@ export function afterTimeLimit(input: DecisionInput, run: Run): Decision | undef
 
 /**
  * Kubernetes does not apply activeDeadlineSeconds to a suspended Job, and counts from zero when the Job is resumed. So the operator
- * applies the time limits, from the creation of the Job.
+ * applies the time limits, from the creation of the Job. Otherwise Monday's Job, which a queue never admits, would stay active and hold
+ * up Tuesday in spite of lock.atMostSeconds.
  */
 function stopSuspended(input: DecisionInput, run: Run, job: JobView): Decision | undefined {
   const { atMostSeconds = Infinity } = run.lock ?? {};

@@ -1,4 +1,4 @@
-/** What comes before all other steps after a restore, and after a LockedCronJob was deleted and created again. */
+/** Decides the steps after a restore, and after a LockedCronJob was deleted and created again. Their rules are in domain/restore/. */
 import { Reason } from "../../api/reasons.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
@@ -13,26 +13,25 @@ import { timesFrom } from "../schedule/spec.ts";
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;
 
-/** undefined: nothing shows that the ledger has lost a version. */
+/** What a checkpoint or a declared restore tells of lost versions of the ledger; undefined when nothing shows a loss. */
 export function lossOf(
   { mark, declaredAt = 0, generation = 0 }: Pick<Snapshot, "mark" | "declaredAt" | "generation">,
   ledger: Ledger,
 ): Loss | undefined {
   const isLost = mark && descendsFrom(mark, ledger) && isAhead(mark, ledger, generation);
-  // A ledger that was made or moved forward since then has a higher token.
+  // Tokens begin at the clock. So a ledger that was made or moved forward since the declaration has a higher token.
   const isDeclared = ledger.token < declaredAt;
   if (isLost !== true && !isDeclared) return undefined;
   return { ...(isLost && { mark }), ...(isDeclared && { unknownUntil: declaredAt }) };
 }
 
+/** The step `restore`, or `nothing` while a restored ledger must stay as it is; undefined when the decision goes on. */
 export function decideRestore(input: DecisionInput): Decision | undefined {
   if (input.ledger.state !== "present") return undefined;
   const { ledger, copiedAt } = input.ledger;
-  if (
-    input.owner === undefined &&
-    copiedAt !== undefined &&
-    !isTime(input, copiedAt + AWAIT_OWNER_MS)
-  ) {
+  // A tool restores the Ledger at 10:00 and its LockedCronJob at 10:02. Until then the job would look deleted, and its runs would end.
+  const isCopyWithoutOwner = input.owner === undefined && copiedAt !== undefined;
+  if (isCopyWithoutOwner && !isTime(input, copiedAt + AWAIT_OWNER_MS)) {
     return nothing(Reason.Restored, "the ledger was restored, and its LockedCronJob not yet");
   }
   const loss = isGone(input) ? undefined : lossOf(input, ledger);
@@ -45,6 +44,7 @@ export function decideRestore(input: DecisionInput): Decision | undefined {
   return { do: "restore", loss, reason: Reason.Restored, message };
 }
 
+/** The step `inherit` for a Job that still runs, and that a predecessor or a lost version of the ledger has started. */
 export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | undefined {
   const job = input.jobs.find((one) => isToInherit(one, ledger));
   if (job === undefined) return undefined;
@@ -52,14 +52,15 @@ export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | 
   return { do: "inherit", job, reason: Reason.JobInherited, message };
 }
 
+/** The step `noteMoves`, if moved times need another anchor, or a restore has still to hold some back: see restore/moved.ts. */
 export function decideMoves({ input, owner, ledger, schedule }: PolicyInput): Decision | undefined {
-  const [first] =
+  const [source] =
     timesFrom(owner.spec) !== undefined && input.upstream?.ok === true ? input.upstream.jobs : [];
-  // Until its records are known, this job has no times.
-  if (first !== undefined && first.ledger === undefined) return undefined;
+  // A follower has no times until the ledger of its source is known.
+  if (source !== undefined && source.ledger === undefined) return undefined;
   const anchor = lacksMoves(ledger, schedule)
-    ? unmovedAnchor(ledger, schedule, first)
-    : first && reopenedAnchor(ledger, first, input.now);
+    ? unmovedAnchor(ledger, schedule, source)
+    : source && reopenedAnchor(ledger, source, input.now);
   if (anchor === undefined) return undefined;
   const message =
     "the ledger has to show which moved times were due at the creation or the restore";

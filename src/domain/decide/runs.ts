@@ -1,4 +1,7 @@
-/** What an open run needs next. */
+/**
+ * Decides what a run in the ledger needs next. This file follows a run with a Job up to its end, and leaves a claim without a Job to
+ * jobless.ts and mutex-wait.ts.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
@@ -42,28 +45,31 @@ export function decideRun(input: DecisionInput, run: Run): Decision | undefined 
     : nameIsTaken(input, run, job.placeholder);
 }
 
-/** A placeholder has the name of its Job, so it never starts. */
+/** A placeholder has the name of the run's Job, so the run never starts, and is given up with the placeholder's reason. */
 function nameIsTaken(input: DecisionInput, run: Run, why: string): Decision {
   const reason = reasonOfPlaceholder(why);
+  // The placeholder has no message. If the reason still applies, the decision for a claim without a POST in flight has one.
   const step = decideJobless({ ...input, fateOf: () => "past", oursAt: () => 0 }, run);
   const message = step?.reason === reason ? step.message : "no Job was created in time";
   return abandon(run, reason, message);
 }
 
-/** Claimed, and its Job exists: record it. */
+/** The Job of a claim exists, and the ledger does not have its uid yet. */
 function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision | undefined {
   if (!isTime(input, input.oursAt(run))) return undefined;
-  const [{ owner, schedule }, ledger] = [input, ledgerOf(input)];
+  const { owner, schedule } = input;
+  const ledger = ledgerOf(input);
   const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
   const backfill = isScheduled
     ? pendingBackfills(owner, ledger, schedule.schedule).find(
         ({ id }) => id === job.pendingBackfill,
       )
     : undefined;
-  const isForBoth = backfill?.next === run.tick;
+  // The schedule has started Monday, which is also the next time of a backfill. Its cursor moves too, or Monday would run twice.
+  const servesBackfill = backfill?.next === run.tick;
   return {
     do: "recordStarted",
-    ...(isForBoth && { backfill: backfill.id }),
+    ...(servesBackfill && { backfill: backfill.id }),
     run,
     jobUID: job.uid,
     n: job.attempt ?? 0,
@@ -73,30 +79,33 @@ function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision 
   };
 }
 
-/** Its Job was created. */
+/** The ledger has the uid of the run's Job. `job` is undefined when the cache does not have that Job. */
 function decideStarted(
   input: DecisionInput,
   run: Run,
   job: JobView | undefined,
 ): Decision | undefined {
-  const pending = hasUnsettled(run);
-  if (pending) lookSoon(input);
+  const hasOpenAttempt = hasUnsettled(run);
+  if (hasOpenAttempt) lookSoon(input);
   return (
     settleOver(input, run) ??
-    // ORDER: only after every attempt is settled in the ledger. Until then a late POST must meet the Job.
-    (pending ? undefined : releaseJob(input, run, job)) ??
+    // ORDER: only after every attempt is settled in the ledger. Until then a late POST must meet the Job. If the Job of 02:00
+    // were deleted at 02:01, a POST that arrives at 02:02 would create it again.
+    (hasOpenAttempt ? undefined : releaseJob(input, run, job)) ??
     stopJob(input, run, job) ??
-    decideEnd(input, run, job, pending)
+    decideEnd(input, run, job, hasOpenAttempt)
   );
 }
 
+/** Drops the launch finalizer from the Job of a run whose attempts are all settled. */
 function releaseJob(
   input: DecisionInput,
   run: Run,
   job: JobView | undefined,
 ): Decision | undefined {
   if (job?.hasLaunchFinalizer !== true) return undefined;
-  // It would be gone before a replica that is away could record its result.
+  // A Job with a short time to live keeps the finalizer until its end is recorded. If it ends at 02:10 during an outage of the
+  // operator, Kubernetes would otherwise delete it, and its result would be lost.
   const mayHaveResult = job.outcome !== undefined || !job.deleting;
   if (input.extensions.keepsResult(input.owner, job) && run.ended !== true && mayHaveResult)
     return undefined;
@@ -104,7 +113,7 @@ function releaseJob(
   return dropFinalizer(input, job, false, "its launch is complete, nothing can create it again");
 }
 
-/** A person asks for it. Or the ledger says that it stops, and the replica that was about to delete its Job died, or was refused. */
+/** The step `stop`, if a person asks for it. Or the ledger has the stop, and the replica that was to delete the Job died or was refused. */
 function stopJob(input: DecisionInput, run: Run, job: JobView | undefined): Decision | undefined {
   const stop = stopOf(input, run);
   if (stop === undefined || job === undefined || run.ended === true) return undefined;
@@ -113,15 +122,16 @@ function stopJob(input: DecisionInput, run: Run, job: JobView | undefined): Deci
 }
 
 /**
- * What is left to do, in this order; undefined while its Job runs.
+ * The next step towards the end of a run; undefined while its Job runs. The steps come in this order: `finish` or `lookForJob`
+ * records the result, `releaseLock` follows after lock.atLeastSeconds, and `close` removes the run.
  *
- * @param pending a POST may still arrive
+ * @param hasOpenAttempt a POST may still arrive
  */
 function decideEnd(
   input: DecisionInput,
   run: Run,
   job: JobView | undefined,
-  pending: boolean,
+  hasOpenAttempt: boolean,
 ): Decision | undefined {
   // Our clock measures lock.atLeastSeconds, so a wrong clock must not decide what happens to the locks.
   if (run.keptUntil !== undefined) {
@@ -131,17 +141,18 @@ function decideEnd(
     return { do: "releaseLock", run, reason: Reason.AtLeastKept, message };
   }
   if (run.ended === true) {
-    if (pending || !isOurs(input, run, job)) return undefined;
+    if (hasOpenAttempt || !isOurs(input, run, job)) return undefined;
     const message = `the run of Job ${run.jobName} has ended, and no POST of it can arrive any more`;
     return { do: "close", run, reason: Reason.AttemptSettled, message };
   }
-  // Our finalizer keeps its pods running. The head start of the other replicas passes while the deletion settles.
+  // Our finalizer keeps the pods of a deleted Job running. This call starts the head start of the other replicas, so that it passes
+  // during DELETION_SEEN_MS, and not afterwards.
   if (job?.deleting === true && job.hasLaunchFinalizer) input.oursAt(run);
   if (!startsNoPods(input, job)) return undefined;
   if (run.lockedAt !== undefined && isClockWrong(input)) return lookSoon(input);
   if (!isOurs(input, run, job)) return undefined;
   if (job === undefined && input.isUnseen?.(run.jobUID ?? "") === true) {
-    // A replica that has run for longer may know its result.
+    // This process has not seen the Job go. A replica that has run for longer may know its result.
     if (!isTime(input, input.oursAt(run, UNSEEN_MS))) return undefined;
   }
   if (job?.outcome === undefined) {
@@ -153,7 +164,7 @@ function decideEnd(
   return { do: "finish", run, job, reason: Reason.JobFinished, message };
 }
 
-/** The Job starts no more pods, whatever finalizer keeps it. */
+/** Whether the Job starts no more pods, whatever finalizer keeps it. */
 function startsNoPods(input: DecisionInput, job: JobView | undefined): boolean {
   if (job === undefined || job.outcome !== undefined) return true;
   return isTime(input, (job.deletedAt ?? Infinity) + DELETION_SEEN_MS);

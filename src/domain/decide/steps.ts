@@ -1,4 +1,4 @@
-/** The steps that a decision can ask for, and their traits. */
+/** Declares the steps that a decision can ask for, and their traits. controller/effects.ts carries the steps out. */
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { OutdatedClaim } from "../gates/outdated.ts";
@@ -36,8 +36,9 @@ export type Action =
   | { do: "endBackfill"; id: string; to: number; warns?: true }
   /** Records what a person has said of scheduled times. */
   | { do: "resolve"; asked: Resolution }
-  /** The list of open times gets the lines that an older release has written. */
+  /** The list of open times gets the lines that a release up to 0.2.0 has written. */
   | { do: "noteLines" }
+  /** The ledger takes an edited schedule. */
   | { do: "rebase"; schedule: string }
   /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
   | { do: "noteCoordinated" }
@@ -47,10 +48,11 @@ export type Action =
   | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
   /** Deletes a Job that is no run of this ledger. */
   | { do: "replaceJob"; job: JobView }
+  /** Removes our finalizer from a Ledger that is being deleted. */
   | { do: "releaseLedger" }
-  /** Marks the ledger as suspended. */
+  /** Sets the ledger's flag `suspended`. */
   | { do: "noteSuspend"; until: number }
-  /** Removes this mark. `keepsTimes`: whatever onResume says. `since`: it ended then at the latest, ms. */
+  /** Removes that flag. `keepsTimes`: missed times stay due, whatever onResume says. `since`: the latest end of the suspension, ms. */
   | { do: "resume"; keepsTimes?: true; since?: number }
   /** A person has asked to go on after failures. */
   | { do: "resetFailures"; request: string }
@@ -66,12 +68,13 @@ export type Action =
       /** The kinds of request that wait while this scheduled run goes first. */
       passed?: Manual["kind"][];
     }
-  /** A claim ahead of time becomes this run. */
+  /** A claim that release d0ec88d has made ahead of its time becomes this run. */
   | { do: "adopt"; run: Run }
   /** `behind`: the Job that the times are skipped for, which runs by the cache. `upstream`: the same of a job in spec.after. */
   | { do: "miss"; tick: number; count: number; behind?: JobView; upstream?: string }
+  /** Sends the POST of attempt `n`, which belongs to this process. */
   | { do: "send"; run: Run; n: number }
-  /** `probes`: only if a dry run shows that the API server takes the Job now. */
+  /** Adds a further attempt to the run. `probes`: only if a dry run shows that the API server takes the Job now. */
   | { do: "takeOver"; run: Run; probes?: true }
   /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
   | { do: "lockMutexes"; run: Run; queue?: Busy }
@@ -84,7 +87,9 @@ export type Action =
       names: readonly string[];
       backfill?: string;
     }
+  /** Records that no POST of the attempts with these numbers can arrive any more. */
   | { do: "settle"; run: Run; ns: number[] }
+  /** `stray`: the ledger has no run of this Job. */
   | { do: "dropFinalizer"; job: JobView; stray: boolean }
   /** Stop the run: mark it, then delete its Job. */
   | { do: "stop"; run: Run; job: JobView }
@@ -110,9 +115,11 @@ export type Action =
   | { do: "finish"; run: Run; job: JobView; again?: true }
   /** lock.atLeastSeconds are over. */
   | { do: "releaseLock"; run: Run }
+  /** Removes a run that has ended, and whose attempts are settled. */
   | { do: "close"; run: Run }
-  /** `again`: another cluster of the fleet starts it. `later`: its time waits for the end of a suspension. */
+  /** The run ends without a Job. `again`: another cluster starts it. `later`: its time waits for a resume, or for a successor. */
   | { do: "abandon"; run: Run; missed: boolean; again?: true; later?: true }
+  /** Deletes finished Jobs beyond the history limits. */
   | { do: "prune"; jobs: JobView[] }
   | ExtensionAction;
 
@@ -156,14 +163,19 @@ export function abandon(run: Run, reason: Reason, message: string): Decision {
   return { do: "abandon", run, missed, reason, message };
 }
 
-/** Names a step on a Job. After it has failed or found nothing, it has a pause, and all other steps go on. */
+/**
+ * The name under which a step has a pause, after it has failed or found nothing. All other steps go on meanwhile. A look at pods that
+ * are late or outdated has a name of its own, so that the pause of an earlier look does not delay the end of the run.
+ */
 export function stepId(step: Action): string {
-  const of = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
+  const subject = "job" in step ? step.job.uid : "run" in step ? step.run.runId : "";
   const outdated = "isOutdated" in step && step.isOutdated ? " outdated" : "";
-  return `${step.do} ${of}${outdated}${"isLate" in step && step.isLate ? " late" : ""}`;
+  const late = "isLate" in step && step.isLate ? " late" : "";
+  return `${step.do} ${subject}${outdated}${late}`;
 }
 
 /**
+ * What the controller has to know of a step:
  *   starts      if it has to wait, a due run is late, and the status says why
  *   endsLaunch  it ends a launch and begins none, so a replica that is stopping still takes it
  *   misses      it may record times as missed, so it asks for the checkpoints first

@@ -1,3 +1,4 @@
+/** Decides about placeholders, and about Jobs whose run is not in the ledger. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
 import type { Run } from "../formats/run.ts";
@@ -8,7 +9,10 @@ import type { Decision } from "./steps.ts";
 /** How long to wait before a finalizer counts as stray, ms. The ledger may be newer than our cache. */
 const STRAY_AFTER_MS = 2_000;
 
-/** Placeholders, and Jobs with our finalizer whose run is not in the ledger: it ended, or its LockedCronJob was deleted. */
+/**
+ * The step that deletes a placeholder, or that drops our finalizer from a Job whose run is not in the ledger. Such a run has ended, or
+ * its LockedCronJob was deleted.
+ */
 export function decideStrays(input: DecisionInput, runs: readonly Run[]): Decision | undefined {
   const open = new Set(runs.map((run) => run.runId));
   for (const job of input.jobs) {
@@ -31,7 +35,7 @@ function release(input: DecisionInput, job: JobView): Decision | undefined {
   return dropFinalizer(input, job, true, "its run is not in the ledger any more");
 }
 
-/** A running Job of this LockedCronJob whose run is not in the ledger. Reported as CronJob does it, and left alone. */
+/** The event for a running Job of this LockedCronJob whose run is not in the ledger. As under a CronJob, the Job is left alone. */
 export function unexpectedJob(input: DecisionInput, runs: readonly Run[]): Decision["event"] {
   if (input.rank > 0) return undefined;
   const open = new Set(runs.map((run) => run.runId));

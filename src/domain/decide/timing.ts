@@ -1,4 +1,7 @@
-/** When a step is due, and which replica takes it first. Each function notes when to decide again. */
+/**
+ * Tells when a step is due, and which replica takes it first. A function that answers "not yet" also calls `input.wait`, so that the
+ * controller decides again then. It therefore matters whether a condition calls these functions or ends before them.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { nothing, stepId, type Decision } from "./steps.ts";
 import type { DecisionInput } from "./types.ts";
@@ -21,11 +24,12 @@ export function isTime(input: DecisionInput, at: number): boolean {
 export const hasWaited = (input: DecisionInput, what: string, ms: number): boolean =>
   isTime(input, input.now + ms - input.askedForMs(what));
 
+/** The step; undefined while it has a pause, because it has failed or found nothing. */
 export function unlessPaused(input: DecisionInput, step: Decision): Decision | undefined {
   return isTime(input, input.pausedUntil?.(stepId(step)) ?? 0) ? step : undefined;
 }
 
-/** Leaves a step that is due since `from` to the ranks before this one; undefined when it is this one's turn. */
+/** `nothing` while a step that is due since `from` is left to the earlier ranks; undefined when it is this replica's turn. */
 export function standBy(input: DecisionInput, from: number, what: string): Decision | undefined {
   if (isTime(input, from + input.standByMs)) return undefined;
   return nothing(Reason.StandBy, `another replica ${what}`);

@@ -1,3 +1,4 @@
+/** Declares what a decision is given and where fleets and takeovers join it, with the small functions that all decisions share. */
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { OutsideFacts } from "../gates/types.ts";
@@ -19,12 +20,14 @@ import type { GateChain } from "../gates/chain.ts";
  */
 export type AttemptFate = "unsent" | "inDoubt" | "foreign" | "past";
 
+/** Whether a POST with this fate may still create the Job. */
 export const mayArrive = (fate: AttemptFate): boolean => fate === "inDoubt" || fate === "foreign";
 
-/** The attempts that are not settled yet, though their POST cannot arrive any more. */
+/** The numbers of the attempts that are not settled yet, though their POST cannot arrive any more. */
 export const overAttempts = (run: Run, fateOf: Snapshot["fateOf"]): number[] =>
   run.attempts.filter((a) => !a.settled && !mayArrive(fateOf(run, a))).map((a) => a.n);
 
+/** What the Ledger object holds for this LockedCronJob. */
 export type LedgerState =
   | { state: "absent" }
   /**
@@ -42,6 +45,7 @@ export type LedgerState =
   | { state: "orphan"; why: "namesake" }
   /** Not filled yet, or corrupt. `held`: its finalizer shows that it knew of a POST that may still arrive. */
   | { state: "orphan"; why: "empty" | "corrupt"; held: boolean; problem?: string }
+  /** A later release has written it in a format that this one must leave alone. */
   | { state: "newer"; message: string };
 
 /** Everything that a decision looks at. */
@@ -58,13 +62,13 @@ export interface Snapshot extends OutsideFacts {
   /** What a new Job would have as its `templateHash`. */
   templateHash?(): string | undefined;
   ledger: LedgerState;
-  /** Of the Ledger object. */
+  /** The generation of the Ledger object. */
   generation?: number | undefined;
-  /** A mark that was ahead of the cached ledger. */
+  /** A checkpoint that was ahead of the cached ledger. */
   mark?: Mark | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt?: number | undefined;
-  /** The Jobs with our label that it owns, as the cache has them. */
+  /** The Jobs with our label that belong to this LockedCronJob, as the cache has them. */
   jobs: readonly JobView[];
   /** This process has not seen the deletion of the Job with this uid. Default: it has. */
   isUnseen?(jobUID: string): boolean;
@@ -78,7 +82,7 @@ export interface Snapshot extends OutsideFacts {
   standByMs: number;
   /** How much longer the first one may need, because many runs are due at once, ms. */
   burstMs?: number;
-  /** How long ago this process first saw this manual request, ms. */
+  /** How long ago this process first saw the manual request, or any other fact, with this name, ms. */
   askedForMs(request: string): number;
   fateOf(run: Run, attempt: Attempt): AttemptFate;
   /**
@@ -89,7 +93,7 @@ export interface Snapshot extends OutsideFacts {
   oursAt(run: Run, pauseMs?: number): number;
 }
 
-/** undefined while there is none, or none that can be used. */
+/** The ledger; undefined while there is none, or none that can be used. */
 export function ledgerOf({ ledger }: Pick<Snapshot, "ledger">): Ledger | undefined {
   return ledger.state === "present" ? ledger.ledger : undefined;
 }
@@ -123,19 +127,19 @@ export interface DecisionExtensions {
 
 /** What it means for a claim without a Job that another cluster or controller could start its time. */
 export interface HandOver {
-  /** It gets no Job here any more. */
+  /** The step that ends the claim, if it gets no Job in this cluster any more. */
   overruled: Decision | undefined;
-  /** Other clusters wait for its end. */
+  /** Other clusters wait for the end of the claim. */
   isAwaited: boolean;
-  /** It may end only after later claims. */
+  /** The claims of later times have to end first. */
   awaitsLater: boolean;
-  /** It ends like this as soon as no POST can arrive. */
+  /** The step that ends the claim as soon as no POST can arrive. */
   leaves: Decision | undefined;
-  /** It ends like this if it has to be given up after a refusal. */
+  /** The step that ends the claim if it has to be given up after a refusal. */
   whenRefused: Decision | undefined;
-  /** A Job of another controller has its name, and so does what a placeholder would do. */
+  /** A Job of another controller has the name of the run's Job, and so does what a placeholder would do. */
   isNameTaken: boolean;
-  /** Its time can be open again. */
+  /** The time of the claim can be open again. */
   mayPutBack: boolean;
   /** Others start scheduled runs, whatever this cluster does. */
   runsElsewhere: boolean;
@@ -149,13 +153,13 @@ export interface PolicyInput {
   owner: LockedCronJob;
   ledger: Ledger;
   schedule: Schedule;
-  /** It takes the place of the trigger in the annotation. */
+  /** An extension sets it, and it takes the place of the trigger in the annotation. */
   trigger?: Trigger | undefined;
-  /** It takes the place of each step by the calendar. */
+  /** An extension sets it while no scheduled run may start here. It takes the place of each step for a scheduled time. */
   standsBack?: Decision;
 }
 
-/** Nothing can be done until a person fixes something. The first replica in rank reports it as an event. */
+/** The decision `nothing` for a problem that a person has to fix. The first replica in rank reports it as an event. */
 export function warning(
   input: DecisionInput,
   reason: Reason,
@@ -175,13 +179,13 @@ export function settleOver(input: DecisionInput, run: Run): Decision | undefined
   return { do: "settle", run, ns, reason: Reason.AttemptSettled, message };
 }
 
-/** It exists, and is not being deleted. */
+/** Whether the LockedCronJob exists, and is not being deleted. */
 export function isAlive(owner: LockedCronJob | undefined): owner is LockedCronJob {
   return owner !== undefined && owner.metadata.deletionTimestamp === undefined;
 }
 
 export const isGone = (input: Snapshot): boolean => !isAlive(input.owner);
 
-/** The LockedCronJob that claimed the run was deleted. */
+/** Whether the LockedCronJob that claimed the run was deleted. */
 export const isOrphan = (input: Snapshot, { formerOwner }: Run): boolean =>
   isGone(input) || formerOwner !== undefined;

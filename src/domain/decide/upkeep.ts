@@ -1,4 +1,7 @@
-/** What is done when there is nothing else to do, mostly by the first replica in rank. */
+/**
+ * Decides the steps for which no run waits: a look at pods, the deletion of old Jobs, and the release of a deleted ledger. They come
+ * when there is nothing else to do, and mostly the first replica in rank takes them.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { keptJobs, triesOf } from "../history/tries.ts";
 import { mustStay } from "../ledger/ledger.ts";
@@ -28,7 +31,7 @@ function pruneHistory(input: Snapshot): Decision | undefined {
   return { do: "prune", jobs, reason: Reason.JobFinished, message };
 }
 
-/** A deleted ledger goes when it has no runs. Without its LockedCronJob it goes as soon as no POST can arrive. */
+/** A deleted ledger loses our finalizer when it has no runs. Without its LockedCronJob, it does so as soon as no POST can arrive. */
 function releaseLedger(input: Snapshot): Decision | undefined {
   if (input.ledger.state !== "present" || input.ledger.heldInDeletion !== true) return undefined;
   const { ledger } = input.ledger;
@@ -49,7 +52,7 @@ export function beyondHistory(
   const open = new Set(ledger.runs.map((run) => run.jobName));
   // Earlier tries stay for their logs, but must not use up a quota of Jobs that a run needs.
   const isRefused = ledger.runs.some(({ refusal }) => refusal !== undefined);
-  const oldest = (outcome: JobView["outcome"], limit: number): JobView[] => {
+  const beyondLimit = (outcome: JobView["outcome"], limit: number): JobView[] => {
     const finished = jobs.filter(
       (j) =>
         j.outcome === outcome &&
@@ -66,7 +69,7 @@ export function beyondHistory(
     return all.filter((one) => !kept.has(one)).map(({ view }) => view);
   };
   return [
-    ...oldest("Complete", owner.spec.successfulJobsHistoryLimit ?? 3),
-    ...oldest("Failed", owner.spec.failedJobsHistoryLimit ?? 1),
+    ...beyondLimit("Complete", owner.spec.successfulJobsHistoryLimit ?? 3),
+    ...beyondLimit("Failed", owner.spec.failedJobsHistoryLimit ?? 1),
   ];
 }
