@@ -196,7 +196,7 @@ local written = redis.pcall('SET', KEYS[3], redis.call('GET', KEYS[3]))
 return {seat, ARGV[1], counted or '', redis.call('PTTL', KEYS[2]), process and process .. '/' .. size or '', written.err}`,
   /**
    * Gives a number that is larger than all before on this server, and than its clock (docs/design/lock.md#fencing-tokens).
-   *   KEYS[1]   the last token of one lock. Older clients know only this key, so it stays until the clock has passed it
+   *   KEYS[1]   the last token of one lock. Releases up to 3fed74e7 know only this key, so it stays until the clock has passed it
    *   KEYS[2]   the last token of any lock. Without this key the script counts by one, and KEYS[1] stays for ever
    *   KEYS[3]   the marker of clients that count by one. They have no clock, so beside them KEYS[1] stays for ever, too
    *   ARGV[1]   the smallest number to return; '' for the next one

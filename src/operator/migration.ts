@@ -55,7 +55,7 @@ export async function runMigration(o: Options): Promise<Migration> {
   }
   for (;;) {
     try {
-      // ORDER: the first seal stops the old replicas for good. They may have locks while this one has none.
+      // ORDER: the first seal stops the replicas of release 75173a8 for good. They may have locks while this one has none.
       if (!o.hasQuorum() && (await oldReplicasWork(o))) {
         await wait("migration", NO_QUORUM, "RedisHealth", "it continues when Redis accepts it");
         continue;

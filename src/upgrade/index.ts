@@ -17,7 +17,7 @@ export interface MigrationOptions extends Omit<MoveOptions, "mayOverwrite" | "le
 }
 
 export interface Migrated {
-  /** For the controller. It writes no Ledger or Mutex whose Lease an old replica could still use. */
+  /** For the controller. It writes no Ledger or Mutex whose Lease a replica of 75173a8 could still use. */
   client: KubeClient;
   moved: number;
   failed: number;

@@ -1,7 +1,7 @@
 /**
  * The Leases in which release 75173a8 keeps ledgers and mutexes, and their way out of use. Pure.
  *
- * A Lease is  in use -> sealed (old replicas leave it alone) -> retired (it was copied, and only stops a rollback).
+ * A Lease is  in use -> sealed (replicas of 75173a8 leave it alone) -> retired (it was copied, and only stops a rollback).
  */
 import { otherFinalizers } from "../api/finalizer.ts";
 import {
@@ -26,9 +26,9 @@ export const NOT_RETIRED = {
   labelSelector: `${OLD_LEASES.labelSelector},${MIGRATION_LABEL}!=retired`,
 };
 
-/** An old replica never frees a mutex whose holder it cannot parse. People see this text in `kubectl get leases`. */
+/** Release 75173a8 never frees a mutex whose holder it cannot parse. People see this text in `kubectl get leases`. */
 const SEALED_HOLDER = "a newer release of the operator: upgrade again";
-/** An old replica starts no run from a ledger of a newer version, and says so in the status. */
+/** Release 75173a8 starts no run from a ledger of a newer version, and says so in the status. */
 const SEALED_LEDGER = JSON.stringify({ version: 1000 });
 
 export const leaseNameOf = ({ component, name }: RecordName): string => PREFIXES[component] + name;
@@ -38,7 +38,7 @@ export const leaseKeyOf = (of: RecordName): string => `${of.namespace}/${leaseNa
 /** undefined for a Lease of another program. */
 export function recordNameOf({ metadata }: Lease): RecordName | undefined {
   const { namespace, name, labels, annotations } = metadata;
-  // The old release also knows a ledger that has lost its labels.
+  // Release 75173a8 also knows a ledger that has lost its labels.
   const component =
     labels?.[COMPONENT_LABEL] ?? (annotations?.[LEDGER_ANNOTATION] === undefined ? "" : "ledger");
   if (component !== "ledger" && component !== "mutex") return undefined;
@@ -86,7 +86,7 @@ export function retired(lease: Lease): Lease {
   return { ...lease, metadata: { ...lease.metadata, labels, finalizers, ownerReferences: [] } };
 }
 
-/** For a ledger or mutex that the old release has never had. Without it, an old replica would begin its own. */
+/** For a ledger or mutex that release 75173a8 has never had. Without it, a replica of that release would begin its own. */
 export function tombstone(of: RecordName): Lease {
   const metadata = { namespace: of.namespace, name: leaseNameOf(of) };
   return retired(sealed({ metadata } as Lease, of));

@@ -34,10 +34,10 @@ interface Copy {
   fault?: string | undefined;
 }
 
-/** Old replicas write the Lease until it is sealed, and other new ones move it too. */
+/** Replicas of release 75173a8 write the Lease until it is sealed, and other replicas of this release move it too. */
 const MAX_TRIES = 10;
 
-/** When it resolves, no old replica can use this ledger or mutex, and its object has all that the Lease had. */
+/** When it resolves, no replica of 75173a8 can use this ledger or mutex, and its object has all that the Lease had. */
 export async function move(o: MoveOptions, of: RecordName): Promise<void> {
   for (let tries = 1; ; tries++) {
     try {
@@ -55,7 +55,7 @@ async function tryMove(o: MoveOptions, of: RecordName): Promise<void> {
   let lease = await undefinedIfGone(client.get(resources.leases, key));
   if (lease === undefined) return leaveTombstone(o, of);
   if (recordNameOf(lease) === undefined || stageOf(lease) === "retired") return;
-  // ORDER: seal, then copy. The seal is a compare-and-set, so each claim of an old replica is in the copy, or is refused.
+  // ORDER: seal, then copy. The seal is a compare-and-set, so each claim by 75173a8 is in the copy, or is refused.
   if (stageOf(lease) === "in use") lease = await client.update(resources.leases, sealed(lease, of));
   const { object, fault } = await (of.component === "ledger" ? ledgerIn : mutexIn)(o, lease, of);
   await store(o, of, object);
@@ -70,7 +70,7 @@ async function leaveTombstone(o: MoveOptions, of: RecordName): Promise<void> {
   try {
     await unlessTerminating(o.client.create(resources.leases, tombstone(of)));
   } catch (error) {
-    // A quota or a policy that refuses this Lease also refuses that of an old replica.
+    // A quota or a policy that refuses this Lease also refuses that of a replica of 75173a8.
     if (!hasReason(error, "Forbidden", "Invalid")) throw error;
     o.onNoTombstone(of, error);
   }
@@ -78,7 +78,7 @@ async function leaveTombstone(o: MoveOptions, of: RecordName): Promise<void> {
 
 async function ledgerIn(o: MoveOptions, lease: Lease, of: RecordName): Promise<Copy> {
   const text = originalOf(lease);
-  // The old release creates an empty Lease, and then fills it.
+  // Release 75173a8 creates an empty Lease, and then fills it.
   if (text === "") return { object: ledgerObject(lease, of) };
   const { ledger, fault } = checkLedger(text, of, o);
   if (ledger?.runs.some((run) => hasUnsettled(run) || run.waiting !== undefined) !== true) {

@@ -28,7 +28,7 @@ export function ledgerObject(lease: Lease, of: RecordName, ledger?: Ledger): Sto
 export const mutexObject = (lease: Lease, of: RecordName, holder?: string): StoredRecord =>
   objectOf(lease, of, holder, holder !== undefined);
 
-/** As in the old release, only a person frees a mutex whose holder is unknown. It keeps no namespace from being deleted. */
+/** As in release 75173a8, only a person frees a mutex whose holder is unknown. It keeps no namespace from being deleted. */
 export const blockedMutexObject = (lease: Lease, of: RecordName): StoredRecord =>
   objectOf(lease, of, `the unknown holder of Lease ${lease.metadata.name}`, false);
 

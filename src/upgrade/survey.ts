@@ -34,7 +34,7 @@ export interface Scope {
 /**
  * SECURITY: it follows only from what tenants cannot write: statuses, and Leases in the namespace of the operator.
  *
- * `none`: the old release has not run here, or the administrator has ended the migration.
+ * `none`: release 75173a8 has not run here, or the administrator has ended the migration.
  */
 export type Phase = "none" | "begun" | "done";
 
@@ -45,7 +45,7 @@ export interface Survey {
   isPartial: boolean;
 }
 
-/** A Lease in the namespace of the operator. It keeps the phase when the other signs of the old release are gone. */
+/** A Lease in the namespace of the operator. It keeps the phase when the other signs of release 75173a8 are gone. */
 const MARKER = "lockedcron.migration";
 const LEASE_VERBS = ["get", "list", "create", "update", "delete"];
 /** Without the right to list Leases, each start looks at so many LockedCronJobs. */
@@ -101,14 +101,14 @@ async function surveyOf(
     return left === undefined ? { phase: "none", left: [] } : { phase: "done", left };
   }
   if (marker === undefined && !hasRun) return { phase: "none", left: left ?? [] };
-  // ORDER: before the first seal. Until then the old replicas go on.
+  // ORDER: before the first seal. Until then the replicas of 75173a8 go on.
   await checkInstallation(scope);
   if (left === undefined) throw lacks("list", "every namespace that it serves");
   await mark(scope, "begun");
   return { phase: "begun", left };
 }
 
-/** Replicas of the old release are alive, and no Lease is sealed yet. */
+/** Replicas of release 75173a8 are alive, and no Lease is sealed yet. */
 export async function oldReplicasWork({ client, namespace }: Scope): Promise<boolean> {
   const { items } = await client.list(resources.leases, { ...REPLICAS, namespace });
   if (!items.some((lease) => isOldReplica(lease) && isLive(lease, Date.now()))) return false;
@@ -191,7 +191,7 @@ async function hasOldJobs(scope: Scope, left: RecordName[] | undefined): Promise
   return false;
 }
 
-/** What the controller and the migration need beyond the installation of the old release. */
+/** What the controller and the migration need beyond the installation of release 75173a8. */
 async function checkInstallation(scope: Scope): Promise<void> {
   const { client } = scope;
   await client.list(resources.configMaps, { ...ONE, namespace: scope.namespace });

@@ -19,7 +19,7 @@ export interface Limits {
 
 export type Checked = { ledger: Ledger; fault?: undefined } | { ledger?: undefined; fault: string };
 
-/** Fields that the old release does not write. The operator would act on them. */
+/** Fields that release 75173a8 does not write. The operator would act on them. */
 const LATER_FIELDS = ["ahead", "past", "turn", "handedOver", "lastCluster", "suspendedUntil"];
 /** A shared mutex takes the token of its run, and must be able to count on from there. */
 const MAX_TOKEN = 2 ** 31 - 1;

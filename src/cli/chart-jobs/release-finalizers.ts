@@ -133,7 +133,7 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
   return failed > 0 ? 1 : 0;
 }
 
-/** A role without rbac.takeover, or of an older release, may not list CronJobs. */
+/** A role without rbac.takeover, or of a release up to d0ec88d, may not list CronJobs. */
 async function takenOver(client: KubeClient, io: Io, namespaces: Scopes): Promise<CronJob[]> {
   try {
     return (await listIn(client, cronJobs, namespaces, { metadataOnly: true })).filter(isTakenOver);

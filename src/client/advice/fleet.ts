@@ -1,6 +1,6 @@
 /**
  * What the commands and the page say of the other clusters of a fleet. They see one cluster, so each speaks for the fleet, or names
- * the cluster to ask. Outside a fleet, there is nothing to say. The operator of an older release writes no `status.fleet`.
+ * the cluster to ask. Outside a fleet, there is nothing to say. Releases up to d0ec88d write no `status.fleet`.
  */
 import { isUnlimited } from "../../domain/ledger/ledger.ts";
 import { decisionsOf } from "../../api/deprecated.ts";

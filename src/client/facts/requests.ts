@@ -19,7 +19,7 @@ import { requestOfStatus, requestsStatus, requestStatus } from "../../domain/req
 import { hasHiddenTimes, writtenTimes } from "./schedule.ts";
 import type { Seen } from "./records.ts";
 
-/** Release 0.2.0 and older ones read only the annotation `backfill`. */
+/** Releases up to 0.2.0 read only the annotation `backfill`. */
 export const lacksQueue = ({ status }: LockedCronJob): boolean =>
   status?.token !== undefined && status.requests === undefined;
 
@@ -57,7 +57,7 @@ export interface OpenBackfill extends PendingBackfill {
  */
 export function openBackfills(seen: Seen, now = 0): OpenBackfill[] {
   const [{ object }, ledger] = [seen, knownLedger(seen)];
-  // Under an older operator, only the status tells whether times are left that a client cannot know.
+  // Under releases up to 0.2.0, only the status tells whether times are left that a client cannot know.
   const isSure = ({ id, request }: PendingBackfill): boolean =>
     request !== undefined ||
     !hasHiddenTimes(object) ||

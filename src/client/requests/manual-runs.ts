@@ -80,7 +80,7 @@ const queuedAnnotation = (wanted: RunNow, now: number): Annotations => ({
     requestText(wanted),
 });
 
-/** With the annotation `trigger`, which is all that an older operator reads. */
+/** With the annotation `trigger`, which is all that releases up to 3fed74e7 read. */
 export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
   const { id, changes } = wanted;
   return {

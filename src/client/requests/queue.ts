@@ -48,7 +48,7 @@ const rangeFields = ({ id, from, to, policy, recorded }: WantedRuns): object => 
   recorded,
 });
 
-/** All that an older operator reads. */
+/** The annotation `backfill`, which is all that releases up to 0.2.0 read. */
 export const backfillAnnotations = (wanted: WantedRuns): Annotations => ({
   [BACKFILL_ANNOTATION]: JSON.stringify(rangeFields(wanted)),
 });
@@ -102,7 +102,7 @@ export function queueRequested(
   const queued = {
     [requestAnnotation(id, now)]: JSON.stringify({ ...rangeFields(wanted), ...own }),
   };
-  // An older operator would run each time of the range.
+  // Releases up to 0.2.0 would run each time of the range.
   if (named !== undefined || isOfList(wanted)) return { asked, body: { annotations: queued } };
   // The operator may not have seen that the annotation was removed, and would not see it after this write.
   const removed = backfillOf(object) === undefined ? cancellations(object, ownRequests(seen)) : {};

@@ -126,7 +126,7 @@ const currentJobOf = (seen: Seen, job: string): string =>
 /** So many of the longest names fit into one request. */
 const JOBS_PER_STOPPER = 20;
 
-/** They get the name of the person. An older operator would never remove them. */
+/** They get the name of the person. Releases up to 0.2.0 would never remove them. */
 function stopperAnnotations(
   { object, ledger }: Seen,
   jobs: readonly string[],

@@ -197,7 +197,7 @@ function waiting(facts: JobFacts): Headline {
 /** The other parts tell these from newer facts. */
 const TOLD: readonly string[] = [Reason.Scheduled, Reason.Suspended, Reason.PodsPending];
 
-/** What only the condition Ready says, such as that the job runs on request, or a wait under an older operator. */
+/** What only the condition Ready says, such as that the job runs on request, or a wait under a release up to 3fed74e7. */
 function readiness(facts: JobFacts, isQuiet: boolean): Headline {
   const { object } = facts;
   const { reason = Reason.Scheduled, message = "" } = conditionOf(object, "Ready") ?? {};

@@ -73,7 +73,7 @@ function awaitsStart(seen: Seen): boolean {
   const isHeld = whyWaiting(object) !== undefined || object.status?.waiting !== undefined;
   // In a fleet, a run of another cluster may be in the way.
   if (isHeld || isInFleet(object)) return false;
-  // An older operator tells of no wait for an active run.
+  // Releases up to 3fed74e7 tell of no wait for an active run.
   if (openRuns(seen).length > 0 || (ledger && activeRuns(ledger).length > 0)) return false;
   return (
     waitingTriggers(seen).length > 0 ||

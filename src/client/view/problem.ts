@@ -194,7 +194,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     success?.reason === Reason.SuccessDeadlineMissed && told(success),
     isFailing && !endsElsewhere(object) && ofRun(object, "Failed", failuresText(failures), failure),
     success?.status === "True" && told(success),
-    // An older operator does not say whether the active run is within its usual time.
+    // Releases up to 3fed74e7 do not say whether the active run is within its usual time.
     success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
     missed !== undefined && ofRun(object, "Missed", "a run was missed", miss),
     open > 0 && { reason: "OpenTimes", text: openText(open), actions: openTimesActions(object) },

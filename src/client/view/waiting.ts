@@ -45,7 +45,7 @@ export function waitOf(
 
 type Wait = Pick<WaitingStatus, "reason" | "message"> & Partial<WaitingStatus>;
 
-/** As waitOf. What stops all runs is in the conditions, and an older operator has nothing else. */
+/** As waitOf. What stops all runs is in the conditions, and releases up to 3fed74e7 have nothing else. */
 export function whyWaiting(object: LockedCronJob, job?: string): Wait | undefined {
   const told = [conditionOf(object, "MutexesAvailable"), healthOf(object)].find(
     (one) => one?.status === "False" || one?.reason === Reason.ClusterPaused,

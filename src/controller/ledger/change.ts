@@ -202,7 +202,7 @@ export async function noteCoordinated(
   context: Needs<Writes | "owners">,
   input: StepInput,
 ): Promise<StepResult> {
-  // ORDER: with an old copy this replica would open the ledger to older releases again.
+  // ORDER: with an old copy this replica would open the ledger again to any earlier release that lacks the job's fields.
   const owner = await liveOwner(context, input);
   if (owner === undefined || owner.metadata.generation !== input.owner?.metadata.generation)
     return againIn(context, 1_000, STALE);

@@ -416,7 +416,7 @@ export const lookForJob: Step<"lookForJob", Ends> = async (context, input, { run
   return decideAgain("gone");
 };
 
-/** A replica of an older release has recorded its placeholder as its Job. */
+/** A replica of a release up to d0ec88d has recorded the run's placeholder as its Job. */
 async function neverHadJob(
   context: Needs<Ends>,
   input: StepInput,

@@ -37,7 +37,7 @@ function isPolicyInForce(
   { metadata }: LockedCronJob,
   kind: Manual["kind"],
 ): Promise<boolean | undefined> {
-  // The policy of an older chart checks triggers, and no queued backfill.
+  // The policy in the chart of 0.2.0 checks triggers, and no queued backfill.
   const name =
     kind === "backfill"
       ? `${QUEUED_REQUEST_PREFIX}probe${boundSuffix(metadata.uid)}`

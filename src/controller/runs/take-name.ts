@@ -57,7 +57,7 @@ export async function takeName(
     }
     return { next: "pause", ms: RETRY_MS, error, outcome: "its name could not be taken" };
   }
-  // ORDER: at once. A replica of an older release takes it for the Job of the run, and would wait for its end.
+  // ORDER: at once. A replica of a release up to d0ec88d takes it for the Job of the run, and would wait for its end.
   // CRASH WINDOW name taken -> given up: any replica finds the placeholder, and the reason in it.
   await discard(context, input, { job: placeholder });
   return decideAgain("its name is taken");

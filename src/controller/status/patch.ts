@@ -98,8 +98,8 @@ export function difference(
 }
 
 /**
- * An older replica or CRD removes the other fields from these lists. To add them again would start a contest without an end. The
- * message has the same facts, so it changes with them.
+ * A replica or CRD of a release up to d0ec88d removes the other fields from `decisions`, and one up to 0.2.0 those from `waiting`. To
+ * add them again would start a contest without an end. The message has the same facts, so it changes with them.
  */
 const sharedParts = ({ decisions, waiting }: LockedCronJobStatus) => ({
   decisions: decisions?.map(({ tick: _tick, job: _job, outcome: _outcome, ...shared }) => shared),

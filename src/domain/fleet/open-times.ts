@@ -1,6 +1,6 @@
 /**
- * Each cluster tells its list of open times in its part of the register. Older releases refuse a register with a new field, so the
- * list is an entry of `took`, where they only look for the ids of their own triggers. Pure.
+ * Each cluster tells its list of open times in its part of the register. Each release since 3fed74e7 refuses a register with a field that
+ * it does not know. So the list is an entry of `took`, where releases up to 0.2.0 only look for the ids of their own triggers. Pure.
  */
 import { parseJson } from "../../base/json.ts";
 import type { Ledger } from "../formats/ledger.ts";

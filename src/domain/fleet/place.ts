@@ -68,7 +68,7 @@ export const askingIn = ({ clusters, seen }: Sight): Cluster[] =>
     .map(({ cluster }) => cluster);
 
 /**
- * A cluster without a part does not have the LockedCronJob, unless it has an older release, or the register is not known.
+ * A cluster without a part does not have the LockedCronJob, unless it has release d0ec88d, or the register is not known.
  * @param now with it, the clusters that go last are left out
  */
 export function placeOf(sight: Sight, owner: LockedCronJob | undefined, now = Infinity): Place {

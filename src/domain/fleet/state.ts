@@ -91,8 +91,8 @@ export interface Part {
 }
 
 /**
- * As `lastUntil`: a request of this cluster waits for ownership, so it goes before the others. Older releases refuse a register with
- * a new field, and read this value as a time that has passed.
+ * As `lastUntil`: a request of this cluster waits for ownership, so it goes before the others. Releases 3fed74e7 and bd616cb6
+ * refuse a register with a new field, and read this value as a time that has passed.
  */
 export const GOES_FIRST = -1;
 

@@ -100,7 +100,7 @@ const HEALTH = v.object({
   clockSkewSeconds: v.fallback(number, 0),
 } satisfies Entries<ReplicaHealth>);
 
-/** undefined when the replica does not say it, because it is of an older version. */
+/** undefined when the replica does not say it, because it is of release 75173a8. */
 export function healthIn({ metadata }: Lease): ReplicaHealth | undefined {
   const said = parseJson(metadata.annotations?.[HEALTH_ANNOTATION] ?? "");
   const { success, output } = v.safeParse(HEALTH, said);

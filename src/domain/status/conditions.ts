@@ -142,7 +142,7 @@ export function conditions(
 const kstatusOf = ({ isFinal }: Mistake): ConditionType =>
   isFinal ? ConditionType.Stalled : ConditionType.Reconciling;
 
-/** Alerts count from its time. So it continues a trouble that an older operator has reported. */
+/** Alerts count from its time. So it continues a trouble that a release up to bd616cb6 has reported in `Ready`. */
 function degraded(facts: StatusFacts, trouble: Verdict): Condition {
   const old = healthOf(facts.owner);
   return {

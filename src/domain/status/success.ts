@@ -118,7 +118,7 @@ function staysOverdue(facts: RunFacts): boolean {
   const stored = conditionOf(facts.owner, ConditionType.SuccessOverdue);
   if (stored?.reason !== Reason.NoRecentSuccess) return false;
   const lastSuccess = lastSuccessOf(facts);
-  // A success can be learned late. A replica of an older release stores it, and leaves the condition as it is.
+  // A success can be learned late. A replica of a release up to 3fed74e7 stores it, and leaves the condition as it is.
   const storedTimes = [facts.owner.status?.lastSuccessfulTime, stored.lastTransitionTime];
   return !storedTimes.some((time) => isNewerThan(lastSuccess, time));
 }

@@ -4,7 +4,7 @@ declare global {
     readonly ApiProxy: ApiProxy;
     readonly K8s: {
       useCluster(): string | null;
-      /** Older versions lack it. */
+      /** Earlier versions of Headlamp lack it. */
       useSelectedClusters?(): string[];
     };
     readonly React: React;

@@ -309,7 +309,7 @@ function dueRun(object: LockedCronJob, tick: number): Run {
   return { tick, state: why.reason === Reason.OtherCluster ? "Skipped" : "Waiting", ...why };
 }
 
-/** Why a run has not begun. An older operator says that only in the condition Ready. */
+/** Why a run has not begun. Releases up to 3fed74e7 say that only in the condition Ready. */
 function waitsFor(
   object: LockedCronJob,
   job?: string,
