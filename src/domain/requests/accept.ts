@@ -1,4 +1,7 @@
-/** The acceptance of a request, which fixes its times and their periods. Pure. */
+/**
+ * This file accepts a backfill or a retry from its annotation into the ledger, or refuses it (docs/design/launch.md#requests). The
+ * acceptance fixes the times of the request and their periods, so a later edit of the schedule does not change them. Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -25,6 +28,7 @@ import {
   withStoredRequest,
 } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
+import type { Run } from "../formats/run.ts";
 import { whyServed } from "./succeeded.ts";
 import { hasLostPeriod } from "../legacy/lines.ts";
 import { periodsOfTimes, periodToRetry } from "../periods/requested.ts";
@@ -40,10 +44,14 @@ export interface AcceptFacts extends PeriodFacts {
   now: number;
 }
 
+/** Whether the request takes its times from the list of open times, as `retry --all` does. */
 export const isOfList = ({ onlyOpen, retry }: AskedBackfill): boolean =>
   onlyOpen === true && !retry;
 
-/** The first times of a request after `cursor`. */
+/**
+ * The first times of a request after `cursor`, each with its period. The retry of an open time keeps the period that the list has: Saturday
+ * has failed with 24 hours, and its retry gets them also if the job is hourly by now.
+ */
 export function periodsOfAsked(
   facts: PeriodFacts,
   asked: AskedBackfill,
@@ -60,15 +68,18 @@ export function periodsOfAsked(
   return periodsOfTimes(facts, { times, schedule, isRetry, cursor });
 }
 
-/** @param text `schedule` as a ledger has it */
-function fixed(
+/**
+ * The fields of a request that hold its times: these periods, and the number of times that follow them up to `to`.
+ * @param text `schedule` as a ledger has it
+ */
+function fixedTimes(
   periods: readonly RunPeriod[],
   to: number,
   schedule: Schedule,
   text: string,
 ): Pick<RunRequest, "periods" | "later" | "total"> {
   const last = periods[MAX_FIXED_TIMES - 1];
-  // Of inherited times, the later ones are not known yet.
+  // A job with inherited times does not know its later ones yet, so the schedule of its origin is counted too.
   const count =
     last === undefined
       ? 0
@@ -84,13 +95,14 @@ function fixed(
   };
 }
 
-/** The request without times. */
+/** An open request for what is asked, still without its times. */
 export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): RunRequest {
   const { id, from, to, policy, upstream, uid, retry, onlyOpen, unfinished } = asked;
   const isNamed = uid === undefined || namedBackfill(owner)?.id === id;
+  const isRetry = retry === true || onlyOpen === true;
   return {
     id,
-    kind: (retry ?? onlyOpen) ? "Retry" : "Backfill",
+    kind: isRetry ? "Retry" : "Backfill",
     source: uid === undefined ? "Annotation" : isOfList(asked) ? "List" : "Command",
     state: "Open",
     at,
@@ -104,21 +116,24 @@ export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): 
   };
 }
 
-/** A run with a higher token has begun after the request. */
+/** The token that the request stores. A run with a higher one has begun after the request, and may take its place. */
 function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
   const { id, from, to, uid, retry, downstream, token } = asked;
-  if (uid === undefined || retry || asked.onlyOpen || cursorOf(ledger, id) !== undefined)
-    return token;
-  // A scheduled run that has no Job yet takes the place of the request, so its result has to count for the jobs after it.
+  const isBackfillOfCommand = uid !== undefined && !retry && !asked.onlyOpen;
+  if (!isBackfillOfCommand || cursorOf(ledger, id) !== undefined) return token;
+  // Monday's scheduled run is claimed and waits for a mutex when a person asks for Monday with `--downstream`. That run takes the
+  // place of the request, so its token has to count as new, or the followers would not accept its result.
   const claims = ledger.runs.filter(
-    ({ manual, jobUID, tick }) =>
-      downstream && (manual ?? jobUID) === undefined && from <= tick && tick <= to,
+    (run) => downstream && isScheduledClaimWithoutJob(run) && from <= run.tick && run.tick <= to,
   );
-  // The command has warned only of the runs that it has read. One that was claimed since then is newer than the request.
+  // The command has warned only of the runs that it has read. A run that was claimed since then is newer than the request.
   return Math.min(token ?? Infinity, ledger.token, ...claims.map((run) => run.token - 1));
 }
 
-/** Absent if the schedule has decided all its times. */
+const isScheduledClaimWithoutJob = ({ manual, jobUID }: Run): boolean =>
+  manual === undefined && jobUID === undefined;
+
+/** The field `decided` of a request that reaches up to `to`. It is absent if the schedule has decided all times of the request. */
 export function decidedFor(
   ledger: Ledger,
   schedule: Schedule,
@@ -128,39 +143,42 @@ export function decidedFor(
   return to > from ? { decided: from } : {};
 }
 
+/** The ledger with the request in its queue: open, refused, or done at once if it has nothing to run. */
 export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
   const { ledger, scheduleText } = facts;
   if (asked.onlyOpen) {
     const checked = withCheckedList(ledger, facts);
-    return accepted({ ...facts, ledger: checked }, asked, checked);
+    return withAcceptedOrRefused({ ...facts, ledger: checked }, asked, checked);
   }
-  const mayCure =
-    ledger.editWarning && scheduleText === ledger.schedule && asked.uid === ledger.owner;
-  return accepted(
-    mayCure
-      ? { ...facts, ledger: withDroppedTime(ledger, periodsOfAsked(facts, asked, undefined, 2)) }
-      : facts,
-    asked,
-    ledger,
-  );
+  // An edit may have left a date without a run. A backfill of just that time makes it a time of the schedule, and two periods suffice
+  // to tell whether the request is such a backfill.
+  const mayCureEdit =
+    ledger.editWarning !== undefined &&
+    scheduleText === ledger.schedule &&
+    asked.uid === ledger.owner;
+  if (!mayCureEdit) return withAcceptedOrRefused(facts, asked, ledger);
+  const cured = withDroppedTime(ledger, periodsOfAsked(facts, asked, undefined, 2));
+  return withAcceptedOrRefused({ ...facts, ledger: cured }, asked, ledger);
 }
 
 /** @param unchanged the ledger that gets a refusal */
-function accepted(facts: AcceptFacts, asked: AskedBackfill, unchanged: Ledger): Ledger {
+function withAcceptedOrRefused(
+  facts: AcceptFacts,
+  asked: AskedBackfill,
+  unchanged: Ledger,
+): Ledger {
   const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
   // An edit that the ledger does not have yet counts from now.
   const anchor = facts.scheduleText === ledger.schedule ? ledger.anchor : schedule.unmovedAt(now);
   const edited = { ...ledger, anchor };
-  // The jobs after it also repeat the times that an older replica has started.
-  const periods = periodsOfAsked(
-    { ...facts, ledger: edited },
-    asked,
-    asked.downstream ? undefined : cursorOf(ledger, asked.id),
-  );
+  // During a rollout, a replica of a release up to 0.2.0 may have started Monday from the annotation `backfill`. With `--downstream`
+  // the request has Monday all the same, or the followers would not repeat it.
+  const cursor = asked.downstream ? undefined : cursorOf(ledger, asked.id);
+  const periods = periodsOfAsked({ ...facts, ledger: edited }, asked, cursor);
   const token = tokenBefore(ledger, asked);
   const request: RunRequest = {
     ...newRequest(owner, asked, now),
-    ...fixed(
+    ...fixedTimes(
       periods,
       asked.to,
       asked.onlyOpen ? NO_TIMES : scheduleFor(asked, schedule),
@@ -199,18 +217,23 @@ function whyRefused(
   if (uid !== owner.metadata.uid)
     return "it was copied or restored from another LockedCronJob, where it may have run";
   if (request.total > MAX_FIXED_TIMES && asked.downstream) return TOO_MANY_TIMES;
-  if (cursorOf(ledger, id) !== undefined) return undefined;
+  const hasBegun = cursorOf(ledger, id) !== undefined;
+  if (hasBegun) return undefined;
   if (request.total === 0 && !isOfList(asked)) {
     const source = timesFrom(owner.spec);
     return `${source ? `the history of ${source}` : "the schedule, with its calendars,"} has no time from ${rfc3339(from)} to ${rfc3339(to)}`;
   }
   if (asked.retry && !asked.onlyOpen && hasLostPeriod(facts, to))
     return `${unknownPeriodText(rfc3339(to))}. Do its work by hand, and confirm it`;
-  return (
-    (asked.retry && whyServed(facts, request, to)) ?? whyFull(ledger, request, MAX_OPEN_REQUESTS)
-  );
+  const served = asked.retry ? whyServed(facts, request, to) : undefined;
+  if (served !== undefined) return served;
+  return whyFull(ledger, request, MAX_OPEN_REQUESTS);
 }
 
+/**
+ * Why the queue has no room for the request; undefined if it has.
+ * @param most so many requests may be open
+ */
 export function whyFull(
   { requests = [] }: Ledger,
   request: RunRequest,
@@ -227,7 +250,7 @@ export function withLaterTimes(facts: PeriodFacts, request: RunRequest): Ledger 
   const { later = { schedule: "", count: 0 }, ...rest } = request;
   const { downstream: _, ...asked } = rest;
   const periods = periodsOfAsked(facts, asked, cursorOf(facts.ledger, request.id));
-  const next = fixed(periods, request.to, scheduleFor(asked, facts.schedule), later.schedule);
+  const next = fixedTimes(periods, request.to, scheduleFor(asked, facts.schedule), later.schedule);
   const total = request.total - later.count + next.total;
   return withEndIfDone(withStoredRequest(facts.ledger, { ...rest, ...next, total }), request.id);
 }

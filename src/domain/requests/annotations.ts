@@ -1,4 +1,7 @@
-/** Manual runs: one now (a trigger), or those of a past range again (a backfill). */
+/**
+ * This file parses the annotations that ask for manual runs: a trigger runs now, and a backfill runs a range of past times.
+ * queued-request.ts parses the annotations `request.*`. Pure.
+ */
 import { parseJson } from "../../base/json.ts";
 import {
   BACKFILL_ANNOTATION,
@@ -26,25 +29,30 @@ export interface Trigger {
 }
 
 const MAX_ID = 253;
-/** Of a request in JSON. It is parsed often, and the ledger keeps the changes of a trigger. */
+/** The length of a request in JSON is limited, because it is parsed often, and the ledger keeps the changes of a trigger. */
 const MAX_JSON = 2_000;
 /** A word in braces, such as a GUID, is an id. */
 const LIKE_JSON = /^\s*\{(?![\w-]+\})/;
 const TRIGGER_FORM = `an id, or {"id": …, "policy": "Override", "env": {"NAME": "value"}, "args": ["value"]} with at most ${MAX_JSON} characters`;
 
-/** The trigger of the annotation that holds one at a time. */
+/** The trigger in the annotation `trigger`, which holds one at a time; undefined when that is absent or empty. */
 export function triggerOf({ metadata }: Annotated): Parsed<Trigger> | undefined {
   const { [TRIGGER_ANNOTATION]: text, [TRIGGER_POLICY_ANNOTATION]: policy = "Obey" } =
     metadata.annotations ?? {};
   if (text === undefined || text === "") return undefined;
   return isPolicy(policy)
     ? parseTrigger(TRIGGER_ANNOTATION, text, policy)
-    : wrong(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
+    : invalid(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
 }
 
 const isPolicy = (value: unknown): value is Trigger["policy"] =>
   value === "Obey" || value === "Override";
 
+/**
+ * Parses a plain id, or a trigger in JSON.
+ * @param annotation its name, for the message
+ * @param fallback the policy of a trigger that states none
+ */
 export function parseTrigger(
   annotation: string,
   text: string,
@@ -52,12 +60,12 @@ export function parseTrigger(
 ): Parsed<Trigger> {
   const fields = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
   const { id, policy = fallback, user: _, ...changes } = fields;
-  // The values may be secret.
+  // The message does not quote the text, because the values of variables may be secret.
   if (typeof id !== "string" || id === "" || !isPolicy(policy) || !areChanges(changes)) {
-    return wrong(annotation, "{…}", TRIGGER_FORM);
+    return invalid(annotation, "{…}", TRIGGER_FORM);
   }
   if (id.length > MAX_ID) {
-    return wrong(annotation, id.slice(0, 20) + "…", `an id of at most ${MAX_ID} characters`);
+    return invalid(annotation, id.slice(0, 20) + "…", `an id of at most ${MAX_ID} characters`);
   }
   const hasChanges = Object.keys(changes).length > 0;
   return { ok: true, value: { id, policy, ...(hasChanges ? { changes } : {}) } };
@@ -73,7 +81,7 @@ export const queuedNames = (annotations: Readonly<Record<string, string>>): stri
     .toSorted()
     .slice(0, MAX_QUEUED);
 
-/** The triggers that have an annotation of their own, in the order of its name. */
+/** The triggers that have an annotation of their own, in the order of the names of these annotations. */
 export function queuedTriggers({
   metadata,
 }: Annotated): { annotation: string; trigger: Parsed<Trigger> }[] {
@@ -84,17 +92,22 @@ export function queuedTriggers({
   }));
 }
 
-/** All triggers, each once. One whose changes the spec does not allow is not valid. */
+/**
+ * The triggers of all annotations. A trigger that is both queued and in the annotation `trigger` counts once. A trigger whose changes the
+ * spec does not allow is not valid.
+ * @param isOpen leaves out the triggers for whose id it is false
+ */
 export function triggersOf(
   owner: LockedCronJob,
   isOpen = (_id: string): boolean => true,
 ): Parsed<Trigger>[] {
-  const [single, queued] = [triggerOf(owner), queuedTriggers(owner)];
-  const isQueued =
+  const single = triggerOf(owner);
+  const queued = queuedTriggers(owner);
+  const isAlsoQueued =
     single?.ok === true &&
     queued.some(({ trigger }) => trigger.ok && trigger.value.id === single.value.id);
   const all =
-    single === undefined || isQueued
+    single === undefined || isAlsoQueued
       ? queued
       : [{ annotation: TRIGGER_ANNOTATION, trigger: single }, ...queued];
   const open = all.filter(({ trigger }) => !trigger.ok || isOpen(trigger.value.id));
@@ -115,6 +128,7 @@ const BACKFILL_FORM =
 /** The annotation stays after the end of its backfill, and each decision reads it several times. */
 const parsedBackfills = createRecent<Backfill | undefined>(1_000);
 
+/** The backfill in the annotation `backfill`; undefined when that is absent or empty. */
 export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefined {
   const text = metadata.annotations?.[BACKFILL_ANNOTATION];
   if (text === undefined || text === "") return undefined;
@@ -123,17 +137,20 @@ export function backfillOf({ metadata }: Annotated): Parsed<Backfill> | undefine
   const value = parsedBackfills.get(text);
   return value
     ? { ok: true, value }
-    : wrong(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
+    : invalid(BACKFILL_ANNOTATION, text.slice(0, 200), BACKFILL_FORM);
 }
 
+/** undefined if a field is missing, wrong or unknown. */
 export function backfillOfFields(fields: Record<string, unknown>): Backfill | undefined {
   const { id, from, to, policy = "Forbid", upstream, token, recorded, ...rest } = fields;
-  const [first, last] = [instantOf(from), instantOf(to)];
+  const first = instantOf(from);
+  const last = instantOf(to);
   if (typeof id !== "string" || id === "" || id.length > MAX_ID) return undefined;
   if (first === undefined || last === undefined || first > last) return undefined;
   if (policy !== "Forbid" && policy !== "Allow") return undefined;
-  if (Object.keys(rest).length > 0 || (recorded !== undefined && recorded !== true))
-    return undefined;
+  const hasUnknownField = Object.keys(rest).length > 0;
+  if (hasUnknownField) return undefined;
+  if (recorded !== undefined && recorded !== true) return undefined;
   const value: Backfill = { id, from: first, to: last, policy, ...(recorded && { recorded }) };
   if (isToken(token)) value.token = token;
   else if (token !== undefined) return undefined;
@@ -147,15 +164,19 @@ export function backfillOfFields(fields: Record<string, unknown>): Backfill | un
 /** JSON may have 1e999, which the ledger could not store. */
 const isToken = (value: unknown): value is number => Number.isFinite(value);
 
-/** @param range that of the backfill, which is the default */
+/**
+ * One entry of `upstream`, which the command of release 0.2.0 writes for `--downstream`; undefined when it is not valid.
+ * @param range the range of the backfill, for an entry that has none of its own
+ */
 function rerunOf(fields: unknown, range: Record<string, unknown>): Rerun | undefined {
   const { name, token, ...times } = { ...range, ...(isRecord(fields) && fields) };
-  const [from, to] = [instantOf(times.from), instantOf(times.to)];
+  const from = instantOf(times.from);
+  const to = instantOf(times.to);
   if (typeof name !== "string" || !isToken(token)) return undefined;
   return from === undefined || to === undefined ? undefined : { name, token, from, to };
 }
 
-/** A request in JSON; undefined when it is not valid or too long. */
+/** The fields of a request in JSON; undefined when the text is not valid or too long. */
 export function fieldsOf(text: string): Record<string, unknown> | undefined {
   if (text.length > MAX_JSON) return undefined;
   const fields = parseJson(text);
@@ -166,6 +187,6 @@ function instantOf(text: unknown): number | undefined {
   return typeof text === "string" ? (parseInstant(text) ?? undefined) : undefined;
 }
 
-function wrong<T>(annotation: string, value: string, want: string): Parsed<T> {
+function invalid<T>(annotation: string, value: string, want: string): Parsed<T> {
   return { ok: false, message: `annotation ${annotation} "${value}": write ${want}` };
 }

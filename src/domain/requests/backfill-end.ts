@@ -1,6 +1,7 @@
 /**
- * The end of a backfill that is only in the annotation: an older release has run it, or it has no time. It is stored, because another
- * schedule may have further times in its range (docs/design/launch.md#requests). Pure.
+ * This file ends a backfill that is only in the annotation, and not in `requests` of the ledger: a release up to 0.2.0 has run it, or it
+ * has no time. The end is stored, because another schedule may have further times in its range (docs/design/launch.md#requests). Without
+ * it, a daily backfill of January that is over would go on when the job becomes hourly in March. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../schedule/spec.ts";
@@ -22,14 +23,14 @@ import {
 
 /**
  * The backfill of the annotation, if it has no time left and the ledger does not have its end yet.
- * @param schedule that of the ledger; undefined when it is not known
+ * @param schedule gives the schedule of the ledger, or undefined when that is not known
  */
 export function exhaustedBackfill(
   owner: LockedCronJob,
   ledger: Ledger,
   schedule: () => Schedule | undefined,
 ): Backfill | undefined {
-  const asked = outsideQueue(owner, ledger);
+  const asked = backfillOutsideQueue(owner, ledger);
   if (asked === undefined || isFinal(progressOf(ledger, asked.id))) return undefined;
   if (hasEnded(owner, ledger, asked)) return asked;
   const times = schedule();
@@ -37,11 +38,17 @@ export function exhaustedBackfill(
   return pendingOfAsked(asked, cursorOf(ledger, asked.id), times) ? undefined : asked;
 }
 
-const outsideQueue = (owner: LockedCronJob, ledger: Ledger): Backfill | undefined =>
+const backfillOutsideQueue = (owner: LockedCronJob, ledger: Ledger): Backfill | undefined =>
   namedBackfill(owner) &&
-  askedBackfills(owner).find(({ id, uid }) => (uid ?? findRequest(ledger, id)) === undefined);
+  askedBackfills(owner).find(({ id, uid }) => {
+    const isOfCommand = uid !== undefined;
+    return !isOfCommand && findRequest(ledger, id) === undefined;
+  });
 
-/** Inherited times are incomplete while an earlier job is missing or not valid, or its records are being read. */
+/**
+ * Whether all times of the schedule are known. Inherited times are incomplete while an earlier job is missing or not valid, or its records
+ * are being read.
+ */
 export const hasAllTimes = (
   ledger: Pick<Ledger, "schedule">,
   { origin, isIncomplete }: Schedule,
@@ -50,15 +57,15 @@ export const hasAllTimes = (
   (origin !== undefined && isIncomplete !== true);
 
 /**
- * The backfill of the annotation, if an older release ran it and has applied an edit since. Nothing shows any more whether it had
- * finished.
+ * The backfill of the annotation, if a release up to 0.2.0 has run it and has applied an edit since. Its cursor stands at Wednesday 02:00,
+ * and the job now runs at 04:00. Nothing shows any more whether the backfill had finished, and to go on could run Wednesday again.
  */
 export function outdatedBackfill(
   owner: LockedCronJob,
   ledger: Ledger,
   schedule: () => Schedule | undefined,
 ): Backfill | undefined {
-  const found = withoutState(owner, ledger);
+  const found = backfillWithoutState(owner, ledger);
   const times = found && schedule();
   if (found === undefined || times === undefined || !hasAllTimes(ledger, times)) return undefined;
   // After a restore, the cursor may stand a millisecond before the next time.
@@ -66,17 +73,21 @@ export function outdatedBackfill(
   return hasTime(scheduleFor(found, times), tick) ? undefined : found;
 }
 
-/** Before an edit: a backfill that an older release has begun, and that has times left, goes on. */
+/**
+ * Call this before an edit is applied. A backfill that a release up to 0.2.0 has begun, and that has times left, gets the state `Open`. So
+ * it goes on, and `outdatedBackfill` does not end it after the edit.
+ */
 export function withOpenState(owner: LockedCronJob, ledger: Ledger): Ledger {
-  const found = withoutState(owner, ledger);
+  const found = backfillWithoutState(owner, ledger);
   return found ? withRequest(ledger, { kind: "backfill", id: found.id }, found.cursor) : ledger;
 }
 
-function withoutState(
+/** The backfill of the annotation, if its cursor has no state: a release up to 0.2.0 has written it, or the ledger was rebuilt. */
+function backfillWithoutState(
   owner: LockedCronJob,
   ledger: Ledger,
 ): (Backfill & { cursor: number }) | undefined {
-  const asked = outsideQueue(owner, ledger);
+  const asked = backfillOutsideQueue(owner, ledger);
   if (asked === undefined) return undefined;
   const progress = progressOf(ledger, asked.id);
   return progress && progress.state === undefined ? { ...asked, ...progress } : undefined;

@@ -8,14 +8,17 @@ import { fieldsOf, queuedTriggers } from "./annotations.ts";
 import type { Manual } from "../formats/run.ts";
 import { queuedWithId } from "./queued-request.ts";
 
-/** Ends the name of the annotation of a queued request. In the value of a trigger, older releases refuse a further field. */
+/**
+ * Ends the name of the annotation of a queued request. The uid is not in the value, because releases bd616cb6 to 0.3.0 refuse a trigger
+ * with a further field.
+ */
 export const boundSuffix = (uid: string): string => `.${uid.slice(0, 18)}`;
 
 /** The value of `backfill-by`. It repeats the request, so that nobody can change the range under another person's name. */
 export const boundBackfill = (uid: string, id: string, request: string, user: string): string =>
   JSON.stringify({ uid, id, request, user });
 
-/** The name in a bound request. It is true if the policy is in force. */
+/** The user that a bound request names; undefined if the request is not bound. The name is true if the policy is in force. */
 export function boundUser(owner: LockedCronJob, { kind, id }: Manual): string | undefined {
   if (kind === "retry") return undefined;
   const text = kind === "trigger" ? triggerText(owner, id) : backfillText(owner, id);

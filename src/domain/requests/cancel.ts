@@ -1,4 +1,4 @@
-/** What cancels a request. Pure. */
+/** This file tells whether a request has to be cancelled, and why. runs/cancel.ts changes the ledger. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { clipped } from "../../base/text.ts";
 import { backfillOf } from "./annotations.ts";
@@ -12,15 +12,15 @@ import type { Ledger } from "../formats/ledger.ts";
 
 export interface CancelCause {
   reason: Reason;
-  /** Stands behind "because". */
+  /** The part of the message behind "because". */
   cause: string;
 }
 
 const because = (cause: string): CancelCause => ({ reason: Reason.BackfillCancelled, cause });
 
 /**
- * Why it has to be cancelled now; undefined when it goes on.
- * @param earlier the jobs before it in spec.after, through all steps
+ * Why the request has to be cancelled now; undefined when it goes on.
+ * @param earlier the jobs that come before this one, through all steps
  */
 export function whyCancelled(
   owner: Annotated,
@@ -34,14 +34,17 @@ export function whyCancelled(
     const job = earlier.findLast(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
     return job && because(`it was cancelled in ${job.owner.metadata.name}`);
   }
+  // `retry --all` is never in the annotation `backfill`, where releases up to 0.2.0 would run its whole range.
   if (backfillOf(owner) === undefined && source !== "List")
     return because("a person or a deploy removed its annotation");
-  return isNamed && state === "Open" && namedBackfill(owner)?.id !== id
+  const isReplaced = isNamed && state === "Open" && namedBackfill(owner)?.id !== id;
+  return isReplaced
     ? { reason: Reason.Superseded, cause: "another request replaced it in the annotation" }
     : undefined;
 }
 
+/** In the message of a cancellation, this stands before the command that runs the remaining times. */
 export const ADVICE = ". To run the rest: ";
 
-/** The command is right at the cancellation. Days later it could repeat times, or mean others. */
+/** The message without that command, which is right only at the cancellation. Days later it could repeat times, or mean others. */
 export const withoutAdvice = (message: string): string => message.split(ADVICE)[0] ?? message;

@@ -1,22 +1,22 @@
-/** What people ask of a LockedCronJob. The command line and the page make the same changes, and say the same words. */
+/** A `Change` is what a person asks of a LockedCronJob. The command line and the page make the same changes, and say the same words. */
 import type { LockedCronJob } from "../../api/types.ts";
 
 export interface Change {
-  /** What happened, when it is written. */
+  /** What the person is told once the change is written. */
   readonly text: string;
   /** undefined: nothing has to change. */
   readonly body?: {
     readonly annotations: Record<string, string | null>;
     readonly spec?: object;
-    /** It would undo a request that another person has made meanwhile. So it applies only to the version that was read. */
+    /** The patch would undo a request that another person has made meanwhile. So it applies only to the version that was read. */
     readonly isExact?: true;
   };
 }
 
-/** Why it cannot be done, and what to do instead. */
+/** Its message says why a change cannot be made, and what to do instead. */
 export class Refusal extends Error {}
 
-/** With the uid the API server refuses the change of a new object under the same name. */
+/** The merge patch of a change. It has the uid, so that the API server refuses it for a new object under the same name. */
 export function patchOf(
   { metadata: { uid, resourceVersion } }: LockedCronJob,
   { annotations, spec, isExact }: NonNullable<Change["body"]>,

@@ -1,4 +1,7 @@
-/** A person's word on spans that are unknown or were done more than once: `lockedcron confirm --from --to`. Pure. */
+/**
+ * With `lockedcron confirm --from --to`, a person closes spans that are unknown or were done more than once. This file tells for which of
+ * them that word still holds when the operator reads it. Pure.
+ */
 import { hasStarted, isResolution } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -7,9 +10,11 @@ import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 import { openOrAtWork } from "../periods/coverage.ts";
 
 /**
- * The spans of the request that nothing has touched since the person looked. A backfill that ends in between is a double that nobody
- * has checked. The line that confirms a span touches it too, so each is recorded once.
- * @param past with the lines of the ledger
+ * The spans of the request that nothing has touched since the person looked. A person checks Monday at 09:00, a backfill of Monday ends at
+ * 09:01, and the operator reads the confirmation at 09:02. To close Monday would hide a repetition that nobody has checked.
+ *
+ * The line that confirms a span touches it too, so each span is recorded once.
+ * @param past the lines of the History and of the ledger
  */
 export function spansLeft(
   ledger: Ledger,
@@ -18,9 +23,10 @@ export function spansLeft(
 ): TimeSpan[] {
   const isNewer = ({ token = 0 }: { token?: number }): boolean => token > seen;
   const lines = past.filter(isNewer);
-  // Each claim and each word takes one token. One without a record may be a run of another cluster, or be lost in a restore.
+  // Each claim and each word takes one token. A token without a record may be a run of another cluster, or be lost in a restore.
   const tokens = new Set([...lines, ...ledger.runs.filter(isNewer)].map(({ token }) => token));
-  if (action !== "Confirm" || tokens.size !== ledger.token - seen) return [];
+  const hasRecordOfEachToken = tokens.size === ledger.token - seen;
+  if (action !== "Confirm" || !hasRecordOfEachToken) return [];
   const touched = [
     ...openOrAtWork(ledger),
     ...lines

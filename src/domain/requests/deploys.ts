@@ -1,4 +1,4 @@
-/** What the operator's copy of a LockedCronJob keeps of its managedFields, about people and deploys. Pure. */
+/** The operator's copy of a LockedCronJob drops most of its managedFields. This file keeps what they say of people and deploys. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
@@ -7,21 +7,26 @@ import { deployerOf, hasFieldsToRelease, isApplier, LAST_APPLIED } from "./manag
 import { managersOf, owns, type Path } from "../objects/managed-fields.ts";
 
 export interface DeployFacts {
+  /** A deploy could conflict with what a person has written: see managers.ts. */
   hasFieldsToRelease?: true;
   /** spec.suspend is true, and no deploy has written it. */
   isSuspendedByHand?: true;
-  /** The field manager of the deploy that has written false there. */
+  /** The field manager of the deploy that has written false into spec.suspend. */
   resumedBy?: string;
-  /** It has a cronJobRef, and its manifest is known to state its concurrencyPolicy. */
+  /** The job has a cronJobRef, and its manifest is known to state its concurrencyPolicy. */
   statesPolicy?: true;
 }
 
-type Kept = LockedCronJob & { deploys?: DeployFacts };
+type CopyWithDeploys = LockedCronJob & { deploys?: DeployFacts };
 
-export const deploysOf = (owner: Kept | undefined): DeployFacts => owner?.deploys ?? {};
+/** The facts that `deployFacts` has put into the operator's copy. */
+export const deploysOf = (owner: CopyWithDeploys | undefined): DeployFacts => owner?.deploys ?? {};
 
-/** @param object with its managedFields */
-export function deployFacts(object: LockedCronJob): Pick<Kept, "deploys"> {
+/**
+ * The field to add to the operator's copy; empty if there is nothing to keep.
+ * @param object with its managedFields
+ */
+export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deploys"> {
   if (managersOf(object).length === 0) return {};
   const isSuspended = object.spec.suspend === true;
   const deployer = deployerOf(object, ["spec", "suspend"]);

@@ -1,7 +1,7 @@
 /**
- * Who owns the fields that people write (metadata.managedFields). Helm 4 refuses to change a field of another manager, and Flux
- * removes those of kubectl. Both leave a field without a manager alone, unless the manifest states it. So on an object that a tool
- * deploys, what a person has written loses its manager. Pure.
+ * This file is about who owns the fields that people write (metadata.managedFields). Helm 4 refuses to change a field of another manager,
+ * and Flux removes those of kubectl. Both leave a field without a manager alone, unless the manifest states it. So on an object that a tool
+ * deploys, what a person has written loses its manager. Otherwise a suspension on Monday could fail Tuesday's deploy. Pure.
  */
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import {
@@ -30,14 +30,14 @@ const isPerson = ({ manager, operation, subresource }: ManagedFields): boolean =
   subresource === undefined &&
   Object.values<unknown>(PERSON_MANAGERS).includes(manager);
 
-/** It uses server-side apply. */
+/** Whether the manager uses server-side apply. */
 export const isApplier = ({ operation, subresource }: ManagedFields): boolean =>
   operation === "Apply" && subresource === undefined;
 
-/** It uses server-side apply, or it is Helm 3, whose release Helm 4 may continue with it. */
+/** Whether the manager uses server-side apply, or is Helm 3, whose release Helm 4 may continue with it. */
 const mayApply = (entry: ManagedFields): boolean => isApplier(entry) || entry.manager === "helm";
 
-/** The tool that has written a field from a manifest. */
+/** The tool that has written a field from a manifest; undefined if none has. */
 export const deployerOf = (object: Annotated, path: Path): string | undefined =>
   managersOf(object).find(
     (entry) => owns(entry, path) && (mayApply(entry) || owns(entry, annotationPath(LAST_APPLIED))),
@@ -70,8 +70,8 @@ export function hasFieldsToRelease(object: Annotated): boolean {
 function releasedFields(object: Annotated): ManagedFields[] {
   const entries = managersOf(object);
   const deployed = annotationPath(DEPLOYED_ANNOTATION);
-  // The tool gets the annotation, so that its next deploy removes it.
-  const heir = entries.some((entry) => isPerson(entry) && owns(entry, deployed))
+  // The annotation `deployed` names a tool. That tool becomes its manager, so that its next deploy removes the annotation.
+  const nextManager = entries.some((entry) => isPerson(entry) && owns(entry, deployed))
     ? fieldsOf(object.metadata.annotations?.[DEPLOYED_ANNOTATION] ?? "")?.["manager"]
     : undefined;
   return entries.flatMap((entry) => {
@@ -81,7 +81,8 @@ function releasedFields(object: Annotated): ManagedFields[] {
       const fieldsV1 = { "f:metadata": { "f:annotations": Object.fromEntries(kept) } };
       return kept.length === 0 ? [] : { ...entry, fieldsV1 };
     }
-    if (heir === undefined || !isApplier(entry) || entry.manager !== heir) return entry;
+    if (nextManager === undefined || !isApplier(entry) || entry.manager !== nextManager)
+      return entry;
     const metadata = {
       ...(valueAt(entry.fieldsV1, "f:metadata") as object | undefined),
       "f:annotations": { ...owned, [`f:${DEPLOYED_ANNOTATION}`]: {} },

@@ -1,4 +1,4 @@
-/** status.openTimes and status.skips, and the list of a ledger that is rebuilt from them. Pure. */
+/** This file makes status.openTimes and status.skips from a ledger, and reads them back when a lost ledger is rebuilt. Pure. */
 import type { OpenTimesStatus, SkipStatus } from "../../api/status.ts";
 import type { LockedCronJobStatus } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -14,10 +14,14 @@ import { countOf, lastOf, openAt, withoutSpan } from "../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../formats/open-times.ts";
 import { voidSkips } from "../periods/open-times/skips.ts";
 
-/** Each change of the status carries them. */
+/** The status has only the newest ranges, because each change of the status carries them all. */
 const MOST_SHOWN = 20;
 
-/** Without the times that the schedule has still to finish: by their first Job, by a try of spec.retry, or by a backfill that it has left them to. */
+/**
+ * The open times that need a person. Those that the schedule has still to finish are left out: by their first Job, by a try of spec.retry,
+ * or by a backfill that the schedule has left them to. If Monday fails at 02:10 and its next try is at 02:20, the status has no open time
+ * in between.
+ */
 export function shownRanges(ledger: Ledger): OpenRange[] {
   const { openTimes, requests = [] } = ledger;
   if (openTimes?.ranges === undefined) return [];
@@ -39,21 +43,26 @@ export function shownRanges(ledger: Ledger): OpenRange[] {
   );
 }
 
+/** How many open times the status reports, with those that the list only counts. */
 export const openCount = (ledger: Ledger, ranges = shownRanges(ledger)): number =>
   countOf(ranges) + (ledger.openTimes?.unknown?.count ?? 0);
 
-/** With the repetitions next to it, because `confirm` closes all that share a period with it. */
-function unaskedDouble(again: readonly RepeatedSpan[]): TimeSpan | undefined {
+/**
+ * The oldest span that was done twice although nobody had asked for that. It is joined with the repetitions next to it, because `confirm`
+ * closes all that share a period with it.
+ */
+function oldestUnaskedRepetition(again: readonly RepeatedSpan[]): TimeSpan | undefined {
   const oldest = again.find(({ isUnasked }) => isUnasked);
   return oldest && merged(again).find((span) => contains(span, oldest));
 }
 
+/** undefined for a job that does not need each time and has no open one. */
 export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   const { since, unknown, done } = ledger.openTimes ?? {};
   const ranges = shownRanges(ledger);
   const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
-  const repeated = done?.again && unaskedDouble(done.again);
+  const repeated = done?.again && oldestUnaskedRepetition(done.again);
   return present({
     since: since === undefined ? undefined : rfc3339(since),
     count,
@@ -82,6 +91,7 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   });
 }
 
+/** The skips that wait, without those whose time an edit has removed. */
 export function skipsStatus(
   ledger: Ledger,
   current: Schedule | undefined,
@@ -96,6 +106,7 @@ export function skipsStatus(
   );
 }
 
+/** The open times and skips that a status shows, for a rebuilt ledger. Times that the status only counts become `unknown`. */
 export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): SharedTimes {
   const ranges = (openTimes?.ranges ?? []).map(
     ({ first, periodStart = first, count, state, manualJob }): OpenRange => ({
@@ -108,9 +119,11 @@ export function listOfStatus({ openTimes, skips }: LockedCronJobStatus = {}): Sh
   );
   const { count = 0, oldest, unknown } = openTimes ?? {};
   const hidden = count - countOf(ranges);
+  // The ranges that the status had no room for lie before its first one.
+  const lacksRanges = hidden > (unknown?.count ?? 0);
   const last = Math.max(
     parseTime(unknown?.last),
-    hidden > (unknown?.count ?? 0) ? (ranges[0]?.first ?? 0) - 1_000 : 0,
+    lacksRanges ? (ranges[0]?.first ?? 0) - 1_000 : 0,
   );
   return present({
     ranges: orNone(ranges),

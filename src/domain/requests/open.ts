@@ -1,4 +1,7 @@
-/** The times that backfills and retries have still to start. Pure. */
+/**
+ * This file tells which times backfills and retries have still to start. A request is _asked_ while only an annotation has it, and
+ * _accepted_ once it is in `requests` of the ledger. `PendingBackfill` is the view that both share, for retries too. Pure.
+ */
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withListed } from "../ledger/backlog.ts";
@@ -19,13 +22,16 @@ import { queuedBackfills, queuedRequests, type QueuedBackfill } from "./queued-r
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { asManual, isOpenRequest, MAX_FIXED_TIMES } from "../ledger/request-queue.ts";
 
-/** What an annotation asks for. Only that of a command has a `uid`. */
+/** What an annotation asks for. Only the annotation of a command has a `uid`. */
 export type AskedBackfill = Backfill & Partial<QueuedBackfill>;
 
+/** Whether neither the ledger nor an annotation has a request, open or ended. Triggers do not count. */
 export const hasNoRequests = (owner: Annotated, ledger: Ledger): boolean =>
-  (ledger.requests ?? owner.metadata.annotations?.[BACKFILL_ANNOTATION]) === undefined &&
+  ledger.requests === undefined &&
+  owner.metadata.annotations?.[BACKFILL_ANNOTATION] === undefined &&
   queuedRequests(owner).length === 0;
 
+/** The backfill in the annotation `backfill`; undefined if there is none, or it is not valid. */
 export function namedBackfill(owner: Annotated): Backfill | undefined {
   const parsed = backfillOf(owner);
   return parsed?.ok === true ? parsed.value : undefined;
@@ -41,38 +47,43 @@ export const unacceptedBackfills = (owner: LockedCronJob, ledger: Ledger): Asked
   askedBackfills(owner).filter((asked) => !isAnswered(owner, ledger, asked));
 
 /** Where the times of a request come from until it is accepted. */
-export const timesOfAsked = (asked: AskedBackfill, schedule: Schedule): Schedule =>
-  asked.retry
-    ? withListed([asked.to], asked.to, schedule)
-    : asked.onlyOpen
-      ? NO_TIMES
-      : scheduleFor(asked, schedule);
+export function timesOfAsked(asked: AskedBackfill, schedule: Schedule): Schedule {
+  if (asked.retry) return withListed([asked.to], asked.to, schedule);
+  // The times of `retry --all` come from the list of open times, at the acceptance.
+  if (asked.onlyOpen) return NO_TIMES;
+  return scheduleFor(asked, schedule);
+}
 
+/** A backfill or a retry that has a time left to start. */
 export interface PendingBackfill extends Pick<Backfill, "id" | "policy" | "to" | "upstream"> {
   downstream?: true | Downstream;
   /** The time that it starts next, ms. */
   next: number;
-  /** Absent until it is accepted. */
+  /** Absent until the request is accepted. */
   request?: RunRequest;
   /** The time after one of its times; undefined when none is known. */
   after(tick: number): number | undefined;
+  /** Whether this is one of the times that it has still to start. */
   has(tick: number): boolean;
 }
 
+/** The first fixed period after the request's cursor; undefined when none is left. The times in `later` may still follow. */
 export const nextPeriod = (ledger: Ledger, { id, periods }: RunRequest): RunPeriod | undefined =>
   periodAfter(periods, cursorOf(ledger, id) ?? -Infinity);
 
+/** The fixed periods after the request's cursor. */
 export function periodsLeft(ledger: Ledger, { id, periods }: RunRequest): RunPeriod[] {
   const cursor = cursorOf(ledger, id) ?? -Infinity;
   return periodsIn(periods).filter(({ tick }) => tick > cursor);
 }
 
+/** How many times the request has still to start, or had not reached at its end. */
 export const remainingOf = (ledger: Ledger, request: RunRequest): number =>
   request.remaining ??
   countAfter(request.periods, cursorOf(ledger, request.id) ?? -Infinity) +
     (request.later?.count ?? 0);
 
-/** Another cluster, or a version of the ledger that is lost, has ended it. */
+/** Another cluster, or a version of the ledger that is lost, has ended the request. */
 export const hasEndedElsewhere = (
   owner: LockedCronJob,
   ledger: Ledger,
@@ -81,16 +92,22 @@ export const hasEndedElsewhere = (
   hasEnded(owner, ledger, request) ||
   (cursorOf(ledger, request.id) === undefined && wasDoneBefore(owner, ledger, asManual(request)));
 
-function ofAccepted(ledger: Ledger, request: RunRequest): PendingBackfill | [] {
+function pendingOfAccepted(ledger: Ledger, request: RunRequest): PendingBackfill | [] {
   const { periods, later, to } = request;
   const next = nextPeriod(ledger, request)?.tick;
   if (next === undefined) return [];
   const after = (tick: number): number | undefined => periodAfter(periods, tick)?.tick;
-  const has = (tick: number): boolean =>
-    next <= tick && tick <= to && (after(tick - 1) ?? (later && tick)) === tick;
+  const has = (tick: number): boolean => {
+    const isInRange = next <= tick && tick <= to;
+    if (!isInRange) return false;
+    const firstFixed = after(tick - 1);
+    // Beyond the fixed periods, the times of a long request are not known yet, so each counts.
+    return firstFixed === undefined ? later !== undefined : firstFixed === tick;
+  };
   return { ...request, request, next, after, has };
 }
 
+/** A request that is not accepted, with the times that this schedule gives it after `cursor`; undefined if it has none. */
 export function pendingOfAsked(
   asked: AskedBackfill,
   cursor: number | undefined,
@@ -111,7 +128,10 @@ export function pendingOfAsked(
 
 const NONE: readonly PendingBackfill[] = [];
 
-/** In the order in which they may start: retries, backfills, and then what is not accepted yet. */
+/**
+ * The requests with times left, in the order in which they may start: retries, backfills, and then what is not accepted yet.
+ * @param schedule without it, only the accepted requests are returned
+ */
 export function pendingBackfills(
   owner: LockedCronJob,
   ledger: Ledger,
@@ -121,13 +141,15 @@ export function pendingBackfills(
   const accepted = (ledger.requests ?? [])
     .filter((request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request))
     .toSorted((a, b) => Number(b.kind === "Retry") - Number(a.kind === "Retry"))
-    .flatMap((request) => ofAccepted(ledger, request));
-  const asked = unacceptedBackfills(owner, ledger).flatMap(
-    (one) => (schedule && pendingOfAsked(one, cursorOf(ledger, one.id), schedule)) ?? [],
-  );
+    .flatMap((request) => pendingOfAccepted(ledger, request));
+  const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
+    if (schedule === undefined) return [];
+    return pendingOfAsked(one, cursorOf(ledger, one.id), schedule) ?? [];
+  });
   return [...accepted, ...asked];
 }
 
+/** The next times of a request, oldest first, and at most MAX_FIXED_TIMES. */
 export function timesLeft({ next, after }: Pick<PendingBackfill, "next" | "after">): number[] {
   const times = [next];
   for (

@@ -1,24 +1,32 @@
-/** A waiting request lets one scheduled run go first. Then it goes before the next one, so no schedule can starve it. Pure. */
+/**
+ * This file orders requests and scheduled runs. A waiting request lets one scheduled run go first, and then goes before the next one.
+ * Otherwise an hourly job whose runs take 70 minutes would always have a time due, and its trigger would never start. Pure.
+ */
 import { orNone, present } from "../../base/present.ts";
 import type { Manual, Run } from "../formats/run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 
+/** Whether a request of this kind has let the newest scheduled run go first. */
 export const wasPassed = ({ passed = [] }: Ledger, kind: Manual["kind"]): boolean =>
   passed.includes(kind);
 
+/** The ledger in which just these kinds of request have let a scheduled run go first. */
 export function withPassed(ledger: Ledger, kinds: readonly string[] = []): Ledger {
   const { passed: _, ...rest } = ledger;
   return { ...rest, ...present({ passed: orNone([...kinds]) }) };
 }
 
-/** A run of this kind is claimed. */
+/** The ledger after the claim of a run of this kind, whose next request lets a scheduled run go first again. */
 export const withTurnTaken = (ledger: Ledger, kind: Manual["kind"]): Ledger =>
   withPassed(
     ledger,
     ledger.passed?.filter((other) => other !== kind),
   );
 
-/** A request or a try got its Job while a time was due already. Under Replace only the next time stops it, or its turn would be of no use. */
+/**
+ * Whether a request or a try got its Job while the time of `dueAt` was due already. With `Replace`, only the next time stops such a run. A
+ * trigger that goes first at 10:00:05 would otherwise be replaced at once by the run of 10:00.
+ */
 export const wentFirst = (
   { manual }: Run,
   { createdAt }: { createdAt: number },

@@ -1,4 +1,7 @@
-/** The annotations `request.*`. Each is one thing that a command or the page has asked for. Pure. */
+/**
+ * This file parses the annotations `request.*`. Each holds one thing that a command or the page has asked for: a backfill or a retry, a
+ * cancellation, a person's word on times, or the name of the person who stops Jobs. Pure.
+ */
 import * as v from "valibot";
 import {
   fits,
@@ -16,14 +19,14 @@ import type { Annotated } from "../objects/annotations.ts";
 import type { Backfill } from "../formats/request.ts";
 
 export interface QueuedBackfill extends Backfill {
-  /** Of the LockedCronJob that was asked. A copy of it does not carry the request out. */
+  /** The uid of the LockedCronJob that was asked. A copy of that object does not carry the request out. */
   uid: string;
   /** `hash32` of the schedule that the person saw. */
   schedule?: number;
-  /** It repeats the run of the time `to`, unless that time has succeeded. */
+  /** The request repeats the run of the time `to`, unless that time has succeeded. */
   retry?: true;
   downstream?: true;
-  /** It repeats a time only while that is open. Without `retry`, it has each open time of its range, or those of `times`. */
+  /** The request repeats a time only while that is open. Without `retry`, it has each open time of its range, or those of `times`. */
   onlyOpen?: true;
   times?: number[];
   /** A person has checked that the work of its times is not done. */
@@ -32,16 +35,16 @@ export interface QueuedBackfill extends Backfill {
 
 const ACTIONS = ["Confirm", "GiveUp", "Skip", "Unskip"] as const;
 export const MAX_NOTE = 200;
-/** They have to fit into one annotation. */
+/** The spans of one confirmation have to fit into one annotation. */
 export const MAX_CONFIRMED_SPANS = 20;
 
 /** A person's word on the open times of a span, or on one time that the schedule has still to start. */
 export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" | "to"> {
   action: (typeof ACTIONS)[number];
-  /** Of the ledger that the person saw. */
+  /** The token of the ledger that the person saw. */
   token: number;
   note?: string;
-  /** It is one time, which the list of open times lacks. */
+  /** The word is on one time, which the list of open times lacks. */
   isUnlisted?: true;
   /** Where the period of that time begins, as the person saw it, ms. */
   previous?: number;
@@ -54,7 +57,19 @@ export interface Stopper extends Pick<Resolution, "uid" | "id" | "token"> {
   stop: string[];
 }
 
+export interface Cancellation {
+  uid: string;
+  /** The id of the request to cancel. */
+  cancel: string;
+  user?: string;
+}
+
 export type AnyQueued = QueuedBackfill | Cancellation | Resolution | Stopper;
+
+export interface QueuedRequest {
+  annotation: string;
+  parsed: Parsed<AnyQueued>;
+}
 
 const time = integer(0, 8.64e15);
 /** A line of the history has no finer time. */
@@ -74,22 +89,10 @@ const RESOLUTION = openObject<Resolution>()({
 const STOPPER = openObject<Stopper>()({ uid: anyText, id: anyText, token: number, stop: texts });
 const TIMES = v.optional(v.array(time));
 
-export interface Cancellation {
-  uid: string;
-  /** The id of the request. */
-  cancel: string;
-  user?: string;
-}
-
-export interface QueuedRequest {
-  annotation: string;
-  parsed: Parsed<AnyQueued>;
-}
-
-/** So many are read at once: a full queue, and a cancellation of each. */
+/** So many annotations are read at once: a full queue, and a cancellation of each. */
 export const MAX_QUEUED_REQUESTS = 200;
 
-/** In the order of their times. */
+/** The names of the annotations that are read, oldest request first. */
 export const requestNames = (annotations: Readonly<Record<string, string>>): string[] =>
   Object.keys(annotations)
     .filter((name) => name.startsWith(QUEUED_REQUEST_PREFIX))
@@ -97,9 +100,10 @@ export const requestNames = (annotations: Readonly<Record<string, string>>): str
     .slice(0, MAX_QUEUED_REQUESTS);
 
 const NONE: readonly QueuedRequest[] = [];
-/** `require: All` asks about each of a thousand times. */
+/** Each version of the annotations is parsed once, because `require: All` asks for the queue for each of up to a thousand times. */
 const parsedQueues = new WeakMap<object, readonly QueuedRequest[]>();
 
+/** The annotations `request.*`, oldest first, with those that are not valid. */
 export function queuedRequests({ metadata: { annotations } }: Annotated): readonly QueuedRequest[] {
   for (const name in annotations) {
     if (!name.startsWith(QUEUED_REQUEST_PREFIX)) continue;
@@ -160,13 +164,15 @@ export const queuedStops = (owner: Annotated): Stopper[] =>
     parsed.ok && "stop" in parsed.value ? parsed.value : [],
   );
 
-/** Of several with one id, any may be the one that counts. So then none names its person. */
+/**
+ * The annotation of the request with this id, which names its person. If several have the id, and any of them may be the one that counts,
+ * the answer is undefined: a name must not vouch for what another person has added under the same id.
+ */
 export function queuedWithId(owner: Annotated, id: string): QueuedRequest | undefined {
   const all = queuedRequests(owner).filter(
     ({ parsed }) => parsed.ok && "id" in parsed.value && parsed.value.id === id,
   );
   // The first backfill of an id is the one that is accepted.
-  return all.length === 1 || all.every(({ parsed }) => parsed.ok && "policy" in parsed.value)
-    ? all[0]
-    : undefined;
+  const areAllBackfills = all.every(({ parsed }) => parsed.ok && "policy" in parsed.value);
+  return all.length === 1 || areAllBackfills ? all[0] : undefined;
 }

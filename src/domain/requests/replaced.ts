@@ -1,6 +1,7 @@
 /**
- * The annotations `trigger` and `backfill` hold one request each. Only a replica that has seen two versions of the LockedCronJob
- * knows that a request was replaced before the ledger had it, so its copy of the object keeps these requests until they are recorded. Pure.
+ * The annotations `trigger` and `backfill` hold one request each. If a person writes trigger A at 09:00 and trigger B at 09:01 while A
+ * still waits, A is gone from the object. Only a replica that has seen both versions of the LockedCronJob knows of A. So its copy of the
+ * object keeps such requests until the ledger has recorded them. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
 import { requestsOf } from "./taken.ts";
@@ -16,17 +17,25 @@ export interface Replaced {
   backfill?: Backfill;
 }
 
-type Remembering = LockedCronJob & { replaced?: readonly Replaced[] };
+type CopyWithReplaced = LockedCronJob & { replaced?: readonly Replaced[] };
 
 /** The ledger remembers several times as many requests, so none is recorded twice. */
 const MAX_REPLACED = 100;
 
-export const replacedIn = ({ replaced = [] }: Remembering): readonly Replaced[] => replaced;
+/** The replaced requests that this replica's copy of the object keeps. */
+export const replacedIn = ({ replaced = [] }: CopyWithReplaced): readonly Replaced[] => replaced;
 
-/** @param known the version before */
-export function withReplaced(object: LockedCronJob, known: LockedCronJob | undefined): Remembering {
+/**
+ * The new version of the object, with the requests that earlier versions had and that it lacks.
+ * @param known the replica's copy of the version before
+ */
+export function withReplaced(
+  object: LockedCronJob,
+  known: LockedCronJob | undefined,
+): CopyWithReplaced {
   if (known?.metadata.uid !== object.metadata.uid) return object;
-  const [trigger, backfill] = [triggerOf(known), backfillOf(known)];
+  const trigger = triggerOf(known);
+  const backfill = backfillOf(known);
   // After an edit of the schedule, a backfill that was complete would seem to have times left.
   const before = replacedIn(known).filter(
     (one) => !one.backfill || specText(known.spec) === specText(object.spec),
@@ -46,7 +55,10 @@ export function withReplaced(object: LockedCronJob, known: LockedCronJob | undef
   return replaced.length === 0 ? object : { ...object, replaced: replaced.slice(-MAX_REPLACED) };
 }
 
-/** The ledger tells how many. If the same write has changed the schedule, only the status from before knows whether there were any. */
+/**
+ * Whether the backfill may have times that it has not started. The ledger tells later how many. If the same write has changed the schedule,
+ * only the status from before knows whether there were any.
+ */
 const mayHaveRunsLeft = ({ id }: Backfill, object: LockedCronJob, known: LockedCronJob): boolean =>
   specText(known.spec) === specText(object.spec) ||
   known.status?.waiting?.some(({ request }) => request === id) === true;

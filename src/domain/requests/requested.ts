@@ -1,4 +1,7 @@
-/** Who asked for a manual run, and what it changed. Pure. */
+/**
+ * This file tells who has asked for a manual run and what the request has changed, for the history. It also makes the annotations in which
+ * a command names its user. Pure.
+ */
 import {
   BACKFILL_ANNOTATION,
   BACKFILL_BY_ANNOTATION,
@@ -25,14 +28,15 @@ const ANNOTATIONS = {
 /** The API server allows no longer name of a field manager. */
 const MAX_NAME = 128;
 
-const short = (name: unknown): string | undefined =>
+const shortName = (name: unknown): string | undefined =>
   typeof name !== "string" || name === ""
     ? undefined
     : (name.length > MAX_NAME ? `${name.slice(0, MAX_NAME - 1)}…` : name).toWellFormed();
 
 /**
- * The annotations that name the user of the requests in a patch. With the id, a later request of kubectl does not get the name.
- * @param uid of the LockedCronJob, to bind the requests to it
+ * The annotations that name the user of the requests in a patch. The name stands beside the id of its request, so a later request by
+ * kubectl does not get the name.
+ * @param uid of the LockedCronJob, to bind the requests to it: see bound-request.ts
  */
 export function userAnnotations(
   patch: Annotated,
@@ -40,31 +44,32 @@ export function userAnnotations(
   uid?: string,
 ): Record<string, string | null> {
   const named: Record<string, string | null> = {};
-  // The policy compares the whole name, and escapes control characters in another way than JSON.
-  const binds =
-    uid !== undefined && user !== undefined && short(user) === user && !/\p{Cc}/u.test(user);
+  // The admission policy compares the whole name, and escapes control characters in another way than JSON.
+  const canBind =
+    uid !== undefined && user !== undefined && shortName(user) === user && !/\p{Cc}/u.test(user);
   for (const { kind, id } of singleRequests(patch)) {
     if (kind === "retry") continue;
     const request = patch.metadata.annotations?.[ANNOTATIONS[kind].request];
     if (request === undefined) continue;
-    const plain = user === undefined ? null : JSON.stringify({ id, user: short(user) });
-    const bound = binds && kind === "backfill" ? boundBackfill(uid, id, request, user) : "";
-    named[ANNOTATIONS[kind].by] = fieldsOf(bound) === undefined ? plain : bound;
+    const plain = user === undefined ? null : JSON.stringify({ id, user: shortName(user) });
+    const bound = canBind && kind === "backfill" ? boundBackfill(uid, id, request, user) : "";
+    const isBoundAndFits = fieldsOf(bound) !== undefined;
+    named[ANNOTATIONS[kind].by] = isBoundAndFits ? bound : plain;
   }
   for (const { annotation } of [...queuedTriggers(patch), ...queuedRequests(patch)]) {
     const text = JSON.stringify({
       ...fieldsOf(patch.metadata.annotations?.[annotation] ?? ""),
-      user: short(user),
+      user: shortName(user),
     });
     // A request that the name would make too long goes without it.
     if (fieldsOf(text) === undefined) continue;
-    named[annotation] = binds ? null : text;
-    if (binds) named[annotation + boundSuffix(uid)] = text;
+    named[annotation] = canBind ? null : text;
+    if (canBind) named[annotation + boundSuffix(uid)] = text;
   }
   return named;
 }
 
-/** undefined when nothing is known. */
+/** The user and the tool of a request, and which changes it has, without their values; undefined when nothing is known. */
 export function requestedOf(owner: Annotated, manual: Manual): Requested | undefined {
   const { kind, id, changes } = manual;
   if (kind === "retry") return undefined;
@@ -74,14 +79,15 @@ export function requestedOf(owner: Annotated, manual: Manual): Requested | undef
       : queuedWithId(owner, id)) ?? {};
   const { request, by } = own === undefined ? ANNOTATIONS[kind] : { request: own, by: own };
   // In a fleet, a trigger may come from another cluster.
-  const isHere =
+  const isAskedHere =
     own !== undefined || requestsOf(owner).some((one) => one.kind === kind && one.id === id);
-  const said = fieldsOf(owner.metadata.annotations?.[by] ?? "{}");
-  // A request that a manifest could have too loses its manager: see managers.ts.
-  const byManager = said?.id === id ? managerOf(owner.metadata, by) : undefined;
+  const userFields = fieldsOf(owner.metadata.annotations?.[by] ?? "{}");
+  const namesThisRequest = userFields?.id === id;
+  // The annotation of a request that a manifest could have too loses its manager (see managers.ts). That of the user keeps it.
+  const byManager = namesThisRequest ? managerOf(owner.metadata, by) : undefined;
   const requested = present({
-    unverifiedUser: isHere && said?.id === id ? short(said.user) : undefined,
-    tool: isHere ? short(managerOf(owner.metadata, request) ?? byManager) : undefined,
+    unverifiedUser: isAskedHere && namesThisRequest ? shortName(userFields.user) : undefined,
+    tool: isAskedHere ? shortName(managerOf(owner.metadata, request) ?? byManager) : undefined,
     env: orNone(Object.keys(changes?.env ?? {})),
     args: changes?.args === undefined ? undefined : (true as const),
   });

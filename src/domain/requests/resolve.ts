@@ -1,4 +1,7 @@
-/** A person's word on scheduled times: `lockedcron confirm` and `lockedcron skip`. Pure. */
+/**
+ * This file records a person's word on scheduled times, which the code calls a resolution: `lockedcron confirm` and `lockedcron skip`.
+ * Pure.
+ */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -17,30 +20,34 @@ import { spansLeft } from "./confirmed-spans.ts";
 import { between, closed, lastOf, openAt, withList, withoutSpan } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
 
-/** Each run writes the ledger, so it has to stay small. */
+/** So many skips may wait. Each run writes the ledger, so it has to stay small. */
 export const MAX_SKIPS = 50;
 
-/** The oldest one that the ledger does not have. */
+/** The oldest word of a person that the ledger has not recorded; undefined when there is none. */
 export function nextResolution(owner: LockedCronJob, ledger: Ledger): Resolution | undefined {
   const asked = queuedResolutions(owner).find((one) => !isResolved(owner, ledger, one));
   if (asked !== undefined) return asked;
-  // kubectl and the command of release 0.2.0 name only the Job.
-  const { first: tick, job = "" } =
-    ledger.openTimes?.ranges?.find(
-      (one) =>
-        one.job !== undefined &&
-        confirmedJobs(owner).includes(one.job) &&
-        !isAtWork(ledger, one.first),
-    ) ?? {};
-  return tick === undefined
-    ? undefined
-    : { uid: ledger.owner, id: job, action: "Confirm", from: tick, to: tick, token: ledger.token };
+  // kubectl and the command of release 0.2.0 name only the Job, in the annotation `confirmed`.
+  const confirmed = ledger.openTimes?.ranges?.find(
+    ({ job, first }) =>
+      job !== undefined && confirmedJobs(owner).includes(job) && !isAtWork(ledger, first),
+  );
+  if (confirmed === undefined) return undefined;
+  const { first: tick, job = "" } = confirmed;
+  return {
+    uid: ledger.owner,
+    id: job,
+    action: "Confirm",
+    from: tick,
+    to: tick,
+    token: ledger.token,
+  };
 }
 
 const isAtWork = (ledger: Ledger, time: number): boolean =>
   runsAtWork(ledger).some(({ tick }) => tick === time);
 
-/** The schedule has still to start or to skip it. */
+/** Whether the schedule has still to start or to skip this time. */
 export const isUndecided = (ledger: Ledger, tick: number): boolean =>
   openAt(ledger.openTimes, tick) === undefined &&
   (tick > ticksFrom(ledger) || (tick > ledger.lastTick && ledger.carried?.includes(tick) === true));
@@ -52,7 +59,7 @@ export const closableIn = (ledger: Ledger, from: number, to: number): OpenRange[
     between(ledger.openTimes?.ranges, from, to),
   );
 
-/** The times that the list only counts can be closed only together. */
+/** The open times that the list only counts, if the span has them all. They can be closed only together. */
 export function closableUnknown(
   { openTimes }: Ledger,
   from: number,
@@ -76,7 +83,8 @@ interface Signature {
 }
 
 /**
- * One write closes one range or span, because each needs its line. The write that has the last one ends the request.
+ * Records the next part of a person's word. One write closes one range or span, because each needs its line. The write that has the last
+ * one ends the request: a confirmation of Monday to Friday, of which Monday and Thursday are open, takes two writes.
  * @param past the lines of the ledger, and for a request with spans those of the History
  */
 export function withResolution(
@@ -86,28 +94,30 @@ export function withResolution(
   past = runsOfLines(before.past?.lines),
 ): Resolved {
   const { action, from, to } = asked;
-  const ledger = withDone(before, [digestOf(asManual(asked))]);
+  const finished = withDone(before, [digestOf(asManual(asked))]);
   const person = signature.by.unverifiedUser ?? "a person";
   if (action === "Skip" || action === "Unskip")
-    return withSkip(ledger, asked, signature.by, person);
+    return withSkip(finished, asked, signature.by, person);
   const verb = action === "Confirm" ? "confirmed" : "given up";
   const unknown = closableUnknown(before, from, to);
   const [range = unlistedTime(before, asked), ...rest] = closableIn(before, from, to);
-  const said = (count: number, first: number, last: number): string =>
+  const closedText = (count: number, first: number, last: number): string =>
     `${person} has ${verb} ${timesText(count, rfc3339(first), rfc3339(last))}`;
   const [span, ...further] = spansLeft(before, asked, past);
   if (span !== undefined) {
     const line = { tick: span.to, reason: Reason.Confirmed, spanFrom: span.from };
+    const isLastPart = further.length === 0 && !range && !unknown;
     return {
-      ledger: withWord(further.length > 0 || range || unknown ? before : ledger, line, signature),
+      ledger: withWord(isLastPart ? finished : before, line, signature),
       message: `${person} has confirmed the work from ${rfc3339(span.from)} to ${rfc3339(span.to)}`,
     };
   }
   if (range !== undefined) {
-    const message = said(range.count, range.first, lastOf(range));
+    const message = closedText(range.count, range.first, lastOf(range));
     const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
+    const isLastPart = rest.length === 0 && !unknown;
     return {
-      ledger: withClosed(rest.length > 0 || unknown ? before : ledger, range, {
+      ledger: withClosed(isLastPart ? finished : before, range, {
         ...signature,
         reason,
         message,
@@ -117,17 +127,20 @@ export function withResolution(
   }
   if (unknown)
     return {
-      ledger: withList(ledger, { unknown: undefined }),
-      message: said(unknown.count, unknown.first, unknown.last),
+      ledger: withList(finished, { unknown: undefined }),
+      message: closedText(unknown.count, unknown.first, unknown.last),
     };
   return {
-    ledger,
+    ledger: finished,
     message: `nothing is ${verb} for ${person}, because a run or another person was first at ${rfc3339(from)}`,
     isRefused: true,
   };
 }
 
-/** The command has found the time in the history. The ledger has the lines since then. */
+/**
+ * A range for a time that the list of open times lacks, and that the command has found in the history. undefined if the time is not over,
+ * or if the ledger's lines show a success or another word since the person looked.
+ */
 function unlistedTime(
   ledger: Ledger,
   { from: tick, token, isUnlisted, previous = tick }: Resolution,
@@ -143,6 +156,7 @@ function unlistedTime(
     : { first: tick, ms: Math.max(0, tick - previous), count: 1, state: "Missed" };
 }
 
+/** The ledger with the line of a person's word. */
 function withWord(
   ledger: Ledger,
   word: Omit<PastRun, "outcome" | "replica">,
@@ -155,13 +169,18 @@ function withWord(
   return { ...ledger, token, past: addPast(ledger.past, line, by) };
 }
 
+/**
+ * The ledger in which the times of the range are closed. Their waiting tries end too, or a time that a person has billed by hand at 02:15
+ * would be billed again by its try at 02:20.
+ */
 function withClosed(
   before: Ledger,
   range: OpenRange,
   { reason, message, ...signature }: Signature & Pick<Entry, "reason" | "message">,
 ): Ledger {
-  const [{ first, ms, count }, last] = [range, lastOf(range)];
-  const isMeant = ({ tick }: { tick: number }): boolean =>
+  const { first, ms, count } = range;
+  const last = lastOf(range);
+  const isInRange = ({ tick }: { tick: number }): boolean =>
     openAt({ ranges: [range] }, tick) !== undefined;
   const line = {
     tick: last,
@@ -171,20 +190,22 @@ function withClosed(
   };
   const openTimes = before.openTimes && closed(before.openTimes, first, last);
   const failure = runsOfLines(before.past?.lines).findLast(({ outcome }) => outcome === "Failed");
+  // The count of failures in a row ends when the newest failure is closed. If the ledger has no line of a failure, the count ends
+  // once no open time is left.
   const endsFailures =
     failure === undefined
       ? openTimes?.since !== undefined && openTimes.ranges === undefined
-      : isMeant(failure);
+      : isInRange(failure);
   // These entries keep the alerts and the problems of a missed or failed run going.
   const isAlarm = (entry: Entry): boolean =>
-    isMeant(entry) &&
+    isInRange(entry) &&
     (entry.decision === "Missed" ||
       entry.outcome === "Failed" ||
       entry.reason === Reason.MayHaveFinished);
   return {
     ...withoutRetries(
       withWord(before, line, signature),
-      (retry) => isMeant(retry) && !isOfTrigger(requestOf(retry)),
+      (retry) => isInRange(retry) && !isOfTrigger(requestOf(retry)),
     ),
     ...present({ openTimes }),
     ...(endsFailures && { consecutiveFailures: 0 }),
@@ -194,6 +215,7 @@ function withClosed(
   };
 }
 
+/** Plans the skip of a time that is still to come, or takes the skip back. */
 function withSkip(
   ledger: Ledger,
   { action, from: tick }: Resolution,
@@ -207,7 +229,7 @@ function withSkip(
     message: `the request of ${person} for ${run} is refused, because ${why}`,
     isRefused: true,
   });
-  // An edit may have passed over a skipped time, and left its skip void.
+  // An edit may have passed over a skipped time, and left its skip void. A person can still take that skip back.
   const isRemoval = action === "Unskip" && others.length < (ledger.openTimes?.skips?.length ?? 0);
   if (!isUndecided(ledger, tick) && !isRemoval)
     return refused("the schedule has started or skipped that time already");

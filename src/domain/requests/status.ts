@@ -1,4 +1,4 @@
-/** status.requests, and the requests of a ledger that is rebuilt from it. Pure. */
+/** This file makes status.requests from a ledger, and reads a request back for a rebuilt ledger or a client. Pure. */
 import type { RequestStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -47,6 +47,7 @@ export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatu
   });
 }
 
+/** The requests that have ended last, and then all open ones. */
 export function requestsStatus(ledger: Ledger): RequestStatus[] {
   const { requests } = ledger;
   if (requests === undefined) return [];
@@ -56,7 +57,7 @@ export function requestsStatus(ledger: Ledger): RequestStatus[] {
   );
 }
 
-/** It has no times. */
+/** The request as far as the status shows it. It has no periods, so it can start nothing. */
 export function requestOfStatus(shown: RequestStatus): RunRequest {
   const { id, kind, state, total, remaining, skipped, reason, message, origin } = shown;
   return {

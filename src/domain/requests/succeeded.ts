@@ -1,4 +1,7 @@
-/** What the history says of the times of a request. Pure. */
+/**
+ * A request may wait for hours. Meanwhile another run or a person may do the work of one of its times, which is then _served_. This file
+ * tells whether a time of a request still needs a run, and for which other work the request waits to learn that. Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -31,8 +34,25 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { remainingOf } from "./open.ts";
 import type { RunRequest } from "../formats/request.ts";
 
-/** A later run has got the period of this skipped time. */
-const hasGot = (run: RunPeriod, skipped: number): boolean =>
+interface Records {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  /** The lines of the ledger, or those of the History too. */
+  past: readonly PastRun[];
+}
+
+/** One time of a request, with the records of its job. */
+interface RequestedTime extends Records {
+  request: RunRequest;
+  tick: number;
+  /** The lines of this time that had a Job or are a person's word. */
+  lines: readonly PastRun[];
+  /** Whether a line came after the request, and so may take its place. */
+  isNew(line: Partial<PastRun>): boolean;
+}
+
+/** Whether the run has got the period of an earlier, skipped time. */
+const coversSkippedTime = (run: RunPeriod, skipped: number): boolean =>
   run.tick > skipped && contains(spanOf(run), spanOf({ tick: skipped }));
 
 /** A run with a higher token has begun after the request. */
@@ -42,84 +62,142 @@ const tokenOf = (request: RunRequest | undefined): number =>
 const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
   spanOf(periodAt(periods, tick) ?? { tick });
 
-/** A trigger has no period, and so overlaps none. */
+/** Whether a run of another time has a part of the span. A trigger has no period, and so overlaps none. */
 const overlapsOtherTime = (run: RunPeriod, span: TimeSpan): boolean =>
   run.previous !== undefined && run.tick !== span.to && overlaps(spanOf(run), span);
 
 export const mayHaveSucceeded = (run: PastRun): boolean =>
   run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
 
-/**
- * Why another run has taken the place of the request for this time; undefined when none has.
- * @param past the lines of the ledger, or those of the history too
- */
-export function whyServed(
-  { owner, ledger, past }: { owner: LockedCronJob; ledger: Ledger; past: readonly PastRun[] },
+/** A person has asked this job for the retry. A follower's part of `retry --downstream` is judged like a backfill. */
+const isOwnRetry = ({ kind, source }: RunRequest): boolean =>
+  kind === "Retry" && source !== "Upstream";
+
+const runText = (tick: number): string => `run ${rfc3339(tick)}`;
+
+const mayBeServedText = (tick: number): string =>
+  `another run may have done the work of ${runText(tick)} meanwhile`;
+
+function requestedTime(
+  { owner, ledger, past }: Records,
   request: RunRequest,
   tick: number,
-): string | undefined {
-  const { claimed = [], from, kind, source, onlyOpen, unfinished } = request;
+): RequestedTime {
+  const { claimed = [], from } = request;
   const since = tokenOf(request);
-  // A backfill by kubectl repeats newer runs too, except the one that it has waited for.
-  const counts = (run: Pick<PastRun, "tick" | "previous">): boolean =>
+  // A backfill by kubectl has no token, and repeats newer runs too. The exception is the run that it has waited for: Saturday was
+  // skipped, and a try of Sunday has both days. If that try succeeds, a backfill of the weekend repeats neither day.
+  const mayTakeItsPlace = (run: Pick<PastRun, "tick" | "previous">): boolean =>
     request.token !== undefined ||
-    past.some((one) => one.tick >= from && passesPeriodOn(one) && hasGot(run, one.tick));
+    past.some(
+      (line) => line.tick >= from && passesPeriodOn(line) && coversSkippedTime(run, line.tick),
+    );
   const isNew = ({ job = "", token = 0, ...run }: Partial<PastRun>): boolean =>
-    token > since && !claimed.includes(job) && counts({ ...run, tick });
-  const runs = linesOfTimes(
+    token > since && !claimed.includes(job) && mayTakeItsPlace({ ...run, tick });
+  const lines = linesOfTimes(
     owner,
     past.filter((run) => run.tick === tick),
   )
     .filter((run) => hasStarted(run) || isResolution(run))
-    // The confirmation of a Job is as old as that Job.
+    // The confirmation of a Job is as old as that Job, although its own line has a newer token.
     .filter(
       (run, index, all) =>
         run.reason !== Reason.Confirmed || !isConfirmed(owner, all[index - 1] ?? {}),
     );
-  const [last, run] = [runs.at(-1), `run ${rfc3339(tick)}`];
-  const isRetry = kind === "Retry" && source !== "Upstream";
+  return { owner, ledger, past, request, tick, lines, isNew };
+}
+
+/**
+ * Why other work has taken the place of the request for this time; undefined when none has. At 09:00 a person asks for a backfill of
+ * January, and at 09:05 a colleague retries the 20th. If the backfill did not pass that day at noon, the day would be billed twice.
+ */
+export function whyServed(records: Records, request: RunRequest, tick: number): string | undefined {
+  const time = requestedTime(records, request, tick);
+  return (
+    whyServedByOwnLine(time) ??
+    whyServedAfterSkip(time) ??
+    whyNotRepeatable(time) ??
+    (isOwnRetry(request) ? whyServedByOtherTime(time) : whyServedBySchedule(time))
+  );
+}
+
+/** The time itself has a new success, a new doubt, or a person's word. */
+function whyServedByOwnLine(time: RequestedTime): string | undefined {
+  const { owner, ledger, request, tick, lines, isNew } = time;
+  const last = lines.at(-1);
+  const run = runText(tick);
   if (last && isResolution(last) && isNew(last))
     return `a person has confirmed or given up ${run} meanwhile`;
-  const listed = openAt(ledger.openTimes, tick);
-  // A person may confirm the old run while its retry waits.
+  // A person may confirm the old run while its retry waits. An outdated time needs a new run all the same.
+  const isOutdated = openAt(ledger.openTimes, tick)?.state === "Outdated";
   const isConfirmedSince =
-    isRetry && listed?.state !== "Outdated" && last !== undefined && isConfirmed(owner, last);
+    isOwnRetry(request) && !isOutdated && last !== undefined && isConfirmed(owner, last);
   const success = isConfirmedSince
     ? last
-    : runs.find((one) => isNew(one) && one.outcome === "Succeeded");
+    : lines.find((line) => isNew(line) && line.outcome === "Succeeded");
   if (success !== undefined) return `${run} has succeeded meanwhile, as Job ${success.job}`;
   if (last && isNew(last) && stateOfLine(last) === "InDoubt")
     return `${run} may have finished meanwhile, as Job ${last.job}`;
-  const next =
-    source !== "Upstream" && past.some((one) => one.tick === tick && passesPeriodOn(one))
-      ? [
-          ...past.filter((one) => hasStarted(one) && (isScheduled(one) || mayHaveSucceeded(one))),
-          ...runsAtWork(ledger).filter(({ manual }) => !manual),
-        ].find((one) => (one.token ?? 0) > since && hasGot(one, tick))
-      : undefined;
-  if (next !== undefined)
-    return `${run} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
-  if (onlyOpen && listed === undefined) return `${run} is not listed as open any more`;
-  const repair = isRetry ? manualRepairs(past).get(tick) : undefined;
-  // While no replica runs, a Job from the CronJob has no record. So the command has refused nothing, and asked for no `--unfinished`.
+  return undefined;
+}
+
+/**
+ * A person has skipped Saturday, and asks for a backfill of that day on Sunday at 01:00. If the backfill still waits at 02:00, Sunday's
+ * run gets both days, and the backfill would bill Saturday a second time.
+ */
+function whyServedAfterSkip({ ledger, past, request, tick }: RequestedTime): string | undefined {
+  if (request.source === "Upstream") return undefined;
+  const wasSkipped = past.some((line) => line.tick === tick && passesPeriodOn(line));
+  if (!wasSkipped) return undefined;
+  const since = tokenOf(request);
+  const next = [
+    ...past.filter((line) => hasStarted(line) && (isScheduled(line) || mayHaveSucceeded(line))),
+    ...runsAtWork(ledger).filter(({ manual }) => !manual),
+  ].find((run) => (run.token ?? 0) > since && coversSkippedTime(run, tick));
+  if (next === undefined) return undefined;
+  return `${runText(tick)} was skipped, and run ${rfc3339(next.tick)} has got its period meanwhile`;
+}
+
+/** The time of a retry is closed by now, or has come into a doubt that the person has not checked. */
+function whyNotRepeatable({ ledger, past, request, tick }: RequestedTime): string | undefined {
+  const { onlyOpen, unfinished } = request;
+  const listed = openAt(ledger.openTimes, tick);
+  if (onlyOpen && listed === undefined) return `${runText(tick)} is not listed as open any more`;
+  const repair = isOwnRetry(request) ? manualRepairs(past).get(tick) : undefined;
+  // While no replica runs, a Job that a person creates from the CronJob has no record. So the command has refused nothing, and asked
+  // for no `--unfinished`. Nor does that flag vouch for a manual run that has ended after the acceptance.
   const isUnchecked = repair !== undefined && (!unfinished || endOf(repair) > request.at);
   if (isUnchecked && listed?.state !== "Outdated")
-    return `Job ${repair.job}, a manual run, may have done the work of ${run} meanwhile`;
-  const mayBeServed = `another run may have done the work of ${run} meanwhile`;
-  if (onlyOpen && listed && !isRepeatable(listed) && !unfinished) return mayBeServed;
-  // The scheduled run of a retry is the one that it repeats.
-  if (isRetry) {
-    const span = spanAt(request, tick);
-    const newer = past.filter((one) => one.tick !== tick && isNew(one));
-    if (coverage({ owner, past: newer }, span).some(mayBeDone)) return mayBeServed;
-    const other = ledger.retries?.find((one) => overlapsOtherTime(one, span));
-    return other && `the next try of run ${rfc3339(other.tick)} has a part of the period of ${run}`;
-  }
+    return `Job ${repair.job}, a manual run, may have done the work of ${runText(tick)} meanwhile`;
+  const isInDoubt = listed !== undefined && !isRepeatable(listed);
+  return onlyOpen && isInDoubt && !unfinished ? mayBeServedText(tick) : undefined;
+}
+
+/**
+ * Saturday 02:00 has failed, and an edit has moved the job to 04:00. While a retry waits, a backfill of Saturday 04:00 does 22 of the
+ * 24 open hours. The retry would do those hours again.
+ */
+function whyServedByOtherTime(time: RequestedTime): string | undefined {
+  const { owner, ledger, past, request, tick, isNew } = time;
+  const span = spanAt(request, tick);
+  const newer = past.filter((line) => line.tick !== tick && isNew(line));
+  if (coverage({ owner, past: newer }, span).some(mayBeDone)) return mayBeServedText(tick);
+  const nextTry = ledger.retries?.find((retry) => overlapsOtherTime(retry, span));
+  if (nextTry === undefined) return undefined;
+  return `the next try of run ${rfc3339(nextTry.tick)} has a part of the period of ${runText(tick)}`;
+}
+
+/**
+ * A backfill of this month has tomorrow in its range, and the schedule starts tomorrow first. That run takes the place of the
+ * backfill, whatever its result is. This is no rule for a retry, whose scheduled run is the one that it repeats.
+ */
+function whyServedBySchedule(time: RequestedTime): string | undefined {
+  const { owner, ledger, tick, lines, isNew } = time;
   const active = ledger.runs
-    .filter((one) => one.tick === tick && one.jobUID !== undefined && !one.ended)
+    .filter((run) => run.tick === tick && run.jobUID !== undefined && !run.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
-  const scheduled = [...runs, ...active].find(
-    (one) => isNew(one) && kindOfRun(one, owner.metadata.name) === undefined,
+  const scheduled = [...lines, ...active].find(
+    (run) => isNew(run) && kindOfRun(run, owner.metadata.name) === undefined,
   );
   return scheduled && startedText(tick, scheduled.job);
 }
@@ -127,14 +205,20 @@ export function whyServed(
 export const startedText = (tick: number, job = ""): string =>
   `the schedule has started run ${rfc3339(tick)} meanwhile, as Job ${job}`;
 
-/** The time was still to come or waited at the acceptance, and an edit has removed it. */
+/**
+ * Whether the time was still to come or waited at the acceptance, and an edit has removed it since. A backfill has tomorrow 02:00, and the
+ * job is then moved to 04:00. The run at 04:00 gets the hours up to 02:00 too, so the backfill would do them a second time.
+ */
 export const isEditedAway = (
   { decided = Infinity }: RunRequest,
   schedule: Schedule,
   tick: number,
 ): boolean => tick > decided && !hasTime(schedule.withRequested ?? schedule, tick);
 
-/** The lines of the ledger may not suffice for `whyNotStarted`. Each claim raises the token, so it shows runs of others. */
+/**
+ * Whether the History has to be read for `whyNotStarted`, because the lines of the ledger may not suffice. Each claim raises the token. So
+ * a token that has risen by more than the request's own runs shows that others have run.
+ */
 export function needsHistory(
   { ledger, schedule }: PeriodFacts,
   request: RunRequest,
@@ -142,15 +226,12 @@ export function needsHistory(
 ): boolean {
   const { total, skipped = 0 } = request;
   if (request.onlyOpen && !request.unfinished) return false;
-  const own = total - skipped - remainingOf(ledger, request);
-  return (
-    ledger.token > tokenOf(request) + own ||
-    request.kind === "Retry" ||
-    isEditedAway(request, schedule, tick)
-  );
+  const ownRuns = total - skipped - remainingOf(ledger, request);
+  const haveOthersRun = ledger.token > tokenOf(request) + ownRuns;
+  return haveOthersRun || request.kind === "Retry" || isEditedAway(request, schedule, tick);
 }
 
-/** The last check before the claim. */
+/** The last check before the claim. Returns why this time of the request gets no Job; undefined if it still needs one. */
 export function whyNotStarted(
   facts: PeriodFacts & { past: readonly PastRun[] },
   request: RunRequest,
@@ -161,49 +242,51 @@ export function whyNotStarted(
   const served = whyServed(facts, request, tick);
   if (served !== undefined) return { reason: Reason.RequestDone, message: served };
   const time = rfc3339(tick);
-  if (
-    kind === "Retry" &&
-    source === "Command" &&
-    !request.onlyOpen &&
-    ledger.token > token &&
-    past.every((run) => run.tick !== tick)
-  ) {
+  // A list of open times would tell whether the time still needs a run. Without one, only the lines do, and the History drops old ones.
+  const dependsOnLines = kind === "Retry" && source === "Command" && !request.onlyOpen;
+  if (dependsOnLines && ledger.token > token && past.every((run) => run.tick !== tick)) {
     const anyway = commandFor(owner.metadata, "backfill", "--from", time, "--to", time);
     const message = `the history is too short to tell whether run ${time} has succeeded meanwhile. To run it anyway: ${anyway}`;
     return { reason: Reason.RequestDone, message };
   }
   if (!isEditedAway(request, schedule, tick)) return undefined;
   const line = past.find((run) => run.tick >= tick && isScheduled(run));
-  if (line !== undefined && endsPeriod(line) && (line.tick === tick || line.count !== undefined))
-    return undefined;
-  return editedAway(tick);
+  // If the schedule has started or missed the time before the edit, alone or with others, no later run has its period.
+  const wasDecidedBeforeEdit =
+    line !== undefined && endsPeriod(line) && (line.tick === tick || line.count !== undefined);
+  return wasDecidedBeforeEdit ? undefined : editedAway(tick);
 }
 
+/** Why a time for which `isEditedAway` holds gets no Job. */
 export const editedAway = (tick: number): { reason: Reason; message: string } => ({
   reason: Reason.ScheduleChanged,
   message: `an edit removed ${rfc3339(tick)} before the schedule had started it, so the next run has its period`,
 });
 
 /**
- * The active run or the waiting try whose result tells whether the request still has to run this time: a run of the same time, or
- * the one that has got its period by a skip. A retry waits for each run that has a part of its period. A backfill with `Allow` may start beside an older run of the same time.
+ * The active run or the waiting try whose result tells whether the request still has to run this time; undefined when there is none.
+ *
+ * That is a run of the same time, or the run that has got its period by a skip. Saturday was skipped, and Sunday's run, which has both
+ * days, waits for its next try. A backfill of Saturday is needed only if the last try fails.
+ *
+ * A retry waits for each run that has a part of its period. A backfill with `Allow` may start beside an older run of the same time.
  */
 export function awaitedWork(
   ledger: Ledger,
   request: RunRequest | undefined,
   tick: number,
 ): Run | Retry | undefined {
-  const since = request?.kind === "Retry" || request?.downstream ? 0 : (request?.token ?? Infinity);
+  const awaitsOlderRuns = request?.kind === "Retry" || request?.downstream !== undefined;
+  const since = awaitsOlderRuns ? 0 : (request?.token ?? Infinity);
   const same = activeRuns(ledger).find((run) => isSameWork(run, { tick }) && run.token > since);
+  if (same !== undefined) return same;
   // `whyServed` would not skip the time of these requests, so they have no reason to wait.
-  if (
-    same !== undefined ||
-    Math.min(since, tokenOf(request)) === Infinity ||
-    request?.source === "Upstream"
-  )
-    return same;
+  const hasNoToken = since === Infinity && tokenOf(request) === Infinity;
+  if (hasNoToken || request?.source === "Upstream") return undefined;
   if (request?.kind === "Retry")
     return runsAtWork(ledger).find((run) => overlapsOtherTime(run, spanAt(request, tick)));
-  const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((one) => hasGot(one, tick));
+  const later = [...runsAtWork(ledger), ...(ledger.retries ?? [])].find((work) =>
+    coversSkippedTime(work, tick),
+  );
   return later && mayBeSkipped(ledger, tick) ? later : undefined;
 }

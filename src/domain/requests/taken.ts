@@ -1,6 +1,7 @@
 /**
- * Which triggers and backfills were carried out. The ledger has the newest ids, and digests of the others. The LockedCronJob has
- * the digests of its present requests, so that they stay with each copy of it. Pure.
+ * This file remembers which triggers and backfills were carried out, so that an annotation which stays or comes back starts nothing twice.
+ * The ledger has the newest ids, the cursors of the newest backfills, and digests of the others. The LockedCronJob has the digests of its
+ * present requests in the annotation `taken`, so that they stay with each copy of it. Pure.
  */
 import {
   TAKEN_ANNOTATION,
@@ -36,32 +37,39 @@ import type { Manual } from "../formats/run.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { withListed } from "../ledger/backlog.ts";
 
-/** Each run writes the ledger, so it has to stay small. */
+/** So many digests are kept. Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
-/** As our commands make them. No manifest brings such an id back. */
+/** The form of the ids that our commands make. No manifest brings such an id back. */
 const RANDOM_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
-const RANDOM = "_";
+/** Begins the digest of such an id. */
+const RANDOM_PREFIX = "_";
 
+/** A hash of 48 bits that stands for the request, in `done` of the ledger and in the annotation `taken`. */
 export function digestOf({ kind, id }: Manual): string {
   const bits = hash32(`${kind} ${id} 1`) * 2 ** 16 + (hash32(`${kind} ${id} 2`) >>> 16);
-  return `${RANDOM_ID.test(id) ? RANDOM : ""}${bits.toString(36)}`;
+  return `${RANDOM_ID.test(id) ? RANDOM_PREFIX : ""}${bits.toString(36)}`;
 }
 
+/** The ledger with these digests of requests that are carried out. */
 export function withDone(ledger: Ledger, digests: readonly string[]): Ledger {
   const done = fewDone([...(ledger.done ?? []), ...digests]);
   return done.length === 0 ? ledger : { ...ledger, done };
 }
 
-/** When the list is full, random ids leave it first. */
+/**
+ * At most MAX_DONE of the digests, each once. Those of random ids leave first: a manifest with the trigger `release-7` may be applied again
+ * after 500 triggers of the command, and must not start a second run.
+ */
 export function fewDone(digests: readonly string[]): string[] {
   const done = [...new Set(digests)];
   while (done.length > MAX_DONE) {
-    const random = done.findIndex((digest) => digest.startsWith(RANDOM));
+    const random = done.findIndex((digest) => digest.startsWith(RANDOM_PREFIX));
     done.splice(Math.max(0, random), 1);
   }
   return done;
 }
 
+/** The cursor and the state of this backfill; undefined when the ledger has none. */
 export const progressOf = (
   { backfill, backfills = [] }: Ledger,
   id: string,
@@ -71,14 +79,14 @@ export const progressOf = (
 export const cursorOf = (ledger: Ledger, id: string): number | undefined =>
   progressOf(ledger, id)?.cursor;
 
-/** A state that a newer release has written is an end, too. */
+/** Whether the state is an end. An unknown state, which a future release may write, is an end too. */
 export const isFinal = ({ state = "Open" }: Partial<BackfillProgress> = {}): boolean =>
   state !== "Open";
 
 const digestOfEnd = (id: string): string => digestOf({ kind: "backfill", id: `ended ${id}` });
 
 /**
- * The backfill starts nothing any more, whatever the schedule is.
+ * Whether the backfill starts nothing any more, whatever the schedule is.
  * @param ledger undefined for people who may not read it
  */
 export function hasEnded(
@@ -94,32 +102,38 @@ export function hasEnded(
   );
 }
 
+/** Whether the ledger has the id of the trigger, or a cursor of the backfill. Digests do not count. */
 export const hasRequest = (ledger: Ledger, { kind, id }: Manual): boolean =>
   kind === "trigger" ? ledger.triggers?.includes(id) === true : cursorOf(ledger, id) !== undefined;
 
-/** The trigger is carried out, or the backfill is up to `cursor`. */
+/** The ledger in which the trigger is carried out, or the backfill has come up to `cursor`. */
 export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
   if (kind !== "trigger") return withProgress(ledger, { id, cursor, state: "Open" });
   const all = [...(ledger.triggers ?? []), id];
-  return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, leaving(kind, all));
+  return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, digestsBeyondLimit(kind, all));
 }
 
-/** The backfill becomes the newest one, unless it has ended before. */
+/** The ledger with this progress, as that of its newest backfill. The progress of a backfill that has ended does not change. */
 export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger {
-  const [{ backfill, backfills = [] }, { id }] = [ledger, progress];
+  const { backfill, backfills = [] } = ledger;
+  const { id } = progress;
   if (isFinal(progressOf(ledger, id))) return ledger;
   const next = { ...ledger, backfill: progress };
   if (backfill === undefined || backfill.id === id) return next;
   const all = [...backfills.filter((b) => b.id !== id), backfill];
+  // An open request keeps its cursor, however many newer ones there are.
   const ids = all.map((b) => b.id).filter((one) => findRequest(ledger, one)?.state !== "Open");
   const gone = ids.slice(0, -MAX_REQUESTS);
   return withDone(
     { ...next, backfills: all.filter((b) => !gone.includes(b.id)) },
-    leaving("backfill", ids),
+    digestsBeyondLimit("backfill", ids),
   );
 }
 
-/** The cursor moves to the end of the range, because it is all that older replicas, checkpoints and fleets know. */
+/**
+ * The ledger in which the backfill has ended. Its cursor moves to the end of the range, because releases up to 0.2.0, checkpoints and
+ * fleets know only the cursor. If a backfill of January is cancelled after the 10th, they would otherwise go on with the 11th.
+ */
 export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">): Ledger {
   const { cursor = to } = progressOf(ledger, id) ?? {};
   const rest = cursor < to ? { cursor: to, last: cursor } : { cursor };
@@ -127,7 +141,7 @@ export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">)
 }
 
 /** The digests of the ids that the ledger has no room for. */
-const leaving = (kind: Manual["kind"], ids: readonly string[]): string[] =>
+const digestsBeyondLimit = (kind: Manual["kind"], ids: readonly string[]): string[] =>
   ids.slice(0, -MAX_REQUESTS).map((id) => digestOf({ kind, id }));
 
 /** What the annotations `trigger` and `backfill` ask for. */
@@ -139,7 +153,7 @@ export function singleRequests(owner: Annotated): Manual[] {
   });
 }
 
-/** What all its annotations ask for. */
+/** The triggers and backfills of all annotations, single and queued. */
 export function requestsOf(owner: Annotated): Manual[] {
   const single = singleRequests(owner);
   const queued = queuedTriggers(owner).flatMap(({ trigger }): Manual[] =>
@@ -155,32 +169,34 @@ export function requestsOf(owner: Annotated): Manual[] {
 const takenIn = ({ metadata }: LockedCronJob): string[] =>
   metadata.annotations?.[TAKEN_ANNOTATION]?.split(",") ?? [];
 
-/** For a request whose id the ledger does not have. */
+/** Whether the ledger or the object has the digest of the request. This answers for a request whose id the ledger does not have. */
 export function wasDoneBefore(owner: LockedCronJob, ledger: Ledger, request: Manual): boolean {
   const digest = digestOf(request);
   return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
 }
 
+/** Whether the request has begun or is over, by its id or by its digest. */
 export const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
   hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
 
-const dropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
+const asDropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
 
-/** The request is recorded as missed. */
+/** The ledger in which the request is over without a run. A second digest tells it from one that has run. */
 export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
-  withDone(ledger, [request, dropped(request)].map(digestOf));
+  withDone(ledger, [request, asDropped(request)].map(digestOf));
 
 export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
-  done?.includes(digestOf(dropped(request))) === true;
+  done?.includes(digestOf(asDropped(request))) === true;
 
 /** The triggers that the ledger has not taken, in their order. */
 export const askedTriggers = (owner: LockedCronJob, ledger: Ledger): Parsed<Trigger>[] =>
   triggersOf(owner, (id) => !isTaken(owner, ledger, { kind: "trigger", id }));
 
+/** The valid ones among those triggers. */
 export const openTriggers = (owner: LockedCronJob, ledger: Ledger): Trigger[] =>
   askedTriggers(owner, ledger).flatMap((one) => (one.ok ? [one.value] : []));
 
-/** A trigger that may run beside others passes those that wait. */
+/** The trigger that starts next. A trigger that may run beside other runs passes those that wait. */
 export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | undefined {
   const open = openTriggers(owner, ledger);
   return open.find(({ policy }) => policy === "Override") ?? open[0];
@@ -196,11 +212,13 @@ export function scheduleFor(
 ): Schedule {
   const own = times.withRequested ?? times;
   const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
-  const hasFrom = recorded === true || (schedule !== own && schedule.intervalSeconds !== null);
-  return hasFrom ? withListed([from], from, schedule) : schedule;
+  // The times of `@every` depend on where their chain begins, so the chain of the origin has to begin at `from`.
+  const followsOriginsInterval = schedule !== own && schedule.intervalSeconds !== null;
+  const beginsAtFrom = recorded === true || followsOriginsInterval;
+  return beginsAtFrom ? withListed([from], from, schedule) : schedule;
 }
 
-/** The ledger has the backfill, or knows that it has ended. */
+/** Whether the backfill needs no acceptance: the ledger has it, or knows that it has ended. */
 export function isAnswered(
   owner: LockedCronJob,
   ledger: Ledger,
@@ -208,16 +226,20 @@ export function isAnswered(
 ): boolean {
   const { id, to, downstream } = asked;
   if (findRequest(ledger, id) !== undefined) return true;
-  // An older replica may have run all its times, and the jobs after it have still to adopt it.
+  // A replica of a release up to 0.2.0 may have run all its times. With `--downstream` the followers have still to adopt the request,
+  // so a cursor at the end of the range is no end.
   if (hasEnded(owner, ledger, { id, to: downstream ? Infinity : to })) return true;
   return cursorOf(ledger, id) === undefined && wasDoneBefore(owner, ledger, asManual(asked));
 }
 
-/** A copy of the LockedCronJob does not carry it out. */
+/** Whether the ledger has recorded this word of a person. In a copy of the LockedCronJob, the word counts as recorded and does nothing. */
 export const isResolved = (owner: LockedCronJob, ledger: Ledger, asked: Resolution): boolean =>
   asked.uid !== owner.metadata.uid || wasDoneBefore(owner, ledger, asManual(asked));
 
-/** Each of its runs has its line. A ledger with a lower token may not know them yet. */
+/**
+ * Whether each stopped run has its line, so that the name of the person is no longer needed. A ledger with a lower token than the person
+ * saw may not know those runs yet.
+ */
 function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: Stopper): boolean {
   const { name } = owner.metadata;
   const jobs = [
@@ -228,15 +250,17 @@ function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: 
     ),
     ...openTriggers(owner, ledger).map(({ id }) => triggeredJob(name, id)),
   ];
-  return (
-    uid !== owner.metadata.uid || (ledger.token >= token && !jobs.some((job) => stop.includes(job)))
-  );
+  const isOfOtherObject = uid !== owner.metadata.uid;
+  if (isOfOtherObject) return true;
+  return ledger.token >= token && !jobs.some((job) => stop.includes(job));
 }
 
+/** Whether an annotation `request.*` has done its work, and can be removed. */
 function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): boolean {
   if ("action" in asked) return isResolved(owner, ledger, asked);
   if ("stop" in asked) return hasStopped(owner, ledger, asked);
   if ("id" in asked) return isAnswered(owner, ledger, asked);
+  // The rest is about a cancellation.
   const request = findRequest(ledger, asked.cancel);
   if (request !== undefined) return !isCancellable(request);
   return (
@@ -252,7 +276,7 @@ function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): b
  */
 export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
   const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
-  const news = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
+  const newlyTaken = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
   const changes: Record<string, string | null> = {};
   const ended = taken.filter(
     ({ kind, id }) => kind === "backfill" && isFinal(progressOf(ledger, id)),
@@ -268,9 +292,9 @@ export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string,
     if (parsed.ok && isCarriedOut(owner, ledger, parsed.value)) changes[annotation] = null;
   const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
     owner.metadata.annotations ?? {};
-  // The command of release 3fed74e7 has left the option beside the name of its user.
+  // The command of release 3fed74e7 has left the option of a trigger in place, beside the name of its user.
   const isSpent = (request: Manual): boolean =>
-    request.kind === "trigger" && (news.includes(request) || fieldsOf(by)?.id === request.id);
+    request.kind === "trigger" && (newlyTaken.includes(request) || fieldsOf(by)?.id === request.id);
   if (policy !== undefined && taken.some(isSpent)) changes[TRIGGER_POLICY_ANNOTATION] = null;
   return changes;
 }
