@@ -1,4 +1,7 @@
-/** A job adopts a request with `--downstream` from the ledgers of the jobs in its spec.after. Pure. */
+/**
+ * A follower adopts a request with `--downstream` from the ledgers of the jobs in its spec.after. It stores its own _part_ under the same
+ * id: the times that it repeats, and the new results that they need (docs/design/launch.md#after). Pure.
+ */
 import { orNone, present } from "../../base/present.ts";
 import { namesAfter, originOf } from "./graph.ts";
 import type { Upstream } from "./progress.ts";
@@ -26,7 +29,10 @@ import type { RunRequest } from "../formats/request.ts";
 
 type Job = Pick<Results, "owner" | "ledger">;
 
-/** The request names the job, which has not adopted it. */
+/**
+ * Whether the request names the job, which has not adopted it. A job that was created again on Tuesday takes no request of Monday, which
+ * was meant for its predecessor.
+ */
 function isOffered({ owner, ledger }: Job, request: RunRequest): boolean {
   const { id, at, downstream } = request;
   const { name, creationTimestamp } = owner.metadata;
@@ -39,7 +45,7 @@ function isOffered({ owner, ledger }: Job, request: RunRequest): boolean {
   );
 }
 
-/** The job has still to adopt or to finish this request of a job before it. */
+/** Whether the job has still to adopt or to finish this request of a job before it. */
 export const isOpenIn = (job: Job, request: RunRequest): boolean =>
   findRequest(job.ledger, request.id)?.state === "Open" || isOffered(job, request);
 
@@ -64,7 +70,10 @@ export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
   });
 }
 
-/** Each job before it has its part, if it gets one. */
+/**
+ * Whether each earlier job has its part, if it gets one. `report` comes after `load` and `rate`, and `rate` after `load`. If `report`
+ * adopted the request of `load` before `rate` has, it would not wait for the new result of `rate`.
+ */
 export function isReadyToAdopt(jobs: readonly Upstream[], request: RunRequest): boolean {
   const earlier = earlierJobs(jobs);
   const hasPart = (name: string): boolean =>
@@ -76,9 +85,10 @@ export function isReadyToAdopt(jobs: readonly Upstream[], request: RunRequest): 
   );
 }
 
-/** The commands refuse sooner. So a pipeline stays whole if several requests pass them at once. */
+/** The commands refuse at half of this limit. So a pipeline stays whole if several requests pass their check at once. */
 const MAX_ADOPTED = 2 * MAX_OPEN_REQUESTS;
 
+/** The follower's ledger with its part of the request. If that part is refused, the times that it would have repeated may be outdated. */
 export function withAdopted(
   facts: PeriodFacts & { past: readonly PastRun[]; jobs: readonly Upstream[]; now: number },
   { id, kind, at, requested, downstream: plan = { origin: "", jobs: [] }, ...range }: RunRequest,
@@ -103,10 +113,12 @@ export function withAdopted(
     },
     earlier,
   );
+  // These runs have passed spec.after on the old results. A mutex may still raise their tokens, and they must not count as new then.
   const claimed = ledger.runs
     .filter(({ jobUID }) => jobUID === undefined)
     .map(({ jobName }) => jobName);
-  const [from, to] = [periods[0]?.tick ?? range.from, periods.at(-1)?.tick ?? range.to];
+  const from = periods[0]?.tick ?? range.from;
+  const to = periods.at(-1)?.tick ?? range.to;
   const request: RunRequest = {
     id,
     kind,
@@ -126,16 +138,8 @@ export function withAdopted(
   };
   const refusal =
     periods.length > MAX_FIXED_TIMES ? TOO_MANY_TIMES : whyFull(ledger, request, MAX_ADOPTED);
-  return refusal === undefined
-    ? withEndIfDone(withStoredRequest(ledger, request), id)
-    : withRefused(
-        withOutdated(
-          ledger,
-          request,
-          periods.filter(({ tick }) => !isUndecided(ledger, tick)),
-          { ok: true, jobs },
-        ),
-        { ...request, periods: [], remaining: periods.length },
-        refusal,
-      );
+  if (refusal === undefined) return withEndIfDone(withStoredRequest(ledger, request), id);
+  const decided = periods.filter(({ tick }) => !isUndecided(ledger, tick));
+  const outdated = withOutdated(ledger, request, decided, { ok: true, jobs });
+  return withRefused(outdated, { ...request, periods: [], remaining: periods.length }, refusal);
 }

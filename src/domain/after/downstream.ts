@@ -1,4 +1,7 @@
-/** `--downstream`: which times of a job depend on times that run again before it. The operator and `--dry-run` share it. Pure. */
+/**
+ * For `--downstream`, this file tells which times of a follower depend on the times that run again in the jobs before it. The operator and
+ * `--dry-run` share the rule. Pure.
+ */
 import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "./needs.ts";
 import type { Upstream } from "./progress.ts";
 import { carriedOrClaimed, type Results } from "./results.ts";
@@ -17,28 +20,31 @@ import { writtenPeriod } from "../periods/period.ts";
 export interface RepeatedPart {
   /** Oldest first. */
   periods: readonly RunPeriod[];
-  /** Its runs with a higher token are new ones. */
+  /** The runs of that job with a higher token are new ones. */
   token: number;
 }
 
 export interface FollowerPart extends RepeatedPart {
-  /** The new results that it waits for. */
+  /** The new results that the follower waits for. */
   upstream: Rerun[];
 }
 
 export interface Follower {
-  /** Its own token, and its times. */
+  /** The token of the follower's own ledger. */
   token: number;
   schedule: Schedule;
-  /** The job that it has its times from, or itself. */
+  /** The job that the follower has its times from, or the follower itself. */
   origin: Results;
   /** The schedule starts the later times by itself, ms. */
   dueUpTo: number;
-  /** Its own records, if the request is a retry. */
+  /** The follower's own records, if the request is a retry. */
   retried?: PeriodRecords | undefined;
 }
 
-/** @param earlier the jobs in its spec.after that repeat times */
+/**
+ * The periods that the follower runs again, and the new results that it needs for them.
+ * @param earlier the jobs in its spec.after that repeat times
+ */
 export function partOfFollower(
   follower: Follower,
   earlier: readonly (RepeatedPart & { job: Upstream })[],
@@ -46,11 +52,12 @@ export function partOfFollower(
   const periods = new Map<number, RunPeriod>();
   const upstream: Rerun[] = [];
   for (const { job, token, periods: repeated } of earlier) {
-    const [first, last] = [repeated[0], repeated.at(-1)];
+    const first = repeated[0];
+    const last = repeated.at(-1);
     if (first === undefined || last === undefined) continue;
     const own = job.hasSameTimes
       ? repeated
-      : spansOf(repeated).flatMap((span) => periodsAfter(follower, job, span));
+      : spansOf(repeated).flatMap((span) => dependentPeriods(follower, job, span));
     for (const period of own) periods.set(period.tick, period);
     upstream.push({
       name: job.name,
@@ -87,7 +94,8 @@ function spansOf(periods: readonly RunPeriod[]): Span[] {
  */
 function ownTimesBetween(job: Results, from: number, to: number): number[] {
   const { known, scheduled, ledger, owner, schedule, times } = job;
-  if (isManual(owner.spec) || schedule?.intervalSeconds !== null)
+  const hasCronSchedule = !isManual(owner.spec) && schedule?.intervalSeconds === null;
+  if (!hasCronSchedule)
     return listTimes(times, times.next(from), { to, most: MAX_PERIOD_TIMES + 1 });
   const open = carriedOrClaimed(ledger);
   const own = known.filter((tick) => scheduled.has(tick) || open.has(tick));
@@ -99,20 +107,24 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
   );
 }
 
-/** The first of these times after an instant. */
-function timeAfter(job: Results, after: number): number {
+/** The first of the job's own times after an instant; Infinity when there is none. */
+function ownTimeAfter(job: Results, after: number): number {
   const decided = Math.max(after, job.ledger ? ticksFrom(job.ledger) : 0);
   const recorded = [...job.scheduled.values()].filter((run) => run.tick > after && endsPeriod(run));
   const bound = Math.min(job.times.next(decided) ?? decided, ...recorded.map(({ tick }) => tick));
   return ownTimesBetween(job, after, bound)[0] ?? Infinity;
 }
 
-/** Until when a time is the latest one. Where the records lack the next time, the present schedule stands in for them. */
+/**
+ * The job's next time after `tick`, until which `tick` is its latest one. Where the records lack the next time, the present schedule stands
+ * in for them.
+ */
 function successorOf(job: Results, tick: number): number {
   const { schedule, scheduled, known } = job;
   const line = scheduled.get(known.find((time) => time > tick && scheduled.has(time)) ?? 0);
-  const written = !scheduled.has(tick) || line?.count !== undefined ? schedule?.next(tick) : null;
-  return Math.min(timeAfter(job, tick), line?.tick ?? Infinity, written ?? Infinity);
+  const mayLackNextTime = !scheduled.has(tick) || line?.count !== undefined;
+  const bySchedule = mayLackNextTime ? schedule?.next(tick) : null;
+  return Math.min(ownTimeAfter(job, tick), line?.tick ?? Infinity, bySchedule ?? Infinity);
 }
 
 const isSkippedIn = (lines: Results["lines"], tick: number): boolean => {
@@ -124,7 +136,7 @@ const isSkippedIn = (lines: Results["lines"], tick: number): boolean => {
  * The periods of the follower that have a time of the span, or for which that time is the latest one. If its Tuesday was skipped,
  * Wednesday's run has used the results of both days. So Wednesday runs again, and Tuesday only if a backfill has taken the skip back.
  */
-function periodsAfter(
+function dependentPeriods(
   { schedule, origin, dueUpTo }: Follower,
   job: Upstream,
   { from, to }: Span,
@@ -132,13 +144,14 @@ function periodsAfter(
   // A trigger cannot run again.
   if (isManual(origin.owner.spec)) return [];
   const pair = { follower: schedule, upstream: job.times, needsAll: job.needsAll };
-  const last = lastWithout(pair, to);
+  const beforeLastTime = lastWithout(pair, to);
+  // The load of 12:00 runs again, and the next one was at 15:00. An hourly follower has used that result at 12:30, 13:30 and 14:30.
   const latestUpTo = lastWithout(pair, successorOf(job.origin ?? job, to));
-  let next = timeAfter(origin, last);
-  while (isSkippedIn(origin.scheduled, next)) next = timeAfter(origin, next);
+  let next = ownTimeAfter(origin, beforeLastTime);
+  while (isSkippedIn(origin.scheduled, next)) next = ownTimeAfter(origin, next);
   const end = Math.min(dueUpTo, Math.max(next, latestUpTo));
   return ownTimesBetween(origin, lastWithout(pair, from), end)
     .filter((tick) => !isSkippedIn(origin.lines, tick))
     .map((tick) => writtenPeriod(origin.times, tick))
-    .filter(({ tick, previous = 0 }) => previous <= last || tick <= latestUpTo);
+    .filter(({ tick, previous = 0 }) => previous <= beforeLastTime || tick <= latestUpTo);
 }

@@ -1,11 +1,12 @@
-/** spec.after as a graph of the LockedCronJobs of one namespace. Pure. */
+/** This file reads spec.after as a graph of the LockedCronJobs of one namespace. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { timesFrom } from "../schedule/spec.ts";
 
-/** So many jobs may come before one, through all steps. Each look at it may visit all of them. */
+/** So many jobs may come before a follower, through all steps. Each reconcile of the follower may visit all of them. */
 export const MAX_UPSTREAM = 100;
 
+/** The names in spec.after, which are those of the jobs that run before this one. */
 export const namesAfter = (spec: LockedCronJobSpec | undefined): string[] =>
   spec?.after?.map(({ name }) => name) ?? [];
 
@@ -27,7 +28,7 @@ export interface GraphTrouble {
 
 /** What keeps the scheduled runs of this job from ever starting; undefined when nothing does. */
 export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undefined {
-  const done = new Set<string>();
+  const checked = new Set<string>();
   function visit(path: readonly string[], last: string): GraphTrouble | undefined {
     const trouble = (reason: Reason, why: string): GraphTrouble => ({
       reason,
@@ -36,7 +37,7 @@ export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undef
     });
     if (path.includes(last))
       return trouble(Reason.UpstreamCycle, "this is a cycle. Remove one of its steps");
-    if (done.has(last)) return undefined;
+    if (checked.has(last)) return undefined;
     const spec = specOf(last);
     if (spec === undefined) {
       const why = `there is no LockedCronJob ${last} in this namespace. Create it, or correct the name`;
@@ -46,7 +47,7 @@ export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undef
       const why = `${last} has spec.fleet, and its results in other clusters are not known here. Remove one of the two fields`;
       return trouble(Reason.UpstreamUnusable, why);
     }
-    if (done.size + path.length > MAX_UPSTREAM) {
+    if (checked.size + path.length > MAX_UPSTREAM) {
       const message = `spec.after: more than ${MAX_UPSTREAM} jobs come before ${name}. Split the pipeline`;
       return { reason: Reason.UpstreamUnusable, message, path: [name] };
     }
@@ -54,7 +55,7 @@ export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undef
       const found = visit([...path, last], next);
       if (found !== undefined) return found;
     }
-    done.add(last);
+    checked.add(last);
     return undefined;
   }
   return visit([], name);
@@ -65,7 +66,8 @@ export function downstreamOf(
   name: string,
   specs: ReadonlyMap<string, LockedCronJobSpec>,
 ): string[] {
-  const [seen, ordered] = [new Set([name]), [] as string[]];
+  const seen = new Set([name]);
+  const ordered: string[] = [];
   function visit(upstream: string): void {
     for (const [other, spec] of specs) {
       if (seen.has(other) || !namesAfter(spec).includes(upstream)) continue;

@@ -1,4 +1,4 @@
-/** What it means for a follower that a job with the same times has left one out. Pure. */
+/** This file tells what it means for a follower that a job with the same times has left a time out. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { isSkippedByPerson, passesPeriodOn } from "../ledger/lines.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
@@ -9,8 +9,8 @@ import { earlierJobs, type Upstreams } from "./upstream.ts";
 import { withGiveUpOfOther } from "../periods/given-up.ts";
 
 /**
- * A policy has dropped the time in a job before the follower, which needs it. After an outage from Friday to Monday, a first job with
- * default settings runs only Monday. No run gets the weekend, and no person has given it up, so it is open in the follower.
+ * Whether a policy has dropped the time in a job before the follower, which needs it. After an outage from Friday to Monday, a first job
+ * with default settings runs only Monday. No run gets the weekend, and no person has given it up, so it is open in the follower.
  */
 export function isDroppedButNeeded({ is, time, upstream }: Progress): boolean {
   if (is !== "skipped" || !needsEachTime(upstream.follower().owner.spec)) return false;
@@ -26,7 +26,7 @@ export function isDroppedButNeeded({ is, time, upstream }: Progress): boolean {
 /**
  * The follower has just skipped a time. If a person has given it up in the job before it, the follower records that word too, because
  * its proof reads no other job.
- * @param begin of the follower's own period
+ * @param begin where the follower's own period begins
  */
 export function withInheritedGiveUp(
   ledger: Ledger,

@@ -1,4 +1,4 @@
-/** Which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
+/** This file tells which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { listTimes } from "../ledger/backlog.ts";
@@ -8,14 +8,15 @@ import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
 import type { PastRun } from "../formats/past-run.ts";
 
-/** A month has up to 745 hours. */
+/** One run may need so many times of another job. A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;
 
-/** It may need more results of the jobs before it than a History usually keeps. */
+/** Whether the job may need more results of the jobs before it than a History usually keeps. */
 export const needsPeriods = (owner: LockedCronJob, ledger: Ledger | undefined): boolean =>
   owner.spec.after?.some(({ require }) => require === "All") === true ||
   ledger?.requests?.some(({ upstream }) => upstream !== undefined) === true;
 
+/** The times of a follower, and of one job in its spec.after. */
 export interface Pair {
   follower: Schedule;
   upstream: Schedule;
@@ -23,13 +24,16 @@ export interface Pair {
   needsAll: boolean;
 }
 
-/** A run needs no later time of the upstream than this: none that is due after it, and with `All` none beyond its period. */
+/**
+ * The bound of the upstream's times that the follower's run of `tick` needs: none that is due after the run, and with `All` none beyond its
+ * period. If `businessDays` moves Saturday's run to Monday, that run needs Monday's load, but with `All` only the loads up to Saturday.
+ */
 export function neededUpTo({ follower, upstream, needsAll }: Pair, tick: number): number {
   const due = upstream.unmovedAt(follower.movedAt(tick));
   return needsAll ? Math.min(tick, due) : due;
 }
 
-/** The inverse: the follower's runs up to the answer need only earlier times than this one of the upstream. */
+/** The inverse of `neededUpTo`: the follower's runs up to the answer need only earlier times of the upstream than `time`. */
 export function lastWithout({ follower, upstream, needsAll }: Pair, time: number): number {
   const due = follower.unmovedAt(upstream.movedAt(time) - 1);
   return needsAll ? Math.max(time - 1, due) : due;
@@ -42,21 +46,24 @@ export function lastWithout({ follower, upstream, needsAll }: Pair, time: number
 export function timesBetween(job: Results, from: number, to: number): number[] {
   const { known, times, lines, scheduled, ledger, schedule } = job;
   if (ledger === undefined || schedule === undefined) return [];
-  const isDropped = (line: PastRun | undefined): boolean => line?.reason === Reason.ScheduleChanged;
+  const isDroppedByEdit = (line: PastRun | undefined): boolean =>
+    line?.reason === Reason.ScheduleChanged;
   const first = times.next(Math.max(from, ticksFrom(ledger)));
   const found = new Set([
-    ...known.filter((tick) => from < tick && tick <= to && !isDropped(lines.get(tick))),
+    ...known.filter((tick) => from < tick && tick <= to && !isDroppedByEdit(lines.get(tick))),
     ...listTimes(times, first, { to, most: MAX_PERIOD_TIMES + 1 }),
   ]);
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
   for (const [index, tick] of own.entries()) {
-    const [before, line] = [own[index - 1], scheduled.get(tick)];
-    // Between two single records from before an edit, the times of the present schedule never were times of the job.
-    const isSingle = line?.count === undefined || isDropped(line);
-    const isComplete = before !== undefined && isSingle && !mayLackLines(job, before, tick);
-    const floor = Math.max(from, before ?? from, isComplete ? ledger.anchor : from);
+    const before = own[index - 1];
+    const line = scheduled.get(tick);
+    // Between two single records from before an edit, the times of the present schedule never were times of the job. A job ran on
+    // Monday and Tuesday at 02:00, and is hourly since Wednesday. `require: All` must not wait for Monday 03:00.
+    const isSingle = line?.count === undefined || isDroppedByEdit(line);
+    const hasNoGap = before !== undefined && isSingle && !mayLackLines(job, before, tick);
+    const floor = Math.max(from, before ?? from, hasNoGap ? ledger.anchor : from);
     if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;
     for (const time of timesUpTo(schedule, tick, floor, to)) found.add(time);
   }

@@ -1,4 +1,7 @@
-/** `--downstream`: a time is open if the job before it gets a new result, and the request starts no run for it here. Pure. */
+/**
+ * With `--downstream`, a job before this one gets a new result. If the request then starts no run for a time that has used the old result,
+ * as after a cancellation, that time is open as `Outdated`. Pure.
+ */
 import { present } from "../../base/present.ts";
 import { namesAfter } from "./graph.ts";
 import { neededUpTo } from "./needs.ts";
@@ -12,7 +15,11 @@ import { cancellationOf } from "../requests/queued-request.ts";
 import { asRanges, openAt, opened } from "../ledger/open-times.ts";
 import { findRequest, isCancellable } from "../ledger/request-queue.ts";
 
-/** @param periods those that the request leaves without a run, and that the schedule has decided */
+/**
+ * The ledger in which the periods that have used a replaced result are open. A request repeats the loads of 12:00 and 14:00, and is
+ * cancelled in between. The runs of an hourly follower at 12:30 and 13:30 are outdated, and that of 14:30 is not.
+ * @param periods those that the request leaves without a run, and that the schedule has decided
+ */
 export function withOutdated(
   ledger: Ledger,
   request: RunRequest,
@@ -23,26 +30,31 @@ export function withOutdated(
   if (list?.since === undefined || request.upstream === undefined || upstream === undefined)
     return ledger;
   const { token = Infinity, claimed = [] } = request;
-  const older = runsAtWork(ledger).filter(
+  // These runs are at work on the old results, so even their success does not close their times.
+  const olderRuns = runsAtWork(ledger).filter(
     (run) => run.token <= token || claimed.includes(run.jobName),
   );
-  const jobAt = (time: number): string | undefined =>
-    older.find(({ tick }) => tick === time)?.jobName;
-  const done = periods.filter(({ tick }) => openAt(list, tick) === undefined || jobAt(tick));
-  if (!upstream.ok) return { ...ledger, openTimes: opened(list, asRanges(done, "InDoubt")) };
+  const olderJobAt = (time: number): string | undefined =>
+    olderRuns.find(({ tick }) => tick === time)?.jobName;
+  const doneOrAtWork = periods.filter(
+    ({ tick }) => openAt(list, tick) === undefined || olderJobAt(tick),
+  );
+  // While spec.after has a mistake, it is not known which results were replaced.
+  if (!upstream.ok)
+    return { ...ledger, openTimes: opened(list, asRanges(doneOrAtWork, "InDoubt")) };
   const checks = request.upstream.flatMap((rerun) =>
     upstream.jobs
       .filter(({ name }) => name === rerun.name)
       .map((job) => dependsOn(job, replacedTimes(job, rerun, request.id))),
   );
-  const ranges = done
-    .filter((period) => checks.some((has) => has(period)))
+  const ranges = doneOrAtWork
+    .filter((period) => checks.some((usesReplaced) => usesReplaced(period)))
     .flatMap((period) => asRanges([period], "Outdated"));
   return {
     ...ledger,
     openTimes: opened(
       list,
-      ranges.map((range) => present({ ...range, job: jobAt(range.first) })),
+      ranges.map((range) => present({ ...range, job: olderJobAt(range.first) })),
     ),
   };
 }
@@ -62,27 +74,26 @@ function replacedTimes(job: Upstream, { periods, from, to, token }: Rerun, id: s
   );
 }
 
+/** Makes the test of whether a period of the follower needs one of these times of the job. */
 const dependsOn =
   (job: Upstream, times: readonly number[]) =>
   ({ tick, previous = tick }: RunPeriod): boolean => {
     if (job.hasSameTimes) return times.includes(tick);
-    const [from, to] = [neededUpTo(pairOf(job), previous), neededUpTo(pairOf(job), tick)];
+    const from = neededUpTo(pairOf(job), previous);
+    const to = neededUpTo(pairOf(job), tick);
     const latest = job.times.lastFire(0, to);
     return times.some((time) => time === latest || (from < time && time <= to));
   };
 
-/** A job before this one has still to record the cancellation, so it is not known which results it replaces. */
+/** Whether a job before this one has still to record the cancellation. Until then, it is not known which results the request replaces. */
 export function awaitsCancellation({ id }: RunRequest, upstream: Upstreams | undefined): boolean {
   const jobs = earlierJobs(upstream?.ok === true ? upstream.jobs : []);
   const isCancelledIn = (name: string): boolean =>
     findRequest(jobs.get(name)?.ledger, id)?.downstream?.isCancelled === true;
   return [...jobs.values()].some(({ owner, ledger }) => {
+    if (ledger === undefined) return true;
     const part = findRequest(ledger, id);
-    return (
-      ledger === undefined ||
-      (part !== undefined &&
-        isCancellable(part) &&
-        (cancellationOf(owner, id) !== undefined || namesAfter(owner.spec).some(isCancelledIn)))
-    );
+    if (part === undefined || !isCancellable(part)) return false;
+    return cancellationOf(owner, id) !== undefined || namesAfter(owner.spec).some(isCancelledIn);
   });
 }

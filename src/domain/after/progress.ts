@@ -1,4 +1,4 @@
-/** How far one job in spec.after is with its own times. Pure. */
+/** This file tells how far one job in spec.after is with its own times. upstream.ts chooses the times that a follower needs. Pure. */
 import { rfc3339 } from "../../base/text.ts";
 import { MAX_NEEDED_RUNS } from "../history/history.ts";
 import { kindOfMiss } from "../ledger/misses.ts";
@@ -29,19 +29,20 @@ import { writtenPeriod } from "../periods/period.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
+/** One job in spec.after, as its follower sees it. */
 export interface Upstream extends Results {
   name: string;
   /** How long a run waits for a repair, ms. */
   waitMs: number;
   /** `require: All`. */
   needsAll: boolean;
-  /** The job that comes after it. A function, because its schedule may follow from this one. */
+  /** The records of the follower. This is a function, because the schedule of the follower may come from this job. */
   follower(): JobRecords;
-  /** Of any job that comes before it. */
+  /** The results of any job that comes before the follower. */
   resultsFor(name: string): Results;
-  /** Both jobs have their times from the same one. */
+  /** This job and the follower have their times from the same job. */
   hasSameTimes: boolean;
-  /** The job that it has its times from, through all steps; absent when it has its own. */
+  /** The job that this one has its times from, through all steps; absent when it has its own. */
   origin?: Results | undefined;
   /** Only if both jobs have their times from triggers, and from different ones. */
   partnerOf?: ((tick: number) => Partner | undefined) | undefined;
@@ -50,13 +51,13 @@ export interface Upstream extends Results {
 export interface Progress {
   upstream: Upstream;
   /**
-   * `skipped`: it has the same times, and has left this one out on purpose. `absent`: it has had no run that could count. `failed`
-   * is each other end without a success.
+   * `skipped`: the job has the same times, and has left this one out on purpose. `absent`: the job has had no run that could count.
+   * `failed` is each other end without a success.
    */
   is: "succeeded" | "pending" | "failed" | "skipped" | "absent";
-  /** Its own scheduled time, ms. */
+  /** The scheduled time of that job, ms. */
   time: number;
-  /** When that ended, as far as it is known, ms. */
+  /** When the run of that time ended, as far as it is known, ms. */
   endedAt: number;
   text: string;
   /** A wait for a trigger ends then, ms. */
@@ -104,18 +105,20 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
       : "has a schedule that is not valid";
   }
   const open = backlogOf(ledger, schedule);
-  // A job with the same times may not know this one yet: our copy of a ledger is behind.
+  // A job with the same times may not know this time yet, because the replica's copy of its ledger is behind.
   const isUnknown =
     hasSameTimes &&
     time > ticksFrom(ledger) &&
     !upstream.lines.has(time) &&
     !isOnlyRequested(schedule, time);
-  if (!isUnknown && open.schedule.lastFire(open.from, time) !== time) return undefined;
+  const isStillToStart = isUnknown || open.schedule.lastFire(open.from, time) === time;
+  if (!isStillToStart) return undefined;
   return isStopped(owner, ledger, now)
     ? `is suspended or paused before ${run}`
     : `has not started ${run}`;
 }
 
+/** A `Progress` with this answer, whose text begins with the name of the job. */
 export function progressAt(
   upstream: Upstream,
   time: number,
@@ -146,12 +149,10 @@ export function resultAt(
     upstream.lines.get(time) ??
     missedWithOthers(upstream, time);
   const lacksResult = !upstream.lines.has(time) || upstream.outcomes.get(time)?.state === "Unknown";
-  // Only its line would show that the result is a new one.
+  // If a request repeats the time, only a line would show that its result is a new one.
   const isRepeated = reruns.some(({ from, to }) => from <= time && time <= to);
-  if (
-    (lacksResult && !isRepeated && isClosedAt(upstream, time)) ||
-    (!line && isClosedLongAgo(upstream, time))
-  )
+  const isClosedWithoutResult = lacksResult && !isRepeated && isClosedAt(upstream, time);
+  if (isClosedWithoutResult || (!line && isClosedLongAgo(upstream, time)))
     return progressAt(upstream, time, "succeeded", `has closed ${run}`);
   if (line === undefined) {
     return time <= Date.parse(upstream.owner.metadata.creationTimestamp)
@@ -202,17 +203,20 @@ function repeatedPart(
 /** After an edit, a backfill may have a time whose period begins before the first run of this job. */
 const periodOf = ({ times }: Upstream, tick: number): RunPeriod => writtenPeriod(times, tick);
 
-/** For a time without a result of its own: its line is lost or in another cluster, or runs of an older schedule have done its hours. */
+/**
+ * Whether the period of a time without a result of its own is closed. Its line is lost or in another cluster, or runs of an earlier
+ * schedule have done its hours.
+ */
 function isClosedAt(upstream: Upstream, time: number): boolean {
   const period = periodOf(upstream, time);
   if (overlapping(upstream.ledger?.openTimes?.ranges, spanOf(period)).length > 0) return false;
-  // A job with the same times must not start for one that was given up.
+  // A job with the same times must not start for a time that was given up.
   return upstream
     .coverageOf(period)
     .every((piece) => isClosed(piece) && !(upstream.hasSameTimes && piece.is === "givenUp"));
 }
 
-/** A backfill of this time, which has no Job of its own, would repeat hours that other times have done. */
+/** Whether a backfill of this time, which has no Job of its own, would repeat hours that other times have done. */
 export const isPartlyDone = (upstream: Upstream, time: number): boolean =>
   hasNoJob(upstream, time) && upstream.coverageOf(periodOf(upstream, time)).some(mayBeDone);
 
@@ -221,7 +225,7 @@ function hasNoJob({ lines }: Upstream, time: number): boolean {
   return line === undefined || !hasStarted(line);
 }
 
-/** The time is older than the history and the done spans, and the list of open times shows that it needs no repair. */
+/** Whether the time is older than the history and the done spans, and the list of open times shows that it needs no repair. */
 function isClosedLongAgo(
   { ledger, scheduled, hasSameTimes, follower }: Upstream,
   time: number,
@@ -237,19 +241,26 @@ function isClosedLongAgo(
   return (ledger.past?.count ?? 0) > MAX_NEEDED_RUNS && time < oldest && wasItsTime;
 }
 
-/** The time was too late for the job's own limits, and its next run does the work. A job with the same times waits for a repair. */
+/**
+ * Whether the time was too late for the job's own limits, so that its next run does the work. If an hourly load misses its deadline at
+ * 12:00, a daily follower at 12:30 takes the load of 13:00. A follower with the same times waits for a repair.
+ */
 const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
   !hasSameTimes &&
   line.job === undefined &&
   !needsEachTime(spec) &&
   kindOfMiss(line, spec) === "tolerated";
 
+/** Times that were missed together have one line, at the last of them. Returns the job's next line after `time` if it is such a line. */
 export function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {
   const later = lines.get(times.next(time) ?? 0);
   return later?.count === undefined ? undefined : later;
 }
 
-/** A success from before the request to repeat this time. Its range may also have times of an older schedule, which it does not repeat. */
+/**
+ * Whether a success is from before the request that repeats its time. The command of release 0.2.0 names only a range, without `periods`.
+ * That range may also have times of an earlier schedule, which the request does not repeat.
+ */
 function isOutdated(
   { hasSameTimes, origin, schedule }: Upstream,
   { tick, token = 0 }: PastRun,
@@ -257,8 +268,13 @@ function isOutdated(
 ): boolean {
   if (tick < rerun.from || tick > rerun.to || token > rerun.token) return false;
   if (rerun.periods !== undefined) return periodAt(rerun.periods, tick) !== undefined;
-  const present = origin?.schedule ?? schedule;
-  return hasSameTimes || rerun.from === rerun.to || present === undefined || hasTime(present, tick);
+  const presentSchedule = origin?.schedule ?? schedule;
+  return (
+    hasSameTimes ||
+    rerun.from === rerun.to ||
+    presentSchedule === undefined ||
+    hasTime(presentSchedule, tick)
+  );
 }
 
 /** So many ranges fit into a message. */
@@ -278,7 +294,8 @@ export function resultOfAll(
   const results = times.map((time) => resultAt(upstream, time, now, reruns));
   const lacks = ({ is }: Progress): boolean => is !== "succeeded";
   const isLost = (one: Progress): boolean => lacks(one) && one.is !== "pending";
-  const [lacking, lost] = [results.filter(lacks), results.filter(isLost)];
+  const lacking = results.filter(lacks);
+  const lost = results.filter(isLost);
   const first = lost[0] ?? lacking[0];
   if (first === undefined) return undefined;
   const ranges = rangesOf(results, lacks).map((range) =>
@@ -296,7 +313,9 @@ export function resultOfAll(
   if (lost.length === 0) return { ...first, text, lacking: facts };
   const needsBackfill = (one: Progress): boolean =>
     isLost(one) && hasNoJob(upstream, one.time) && !isPartlyDone(upstream, one.time);
-  const [, through] = (needsBackfill(first) && rangesOf(results, needsBackfill)[0]) || [];
+  // The advised backfill must repeat no work. If 03:00 and 04:00 were missed, and 09:00 has failed, it ends at 04:00.
+  const backfillRange = needsBackfill(first) ? rangesOf(results, needsBackfill)[0] : undefined;
+  const through = backfillRange?.[1];
   const endedAt = Math.max(...lost.map((one) => one.endedAt));
   const doubt = lost.some(({ time }) => mayHaveRun(upstream, time))
     ? ". Some have lost their record, so check first whether they have run"
@@ -311,6 +330,7 @@ export function resultOfAll(
   };
 }
 
+/** Whether the time may have had a run whose record is lost. */
 function mayHaveRun(upstream: Upstream, time: number): boolean {
   const { origin = upstream, owner, ledger, lines } = upstream;
   const line = lines.get(time) ?? missedWithOthers(origin, time);
@@ -328,8 +348,10 @@ function rangesOf(
   let open: [number, number] | undefined;
   for (const one of results) {
     if (!matches(one)) open = undefined;
-    else if (open === undefined) ranges.push((open = [one.time, one.time]));
-    else open[1] = one.time;
+    else if (open === undefined) {
+      open = [one.time, one.time];
+      ranges.push(open);
+    } else open[1] = one.time;
   }
   return ranges;
 }

@@ -1,4 +1,4 @@
-/** What a job has recorded of its scheduled times, for the jobs that come after it (docs/design/launch.md#after). Pure. */
+/** This file collects what a job has recorded of its scheduled times, for its followers (docs/design/launch.md#after). Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { endsPeriod, isScheduled } from "../ledger/lines.ts";
@@ -26,9 +26,9 @@ import { timesFrom } from "../schedule/spec.ts";
 
 export interface Results {
   owner: LockedCronJob;
-  /** undefined while it has none, or its older results are being read. */
+  /** undefined while the job has no ledger, or its older results are being read. */
   ledger: Ledger | undefined;
-  /** undefined while it is not valid, or the ledger belongs to another one. */
+  /** undefined while the schedule is not valid, or the ledger still has another one. */
   schedule: Schedule | undefined;
   /** For each time that is over, the line that counts. */
   lines: ReadonlyMap<number, PastRun>;
@@ -37,7 +37,7 @@ export interface Results {
   outcomes: ReadonlyMap<number, TimeOutcome>;
   /** The times that have a line or a claim, or that wait. Oldest first. */
   known: readonly number[];
-  /** The times that it has had, whatever its schedule was then, and those that it will have. */
+  /** The times that the job has had, whatever its schedule was then, and those that it will have. */
   times: Schedule;
   /** The schedule of a job that has its times from this one. It lacks those that only a request has had. */
   inherited: Schedule;
@@ -45,11 +45,17 @@ export interface Results {
   coverageOf(period: RunPeriod): Piece[];
 }
 
-/** A triggered run has the time of its claim. That is a time of the job only if it has no others. */
+/**
+ * Whether a run counts for the followers. A triggered run has the time of its claim, which is a time of the job only if the job is
+ * `@manual`. So a trigger at 14:07 of a nightly job starts no follower.
+ */
 export const counts = ({ spec }: LockedCronJob, isTriggered: boolean): boolean =>
   !isTriggered || isManual(spec);
 
-/** @param past of its history and its ledger, oldest first */
+/**
+ * @param own the schedule of its present spec; undefined while that is not valid
+ * @param past the lines of its History and its ledger, oldest first
+ */
 export function resultsOf(
   owner: LockedCronJob,
   ledger: Ledger | undefined,
@@ -70,16 +76,18 @@ export function resultsOf(
     ...lines.keys(),
     ...claimed.map(({ tick }) => tick),
     ...carried.filter((tick) => tick > lastTick),
-    // A backfill of the next job would pass over these, to a later time that has a line.
+    // Without the times that a backfill has still to start, a backfill of a follower would pass over them, to a later time with a line.
     ...(ledger ? pendingBackfills(owner, ledger, schedule).flatMap(timesLeft) : []),
   ]);
+  // Up to here the times come from the records, and after that from the schedule.
   const until =
     ledger === undefined ? 0 : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? known : []));
   const listed = [...known]
     .filter((tick) => tick <= until || (ledger && schedule && isOffRhythm(ledger, schedule, tick)))
     .toSorted((a, b) => a - b);
   const { next, lastFire, lastDue, countFires } = withListed(listed, until, schedule ?? NO_TIMES);
-  // Times of different schedules may share a minute, and so would the names of their Jobs.
+  // The ledger is being read, or has still to get an edit of the schedule.
+  const awaitsLedger = schedule === undefined && (own !== undefined || ledger === undefined);
   const times = {
     ...(own ?? NO_TIMES),
     next,
@@ -87,19 +95,20 @@ export function resultsOf(
     lastDue,
     countFires,
     // The jobs with these times get the same periods.
-    previous: (tick: number): number | null =>
-      (ledger &&
-        previousTime({ owner, ledger, schedule: own ?? NO_TIMES, past: recorded }, tick)) ??
-      null,
+    previous: (tick: number): number | null => {
+      if (ledger === undefined) return null;
+      const facts = { owner, ledger, schedule: own ?? NO_TIMES, past: recorded };
+      return previousTime(facts, tick) ?? null;
+    },
     ...(ledger?.movedTimes && {
       fixedMove: (tick: number): number => fixedMove(ledger, own ?? NO_TIMES, tick),
     }),
     origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
     intervalSeconds: null,
+    // Times of different schedules may share a minute, and so would the names of their Jobs.
     subMinute: true,
     withRequested: undefined,
-    ...((own !== undefined || ledger === undefined) &&
-      schedule === undefined && { isIncomplete: true }),
+    ...(awaitsLedger && { isIncomplete: true }),
   };
   const results = { owner, ledger, schedule, lines, scheduled, outcomes, known: listed, times };
   let piecesOf: Results["coverageOf"] | undefined;
@@ -114,35 +123,42 @@ export function resultsOf(
 export const carriedOrClaimed = ({ carried = [], runs = [] }: Partial<Ledger> = {}): Set<number> =>
   new Set([...carried, ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick)]);
 
-/** Only its first expression, which tells the interval of `@every` without a zone or a calendar. */
+/** The first expression of the ledger's schedule. It tells the interval of `@every`, which needs no zone and no calendar. */
 function lastValidSchedule(ledger: Ledger): Schedule {
   const { schedule, schedules } = specOfText(ledger.schedule) ?? {};
   const parsed = parseSchedule(schedule ?? schedules?.[0]?.schedule ?? "");
   return parsed.ok ? parsed.schedule : NO_TIMES;
 }
 
-/** After an edit, or with `@every`, a backfill has times between those that the job has had. No later job may start them by itself. */
+/**
+ * The times that a follower inherits. After an edit, or with `@every`, a backfill has times between those that the job has had, and no
+ * follower may start them by itself. A job with `@every 2m` has run at 12:02 and 12:04, and a backfill adds 12:03. The follower's run of
+ * 12:04 has that minute already.
+ */
 function inheritedOf(job: Omit<Results, "inherited" | "coverageOf">, until: number): Schedule {
   const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
   if (ledger === undefined || isManual(owner.spec)) return times;
   const open = carriedOrClaimed(ledger);
   const own: number[] = [];
   // Times that were missed together have one line, at the last of them.
-  let isInLine = false;
+  let isAmongMissed = false;
   // The next line of the schedule itself gives the rhythm of `@every`.
   let later: Pick<PastRun, "tick" | "previous" | "intervalSeconds"> = { tick: until };
   const stepMs = 1000 * ((job.schedule ?? lastValidSchedule(ledger)).intervalSeconds ?? 0);
   for (const tick of known.toReversed()) {
     const line = scheduled.get(tick);
-    if (line !== undefined) isInLine = line.count !== undefined && endsPeriod(line);
+    if (line !== undefined) isAmongMissed = line.count !== undefined && endsPeriod(line);
     later = line ?? later;
     // Before an edit, the job may have had another interval, or none.
     const hasInterval = tick > ledger.anchor || later.previous === later.tick - stepMs;
-    const rhythmMs = 1000 * (later.intervalSeconds ?? 0) || (hasInterval ? stepMs : 0);
+    const recordedStepMs = 1000 * (later.intervalSeconds ?? 0);
+    const presentStepMs = hasInterval ? stepMs : 0;
+    const rhythmMs = recordedStepMs || presentStepMs;
     const isInRhythm = rhythmMs === 0 || (later.tick - tick) % rhythmMs === 0;
     // A line from after an edit does not stand for the times that the new schedule would have had before it.
+    const wasMissedBeforeEdit = isAmongMissed && later.tick <= ledger.anchor;
     const isOfSchedule =
-      ((isInLine && later.tick <= ledger.anchor) || tick > ledger.anchor) &&
+      (wasMissedBeforeEdit || tick > ledger.anchor) &&
       isInRhythm &&
       (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
     if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);

@@ -19,7 +19,7 @@ interface TriggeredRun {
 /** A run that is claimed so soon after the end of the one before it has waited in a queue, ms. */
 const QUEUED_MS = 10_000;
 
-/** Oldest first. */
+/** The job's runs from `since` on, oldest first, without those that it has left out on purpose. */
 function runsOf({ times, lines, ledger }: Results, since: number): TriggeredRun[] {
   const { runs: claimed = [], retries = [] } = ledger ?? {};
   const open = new Set(
@@ -48,20 +48,23 @@ export function pairRounds(
   const partners = new Map<number, Partner>();
   const rounds = runsOf(first, since);
   let unused = runsOf(other, since);
-  // A trigger of the other job may wait behind the run of the round before.
+  // A trigger of the other job may wait behind the run of the round before. If the first job runs three times from 09:00 to 09:03,
+  // and each run of the other job takes 50 minutes, the third round still gets its partner at 10:40, also if `waitMs` is an hour.
   let busyUntil = 0;
   for (const [index, round] of rounds.entries()) {
     if (round.hasFailed) continue;
     const nextAt = rounds[index + 1]?.tick ?? Infinity;
     const freeAt = Math.max(round.endedAt, busyUntil);
-    // A round that has not waited in a queue is a new beginning, and ends the wait of all earlier ones.
-    const { tick: restartAt = Infinity } =
-      rounds.find(
-        ({ tick }, later) =>
-          later > index && tick > Math.max(freeAt, rounds[later - 1]?.endedAt ?? 0) + QUEUED_MS,
-      ) ?? {};
+    // A round that has not waited in a queue is a new beginning, and ends the wait of all earlier ones. The first job runs alone at
+    // 09:00, and both run at 09:20. If the round of 09:00 took that partner, the pairs would stay one round off.
+    const restart = rounds.find(
+      ({ tick }, later) =>
+        later > index && tick > Math.max(freeAt, rounds[later - 1]?.endedAt ?? 0) + QUEUED_MS,
+    );
+    const restartAt = restart?.tick ?? Infinity;
     const isNextQueued = nextAt < restartAt;
     const until = Math.min(freeAt + waitMs, restartAt);
+    // An unused success expires after `waitMs`, and a failure counts for no round that begins after its end.
     unused = unused.filter((run) => run.endedAt + (run.hasFailed ? 0 : waitMs) >= round.tick);
     // A newer run repairs a failure before the next round. It replaces a success unless further rounds need it. It replaces no
     // active run: a round that is claimed a moment later would change the pairs, and one success would count twice.
@@ -73,7 +76,8 @@ export function pairRounds(
       const newer = unused[at + 1];
       return newer === undefined || !replaces(newer, run);
     });
-    const [oldest, partner] = [unused[0], unused[place]];
+    const oldest = unused[0];
+    const partner = unused[place];
     if (oldest === undefined || partner === undefined || oldest.tick >= until) {
       partners.set(round.tick, { until });
       continue;

@@ -1,4 +1,7 @@
-/** How far the jobs in spec.after are with what one scheduled time needs of them. Pure. */
+/**
+ * This file tells how far the jobs in spec.after are with what one scheduled time of the follower needs of them. It chooses their times,
+ * and progress.ts judges each. Pure.
+ */
 import { commandFor } from "../../api/commands.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -42,27 +45,29 @@ export function upstreamFor(
   ownRecords: () => Omit<JobRecords, "owner"> = () => resultsFor(owner.metadata.name),
 ): Upstream {
   const { metadata, spec } = owner;
-  const [ours, theirs] = [originOf(metadata.name, specOf), originOf(name, specOf)];
+  const ownOrigin = originOf(metadata.name, specOf);
+  const otherOrigin = originOf(name, specOf);
   const waitMs = waitSeconds * 1000;
   const upstream = {
     ...resultsFor(name),
     name,
     waitMs,
     resultsFor,
-    hasSameTimes: ours === theirs,
+    hasSameTimes: ownOrigin === otherOrigin,
     needsAll: require === "All",
     follower: () => ({ ...ownRecords(), owner }),
   };
   if (upstream.hasSameTimes) return upstream;
-  const origin = theirs === name ? undefined : resultsFor(theirs);
+  const origin = otherOrigin === name ? undefined : resultsFor(otherOrigin);
   const first = timesFrom(spec);
-  if (first === undefined || ![ours, theirs].every((job) => isManual(specOf(job) ?? {})))
-    return { ...upstream, origin };
+  const hasRounds =
+    first !== undefined && [ownOrigin, otherOrigin].every((job) => isManual(specOf(job) ?? {}));
+  if (!hasRounds) return { ...upstream, origin };
   const createdAt = Date.parse(metadata.creationTimestamp);
   const pairsSince = (since: number): Map<number, Partner> =>
     pairRounds(resultsFor(first), upstream, { since, waitMs });
   let pairs: Map<number, Partner> | undefined;
-  // An older time comes from a backfill, or from a deleted job of the same name.
+  // A time from before the creation of the follower comes from a backfill, or from a deleted job of the same name.
   const partnerOf = (tick: number): Partner | undefined =>
     (tick < createdAt ? pairsSince(0) : (pairs ??= pairsSince(createdAt))).get(tick);
   return { ...upstream, origin, partnerOf };
@@ -78,14 +83,14 @@ export function earlierJobs(jobs: readonly Upstream[]): Map<string, Results> {
   return all;
 }
 
-/** The same as a list. It is empty without spec.after, or while that has a mistake. */
+/** All jobs before the follower, as a list. It is empty without spec.after, or while that has a mistake. */
 export const jobsBefore = (upstream: Upstreams | undefined): Results[] =>
   upstream?.ok === true ? [...earlierJobs(upstream.jobs).values()] : [];
 
 /** As far as a schedule looks ahead, ms. */
 const HORIZON_MS = 5 * 366 * 86_400_000;
 
-/** Its latest scheduled time at or before `tick`; null when it has had none. */
+/** The job's latest scheduled time at or before `tick`; null when it has had none. */
 function latestTime(upstream: Results, tick: number): number | null {
   const { times, schedule, ledger, owner, lines } = upstream;
   const listed = times.lastFire(0, tick);
@@ -93,17 +98,21 @@ function latestTime(upstream: Results, tick: number): number | null {
   const unlisted = schedule?.lastFire(listed ?? tick - HORIZON_MS, tick) ?? null;
   if (unlisted === null) return listed;
   const { count = 1 } = lines.get(times.next(unlisted) ?? 0) ?? {};
+  // A job ran at 11:45 and 13:45, and was then edited to run on the hour. It never had 13:00, so a follower at 13:30 needs 11:45.
   const isBeforeEdit =
     Date.parse(owner.metadata.creationTimestamp) < unlisted && unlisted <= (ledger?.anchor ?? 0);
-  return isBeforeEdit && count === 1 && !isInBackfill(upstream, unlisted) ? listed : unlisted;
+  const neverHadIt = isBeforeEdit && count === 1 && !isInBackfill(upstream, unlisted);
+  return neverHadIt ? listed : unlisted;
 }
 
+/** The time of the job whose result a run at `tick` needs; null when the job has had none. */
 function neededTime(upstream: Upstream, tick: number): number | null {
   const { origin } = upstream;
   const own = latestTime(upstream, tick);
   const inherited = origin && latestTime(origin, tick);
   if (origin === undefined || typeof inherited !== "number" || inherited <= (own ?? 0)) return own;
-  // Of the times that its origin has missed together, a job inherits only the last one.
+  // Of the times that its origin has missed together, a job inherits only the last one. If the origin has missed 12:00 and 13:00, a
+  // run at 12:30 would otherwise start on the result of 11:00.
   return missedWithOthers(origin, inherited)?.tick ?? own;
 }
 
@@ -113,7 +122,10 @@ export const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
   needsAll,
 });
 
-/** A request has stored it. The ledger may have no line of an older time. */
+/**
+ * Where the follower's period of this time begins. What a request has stored goes first, because the ledger may have no line of an old
+ * time.
+ */
 function periodBegin(follower: JobRecords, tick: number): number | undefined {
   const { owner, ledger, schedule } = follower;
   const fixed = backfillsWith(follower, tick).flatMap(
@@ -123,7 +135,10 @@ function periodBegin(follower: JobRecords, tick: number): number | undefined {
   return ledger && schedule && previousTime({ owner, ledger, schedule }, tick);
 }
 
-/** The times in the period of a run that run again, so that it starts on no old result. With `All`, each other one too. */
+/**
+ * The job's times in the period of the follower's run that have to succeed first. Those are the times that run again, so that the follower
+ * starts on no old result, and with `All` each other time too.
+ */
 function timesOfPeriod(
   upstream: Upstream,
   tick: number,
@@ -134,7 +149,8 @@ function timesOfPeriod(
   const previous = isNeeded ? periodBegin(upstream.follower(), tick) : undefined;
   if (previous === undefined) return [];
   const pair = pairOf(upstream);
-  const [from, to] = [neededUpTo(pair, previous), neededUpTo(pair, tick)];
+  const from = neededUpTo(pair, previous);
+  const to = neededUpTo(pair, tick);
   const job = upstream.origin ?? upstream;
   const repeated = reruns.flatMap(({ periods, ...range }) =>
     periods === undefined
@@ -163,7 +179,7 @@ function requiredTimes(upstream: Upstream, from: number, to: number, now: number
   return timesBetween({ ...origin, known }, from, to);
 }
 
-/** A person has skipped the time, in this job or in one before it. So `require: All` does not wait for it. */
+/** Whether a person has skipped the time, in this job or in one before it. Then `require: All` does not wait for it. */
 const isWaived = (upstream: Upstream, time: number, now: number): boolean =>
   upstream.outcomes.get(time)?.state === "Skipped" &&
   resultAt(upstream, time, now).is === "skipped" &&
@@ -184,6 +200,7 @@ function progressOfRound(upstream: Upstream, tick: number, now: number): Progres
     : { ...progressAt(upstream, tick, "absent", `had no run for ${round}`), until };
 }
 
+/** How far one job is with all that the follower's run of `tick` needs of it. */
 function progressOf(upstream: Upstream, tick: number, now: number): Progress {
   if (upstream.ledger === undefined) return resultAt(upstream, tick, now);
   const { origin } = upstream;
@@ -205,7 +222,8 @@ function progressOf(upstream: Upstream, tick: number, now: number): Progress {
   let progress = resultAt(upstream, needed ?? tick, now, reruns);
   if (needed === null && progress.is !== "pending")
     return progressAt(upstream, tick, "absent", `has no run at or before ${rfc3339(tick)}`);
-  // For a job with other times, the next run takes the place of one that was left out.
+  // For a job with other times, the next run takes the place of one that was left out. If `Forbid` has dropped the load of 12:00, a
+  // daily follower at 12:30 starts after the load of 13:00.
   while (progress.is === "skipped") {
     const next = upstream.times.next(progress.time);
     if (next === null) return { ...progress, is: "failed" };
@@ -214,11 +232,14 @@ function progressOf(upstream: Upstream, tick: number, now: number): Progress {
   return progress;
 }
 
-/** The jobs that have not succeeded for this time. */
+/** The progress of each job that has not succeeded for this time. The list is empty when the run may start. */
 export const obstaclesOf = (jobs: readonly Upstream[], tick: number, now: number): Progress[] =>
   jobs.map((job) => progressOf(job, tick, now)).filter(({ is }) => is !== "succeeded");
 
-/** The newest of the due times for which all jobs have succeeded; undefined when there is none. */
+/**
+ * The newest of the due times for which all jobs have succeeded; undefined when there is none. If the job before an hourly follower always
+ * takes 70 minutes, the latest time is never ready, so the follower has to look further back.
+ */
 export function newestReady(
   upstream: Upstreams | undefined,
   { schedule, from, latest }: Due,
@@ -238,12 +259,12 @@ export function newestReady(
       (run) => run.outcome === "Succeeded" && run.tick < obstacle.time,
     );
     if (successes.length === 0) return undefined;
-    const end = times.next(Math.max(...successes.map((run) => run.tick))) ?? Infinity;
-    const blocked = Math.min(obstacle.time, end);
-    const free = obstacle.upstream.hasSameTimes
-      ? blocked - 1
-      : lastWithout(pairOf(obstacle.upstream), blocked);
-    tick = schedule.lastFire(from, Math.min(tick - 1, free));
+    const afterSuccess = times.next(Math.max(...successes.map((run) => run.tick))) ?? Infinity;
+    const firstBlocked = Math.min(obstacle.time, afterSuccess);
+    const lastUnblocked = obstacle.upstream.hasSameTimes
+      ? firstBlocked - 1
+      : lastWithout(pairOf(obstacle.upstream), firstBlocked);
+    tick = schedule.lastFire(from, Math.min(tick - 1, lastUnblocked));
   }
   return undefined;
 }
