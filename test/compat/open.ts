@@ -1,6 +1,11 @@
 /** Opens a job of a recording with the readers of today. */
-import { keyOf } from "../../src/api/names.ts";
+import { keyOf, NAME_LABEL } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
+import {
+  createJobIndex,
+  keptOfForeignJob,
+  type JobsOfCronJob,
+} from "../../src/controller/takeover/job-index.ts";
 import { buildJob, occasionOf } from "../../src/domain/job/build.ts";
 import { viewOf, type JobView } from "../../src/domain/job/job.ts";
 import { parseLedger } from "../../src/domain/formats/ledger-json.ts";
@@ -24,14 +29,23 @@ export interface Opened {
 
 export const usesLeases = ({ all }: Recording): boolean => all("Ledger").length === 0;
 
-/** As the controller sees it: with the fields of its CronJob. */
+/** What the watch of the Jobs without our label knows of a CronJob. */
+function foreignJobsOf(stored: Recording, cronJob: string): JobsOfCronJob {
+  const index = createJobIndex(() => {});
+  for (const job of stored.all("Job")) {
+    if (job.metadata.labels?.[NAME_LABEL] === undefined) index.put(keptOfForeignJob(job));
+  }
+  return index.of(keyOf(NAMESPACE, cronJob));
+}
+
+/** As the controller sees it: with the fields and the Jobs of its CronJob. */
 function ownerOf(stored: Recording, name: string): Resolved {
   const owner = stored.one("LockedCronJob", name);
   if (owner.spec.cronJobRef === undefined) return owner;
   const cronJob = { ...stored.one("CronJob", name), images: owner.status!.cronJob!.images! };
   const spec = { ...specWith(owner.spec, cronJob.spec), jobTemplate: cronJob.spec.jobTemplate! };
   const { holder } = stored.one("Takeover", name).spec;
-  return resolved({ ...owner, spec }, { name, cronJob, holder, jobs: [] });
+  return resolved({ ...owner, spec }, { name, cronJob, holder, ...foreignJobsOf(stored, name) });
 }
 
 export function open(stored: Recording, name: string): Opened {

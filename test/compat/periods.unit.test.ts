@@ -28,6 +28,13 @@ describe.each(recordings().filter((one) => namesIn(one).includes("open-times")))
       expect(ledgerOf(name)).toHaveProperty(field);
     });
 
+    if (namesIn(stored).includes("waiting-period"))
+      it("a time that waits behind later ones keeps its period in the cursor", () => {
+        const { runs, cursor } = ledgerOf("waiting-period");
+        const { tick, previous } = runs[0]!;
+        expect(cursor?.waiting).toContainEqual({ tick, previous });
+      });
+
     it("each line is the same after it was read and written", () => {
       const lines = namesIn(stored).flatMap((name) => ledgerOf(name).past?.lines ?? []);
       expect(runsOfLines(lines).map(lineOf)).toEqual(lines);

@@ -22,7 +22,15 @@ import { FAULTS_VARIABLE } from "../../tools/lab/faults.ts";
 import { startRedis } from "../../tools/redis/server.ts";
 import { startKubelet } from "../ui/kubelet.ts";
 import { until } from "../../tools/until.ts";
-import { IN_DOUBT, manifestOf, NAMESPACE, NODE, SCENES, type Stage } from "./scenes.ts";
+import {
+  bringToRest,
+  IN_DOUBT,
+  manifestOf,
+  NAMESPACE,
+  NODE,
+  SCENES,
+  type Stage,
+} from "./scenes.ts";
 
 const [release, folder = ""] = process.argv.slice(2);
 const file = path.join(import.meta.dirname, "stored", `${release}.json`);
@@ -209,8 +217,10 @@ await Promise.all(
     console.log(`played ${name}`);
   }),
 );
+// The recording must not end in the middle of a run. A claim ahead of its time needs a schedule that goes on.
+if (!claimsAhead) await bringToRest(stageOf("often"));
 await sleep(REPORTS_MS);
-await stageOf("often").ledgerHas(claimsAhead ? '"ahead"' : '"runs":[]');
+if (claimsAhead) await stageOf("often").ledgerHas('"ahead"');
 // An operator that ends in order would give its claims and its Lease back.
 operator.kill("SIGKILL");
 const objects = [

@@ -1,5 +1,6 @@
 /** The LockedCronJobs that record.ts gives to a release. Each one leaves other fields in the stored objects. */
 import { setTimeout as sleep } from "node:timers/promises";
+import { rfc3339 } from "../../src/base/text.ts";
 import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { manifest, type Manifest } from "../../tools/lab/fixture.ts";
 
@@ -53,7 +54,7 @@ export function manifestOf(name: string, spec = {}, job = {}, container = {}): M
 const SHORT = { completions: 0, parallelism: 0 };
 const OFTEN = "*/5 * * * * *";
 const TWO_TIMES_MS = 11_000;
-/** Enough for a command beside all other scenes. The queue of `carried` overflows after 100 s. */
+/** Enough for a command beside all other scenes. */
 const SKIP_AHEAD_MS = 50_000;
 const EACH_YEAR = { schedule: "@yearly", timeZone: "UTC", concurrencyPolicy: "Queue" };
 const DAY = 86_400;
@@ -72,6 +73,19 @@ async function trigger(s: Stage, id: string, until: string): Promise<void> {
 async function backfilled(s: Stage, last: string): Promise<void> {
   // Since 0.3.0, the cursor of a finished backfill is at the end of its range.
   await s.ledgerHas(new RegExp(`"(cursor|last)":${Date.parse(last)}`));
+  await s.ledgerHas('"runs":[]');
+}
+
+/** An edit that leaves the schedule its past times, and no further ones. */
+async function endSchedule(s: Stage): Promise<void> {
+  await s.edit({ notAfter: rfc3339(Date.now()) });
+  await s.ledgerHas("notAfter");
+}
+
+/** Suspends a job whose runs end by themselves, and waits for the end of the last one. */
+export async function bringToRest(s: Stage): Promise<void> {
+  await s.edit({ suspend: true });
+  await s.ledgerHas('"suspended":true');
   await s.ledgerHas('"runs":[]');
 }
 
@@ -314,7 +328,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue" });
       await s.ledgerHas(STARTED);
       await sleep(TWO_TIMES_MS);
-      await s.edit({ schedule: "* * * * * *" });
+      // Further times would fill the queue, and push the carried ones out.
+      await endSchedule(s);
       await s.ledgerHas('"carried"');
     },
   },
@@ -441,6 +456,8 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"isExternal"');
       await s.edit({ lock: null });
       await s.ledgerHas('"waiting":[{"tick"');
+      // The recording must not end in the middle of a later run. A suspension would end the wait.
+      await endSchedule(s);
     },
   },
   // The line of several missed times has their interval, which came with the same release as openTimes.
@@ -529,10 +546,11 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"lastSuccess"');
       const restore = await s.backUp();
       await sleep(TWO_TIMES_MS);
+      // If the restore came between the end of a Job and its record, only the status would know of that success.
+      await bringToRest(s);
       await restore();
       await s.ledgerHas("before the restore");
-      await s.edit({ suspend: true });
-      await s.ledgerHas('"suspended":true');
+      await bringToRest(s);
     },
   },
   deleted: {

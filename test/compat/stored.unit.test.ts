@@ -9,6 +9,7 @@ import { createClocks } from "../../src/controller/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { decide } from "../../src/domain/wiring/decide.ts";
+import { stepId, type Decision } from "../../src/domain/decide/steps.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns } from "../../src/domain/history/history.ts";
@@ -30,7 +31,7 @@ import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
 import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
 import { descendsFrom, isAhead } from "../../src/domain/restore/mark.ts";
-import { markText, parseMark, parseToken } from "../../src/domain/formats/mark.ts";
+import { markText, parseMark, parseToken, type Mark } from "../../src/domain/formats/mark.ts";
 import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
 import { clustersIn } from "../../src/fleet/membership/roster.ts";
 import { storedIn } from "../../src/fleet/paxos/vote.ts";
@@ -78,7 +79,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
       const fleet = aStanding("east");
       // These depend on the moment, or on the replicas.
       const {
-        conditions: _,
+        conditions = [],
         waiting: _w,
         tzdata: _t,
         nextScheduleTime: _n,
@@ -90,7 +91,8 @@ describe.each(recordings())("what $release has stored", (stored) => {
       const lock = { quorum: true, message: "" };
       const again = buildStatus({
         ...opened,
-        owner,
+        // Only the conditions remember since when a success is expected, and no earlier deadline counts.
+        owner: { ...owner, status: { conditions } },
         jobs: [],
         sharing: fleet,
         lock,
@@ -103,8 +105,14 @@ describe.each(recordings())("what $release has stored", (stored) => {
 
   it.each(names)("%s: no run starts again, and none is given up", (name) => {
     const { ledger, ...opened } = open(stored, name);
-    const stepOn = (version: Ledger) =>
-      decideAccepted(aSnapshot({ ...opened, ledger: present(version) }));
+    function stepOn(version: Ledger): Decision {
+      const snapshot = aSnapshot({ ...opened, ledger: present(version) });
+      const step = decideAccepted(snapshot);
+      if (step.do !== "lookAtPods" || step.isLate || step.isOutdated === true) return step;
+      // No pod of a recording gets ready. After half a minute the operator looks why, and then pauses that step.
+      const pausedUntil = (id: string): number => (id === stepId(step) ? Infinity : 0);
+      return decideAccepted({ ...snapshot, pausedUntil });
+    }
     const first = stepOn(ledger);
     const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
     expect(first.do === "endBackfill").toBe(hasFinishedBackfill && !storesEnds);
@@ -319,11 +327,21 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
       expect(backlog.schedule.next(backlog.from)).toBe(ledger.carried![0]);
     });
 
-    it.each(namesIn(stored))("%s: its mark opens whole, and shows no restore", (name) => {
+    it.each(namesIn(stored))("%s: its mark loses only the lines with a verified user", (name) => {
+      const jsonOf = (text: string): Pick<Mark, "past"> =>
+        JSON.parse(text.slice(text.indexOf("{")));
+      const kept = jsonOf(markFor(name));
+      // Whoever can write to Redis could forge such a line.
+      if (kept.past !== undefined) {
+        const lines = kept.past.lines.filter((line) => !/&verified=1\b/.test(line));
+        kept.past = { ...kept.past, lines };
+      }
+      expect(jsonOf(markText(parseMark(markFor(name))!))).toMatchObject(kept);
+    });
+
+    it.each(namesIn(stored))("%s: its mark shows no restore", (name) => {
       const { ledger } = open(stored, name);
       const mark = parseMark(markFor(name))!;
-      const jsonOf = (text: string): object => JSON.parse(text.slice(text.indexOf("{")));
-      expect(jsonOf(markText(mark))).toMatchObject(jsonOf(markFor(name)));
       expect(descendsFrom(mark, ledger)).toBe(true);
       expect(isAhead(mark, ledger, stored.one("Ledger", name).metadata.generation!)).toBe(false);
     });
