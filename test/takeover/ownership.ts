@@ -38,6 +38,25 @@ export const isGivenBack = (site: Site, name: string) =>
     return !("lockedcron.io/hold" in annotations) && !(await exists(site, "takeover", name));
   });
 
+/**
+ * Waits until the garbage collector knows the Takeovers that exist now. It learns of new CRDs every 30 s, and orphans only the
+ * dependents that it knows. It deletes the others, and the operator then deletes the Jobs.
+ */
+async function collectorKnowsTakeovers({ cluster, namespace }: Site): Promise<void> {
+  // No operator of a site watches this namespace.
+  const metadata = { namespace: "default", name: namespace };
+  const probe = {
+    apiVersion: "lockedcron.io/v1alpha1",
+    kind: "Takeover",
+    metadata,
+    spec: { holder: "nobody" },
+  };
+  const stdin = JSON.stringify(probe);
+  await cluster.kubectl(["create", "-f", "-"], { stdin });
+  // kubectl waits until the collector has removed its finalizer. Its watch has brought all earlier Takeovers by then.
+  await cluster.kubectl(["delete", "--cascade=orphan", "-f", "-"], { stdin });
+}
+
 /** A policy of the cluster that refuses the Jobs of one LockedCronJob. */
 async function refuseJobsOf({ cluster, namespace, kubectl }: Site, name: string) {
   const [apiVersion, metadata] = ["admissionregistration.k8s.io/v1", { name: `no-${name}` }];
@@ -113,6 +132,7 @@ export const OWNERSHIP: Record<string, (site: Site) => Promise<void>> = {
 
   async "with --cascade=orphan, the CronJob keeps the active run"(site) {
     const job = await withRun(site, "orphan");
+    await collectorKnowsTakeovers(site);
     await site.kubectl("delete lcj orphan --cascade=orphan");
     await isGivenBack(site, "orphan");
     expect((await site.cronJob("orphan")).status?.active).toMatchObject([{ name: job }]);
