@@ -64,11 +64,12 @@ export async function isUpToDate(
   if (step.do === "collect") {
     // ORDER: the LockedCronJob first. It has this finalizer until its Takeover has lost its owner.
     if (live?.metadata.finalizers?.includes("orphan") === true) return false;
-    // A reference that has given the CronJob back leaves its Jobs there.
-    const { uid } = holdIn(await client.get(resources.cronJobs, { namespace, name })) ?? {};
-    if (step.jobs.some(({ ownerUid }) => ownerUid !== uid)) return false;
     const selection = { namespace, fieldSelector: `metadata.name=${name}` };
-    return !(await client.list(resources.takeovers, selection)).items.some(isOrphan);
+    if ((await client.list(resources.takeovers, selection)).items.some(isOrphan)) return false;
+    // ORDER: the hold last. A reference that has given the CronJob back leaves its Jobs there, and another replica ends the hold
+    // before it drops an orphaned Takeover. With the hold first, both could change between the reads, and look like a cascade.
+    const { uid } = holdIn(await client.get(resources.cronJobs, { namespace, name })) ?? {};
+    return step.jobs.every(({ ownerUid }) => ownerUid === uid);
   }
   if (!isAlive(owner) || (step.do !== "release" && step.do !== "lease")) return true;
   return (await ledgers.read(key))?.resourceVersion === version;
