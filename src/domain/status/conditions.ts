@@ -24,7 +24,7 @@ import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { withSuspendedJob } from "./suspended-job.ts";
-import { checkSuccess, type SuccessCheck } from "./success.ts";
+import { checkSuccess, exemptUntil, type SuccessCheck } from "./success.ts";
 import { no, yes, type Verdict } from "./verdict.ts";
 import { isLostInRestore } from "../ledger/lines.ts";
 import { restoreStatus, reviewOf } from "../restore/review.ts";
@@ -288,10 +288,13 @@ export function standsStillAt(facts: StatusFacts): number {
   );
 }
 
-/** Runs that were due during a suspension get their time after it. */
+/** Runs that were due during a suspension or a pause of the cluster get their time after it. */
 function overdueAt(facts: StatusFacts): number {
   const { at = Infinity, isClaimed = false } = awaitedRun(facts) ?? {};
-  return isClaimed ? at : Math.max(at, resumedAt(facts.owner) + OVERDUE_MS);
+  const isTold = conditionOf(facts.owner, ConditionType.Ready)?.reason === Reason.RunOverdue;
+  const freedAt = (isTold ? undefined : exemptUntil(facts)) ?? -Infinity;
+  const own = at <= freedAt ? freedAt + OVERDUE_MS : at;
+  return isClaimed ? own : Math.max(own, resumedAt(facts.owner) + OVERDUE_MS);
 }
 
 const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];

@@ -98,6 +98,14 @@ function exemptionOf({ owner, clusterPause, sharing, now }: RunFacts): SuccessCh
   return undefined;
 }
 
+/** When a suspension or a pause of the cluster has ended last, ms. The first status and a recovery look the same. */
+export function exemptUntil(facts: RunFacts): number | undefined {
+  const { owner, now } = facts;
+  const wasExempt = conditionOf(owner, ConditionType.SuccessOverdue)?.status === "Unknown";
+  if (wasExempt && exemptionOf(facts) === undefined) return now;
+  return statusSince(owner, ConditionType.SuccessOverdue, "False");
+}
+
 /** A deadline also passes while the schedule or the ledger cannot be used. */
 function storedDeadline(facts: RunFacts): SuccessCheck["deadline"] {
   const { spec, status } = facts.owner;

@@ -27,20 +27,24 @@ type Given = Partial<Omit<ExtendedFacts, "ledger">> & {
   ledger?: Partial<Ledger> | null;
   resumedAt?: number;
   told?: { reason: string; message: string };
+  /** The stored condition SuccessOverdue. */
+  success?: { status: "False" | "Unknown"; at: number };
 };
 
 /** The run of noon is not decided, 30 seconds after its time. */
-function facts({
-  spec,
-  ledger,
-  resumedAt = NOON - HOUR,
-  told,
-  ...rest
-}: Given = {}): ExtendedFacts {
+function facts(given: Given = {}): ExtendedFacts {
+  const { spec, ledger, resumedAt = NOON - HOUR, told, success, ...rest } = given;
   const since = { status: "False", lastTransitionTime: at(resumedAt) } as const;
   const conditions = [
     { type: "Suspended", reason: "NotSuspended", message: "", ...since },
     ...(told === undefined ? [] : [{ type: "Ready", ...told, ...since }]),
+    ...(success === undefined ? [] : [success]).map((one) => ({
+      type: "SuccessOverdue",
+      status: one.status,
+      reason: "",
+      message: "",
+      lastTransitionTime: at(one.at),
+    })),
   ];
   const owner = { ...aLockedCronJob(spec), status: { conditions } };
   return {
@@ -139,6 +143,25 @@ it("in a suspension, a run that has its mutexes and no Job is overdue", () => {
     spec: { suspend: true },
   });
   expect(standsStillAt({ ...rest, owner: { ...owner, status: {} } })).toBe(NOON + 30_000);
+});
+
+describe.each<[string, Given]>([
+  ["a due run", {}],
+  ["a claimed run", claimed()],
+])("%s that has waited for a pause of the cluster", (_, given) => {
+  const now = NOON + 10 * MINUTE;
+  const stillAt = (more: Given): number => standsStillAt(facts({ ...given, now, ...more }));
+
+  it("has 30 seconds from the status that tells of its end", () => {
+    expect(stillAt({ success: { status: "Unknown", at: NOON - HOUR } })).toBe(now + 30_000);
+    expect(stillAt({ success: { status: "False", at: now - 5_000 } })).toBe(now + 25_000);
+  });
+
+  it("gets no more time from the success of an older run", () => {
+    const told = { reason: "RunOverdue", message: "" };
+    expect(stillAt({ success: { status: "False", at: now }, told })).toBe(NOON + 30_000);
+    expect(stillAt({ success: { status: "False", at: NOON + 29_000 } })).toBe(NOON + 30_000);
+  });
 });
 
 it("a run that takes the place of a refused one goes on with its wait", () => {
