@@ -36,7 +36,7 @@
       - ["0", "1", "lastFire(0"]
     src/domain/status/overdue.ts:
       - ["0", "1", "isBeside ? 0"]
-      - ["0", "1", "(before?.at ?? 0"]
+      - ["0", "1", "(at) => at ?? 0"]
       - ["0", "1", "sharing?.lastTick ?? 0"]
     src/domain/takeover/follow.ts:
       - ["0", "1", "tick = 0"]

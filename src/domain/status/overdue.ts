@@ -156,7 +156,7 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
 
 /** @param isOff the job is suspended or paused */
 function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
-  const { owner, ledger } = facts;
+  const { owner, ledger, jobs } = facts;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find(
     (run) => isJobless(facts, run) && isTimed(facts, run) && (!isOff || isAwaitedInSuspension(run)),
@@ -174,7 +174,10 @@ function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Await
   const kind = isUnlimited(owner.spec, policy) ? "Launched" : "Finished";
   const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
   const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
-  const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : (before?.at ?? 0));
+  // The ledger has the end of a Job a moment later.
+  const ends = kind === "Finished" ? active.map((run) => jobOf(jobs, run.runId)?.finishedAt) : [];
+  const freeAt = Math.max(...[before?.at, ...ends].map((at) => at ?? 0));
+  const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : freeAt);
   const isClaimed = claimed !== undefined;
   const from = isClaimed ? since : (facts.sharing?.patience(since) ?? since);
   return { tick, at: from + OVERDUE_MS, isClaimed };

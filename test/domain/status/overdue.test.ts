@@ -130,6 +130,7 @@ describe("a run is not overdue", () => {
       "right after the end of the run before it",
       { ledger: { decisions: [aDecision({ decision: "Finished", at: NOON + 1 })] } },
     ],
+    ["while that end is being recorded", behind({ outcome: "Complete", finishedAt: NOON + 1_000 })],
     ["while Allow catches up", { ...allow, ledger: { decisions: [aDecision({ at: NOON + 1 })] } }],
     ["when only the edited schedule has its time", { ledger: { schedule: "old" } }],
   ])("%s", (_, given) => {
