@@ -13,6 +13,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { mutexNames, queuesOf } from "../ledger/lock-terms.ts";
 import { roomIn } from "../ledger/mutex-queue.ts";
+import { findRequest } from "../ledger/request-queue.ts";
 import { wentFirst } from "../requests/order.ts";
 import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills, repeatOf, waitingRequest } from "../requests/open.ts";
@@ -177,7 +178,8 @@ function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Await
   // The ledger has the end of a Job a moment later.
   const ends = kind === "Finished" ? active.map((run) => jobOf(jobs, run.runId)?.finishedAt) : [];
   const freeAt = Math.max(...[before?.at, ...ends].map((at) => at ?? 0));
-  const since = Math.max(wantedSince(ledger, schedule, tick), isBeside ? 0 : freeAt);
+  const wantedAt = Math.max(wantedSince(ledger, schedule, tick), turnOfBackfill(ledger, claimed));
+  const since = Math.max(wantedAt, isBeside ? 0 : freeAt);
   const isClaimed = claimed !== undefined;
   const from = isClaimed ? since : (facts.sharing?.patience(since) ?? since);
   return { tick, at: from + OVERDUE_MS, isClaimed };
@@ -195,6 +197,15 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
   const refused = ledger?.decisions.findLast(({ reason }) => reason === Reason.CreateRefused);
   const isReplaced = refused !== undefined && refused.at >= dueAt;
   return isReplaced ? Math.min(dueAt, schedule.dueAt(refused.tick)) : dueAt;
+}
+
+/** A backfill has old times. Each is wanted from the request, or from the start or the end of the run before it. 0 for other runs. */
+function turnOfBackfill(ledger: Ledger | undefined, run: Run | undefined): number {
+  if (run?.manual?.kind !== "backfill") return 0;
+  const before = ledger?.decisions.findLast(
+    ({ decision }) => decision === "Launched" || decision === "Finished",
+  );
+  return Math.max(findRequest(ledger, run.manual.id)?.at ?? 0, before?.at ?? 0);
 }
 
 /** Its scheduled time tells since when it is late. A try, and a run that waits for other jobs or a slot, start much later. */

@@ -9,6 +9,7 @@ import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
 import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import { aStanding } from "../../builders/fleet.ts";
+import { aRequest } from "../../builders/queue.ts";
 import {
   aDecision,
   aJobView,
@@ -178,6 +179,19 @@ it("a run that takes the place of a refused one goes on with its wait", () => {
   expect(after({})).toBe(NOON - HOUR + 30_000);
   expect(after({ at: NOON - 1 })).toBe(NOON + 30_000);
   expect(after({ reason: "JobAlreadyActive" })).toBe(NOON + 30_000);
+});
+
+it("a run of a backfill has 30 seconds from its request, or from the run before it", () => {
+  const [asked, later] = [NOON + MINUTE, NOON + 2 * MINUTE];
+  const stillAt = (decisions: Ledger["decisions"], given: Given = {}): number => {
+    const runs = [aRun({ manual: { id: "a", kind: "backfill" } })];
+    const ledger = { lastTick: NOON, runs, requests: [aRequest({ at: asked })], decisions };
+    return standsStillAt(facts({ ...given, ledger }));
+  };
+  expect(stillAt([])).toBe(asked + 30_000);
+  expect(stillAt([aDecision({ decision: "Launched", at: later })])).toBe(later + 30_000);
+  expect(stillAt([aDecision({ decision: "Finished", at: later })], allow)).toBe(later + 30_000);
+  expect(stillAt([aDecision({ decision: "Missed", at: later })])).toBe(asked + 30_000);
 });
 
 it("in a fleet, each cluster has its time first", () => {
