@@ -221,11 +221,24 @@ const isJobless = ({ jobs, now }: RunFacts, { runId, jobUID, waiting }: Run): bo
   (waiting?.on === undefined || now > waiting.until + OVERDUE_MS) &&
   jobOf(jobs, runId) === undefined;
 
-function firstOpen({ owner, ledger, sharing }: RunFacts, schedule: Schedule): number | null {
-  if (ledger === undefined) {
-    const created = schedule.unmovedAt(parseTime(owner.metadata.creationTimestamp));
-    return schedule.next(Math.max(created, parseTime(owner.status?.lastScheduleTime)));
-  }
+/** Only the Jobs tell which runs are active, and only the status which times are decided. */
+function firstWithoutLedger({ owner, jobs }: RunFacts, schedule: Schedule): number | null {
+  const { metadata, spec, status } = owner;
+  const running = jobs.filter(
+    ({ outcome, deleting, placeholder }) => (outcome ?? placeholder) === undefined && !deleting,
+  );
+  if (spec.concurrencyPolicy !== "Replace" && running.length >= activeLimit(spec)) return null;
+  const missed = status?.decisions?.findLast(
+    ({ decision, job }) => decision === "Missed" && job === undefined,
+  );
+  const decided = [status?.lastScheduleTime, missed?.scheduledTime].map((time) => parseTime(time));
+  const created = schedule.unmovedAt(parseTime(metadata.creationTimestamp));
+  return schedule.next(Math.max(created, ...decided));
+}
+
+function firstOpen(facts: RunFacts, schedule: Schedule): number | null {
+  const { owner, ledger, sharing } = facts;
+  if (ledger === undefined) return firstWithoutLedger(facts, schedule);
   // It is not known yet from when the edited schedule counts.
   if (ledger.schedule !== specText(owner.spec)) return null;
   const backlog = backlogOf(ledger, schedule);

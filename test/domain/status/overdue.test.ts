@@ -77,6 +77,8 @@ describe("a run is overdue after 30 seconds", () => {
   it.each<[string, Given]>([
     ["when nothing has decided it", {}],
     ["without a ledger", { ledger: null }],
+    ["without one behind a Job that has ended", behind({ outcome: "Failed" }, { ledger: null })],
+    ["without one behind a Job that Replace has to stop", behind({}, { ...replace, ledger: null })],
     ["when it is claimed", claimed()],
     [
       "when only a placeholder has its name",
@@ -110,6 +112,7 @@ describe("a run is overdue after 30 seconds", () => {
 describe("a run is not overdue", () => {
   it.each<[string, Given]>([
     ["while the Job before it runs", behind({})],
+    ["while that Job runs, and the ledger is lost", behind({}, { ledger: null })],
     ["while a pod of the run before it lives", behind({ outcome: "Failed" }, { hasPods: true })],
     [
       "while the pods of a replaced run end",
@@ -306,6 +309,13 @@ describe("the run that has to get the next Job", () => {
 
   it("follows the last one in the status when the ledger is lost", () => {
     const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON) } };
+    expect(awaitedRun(facts({ ledger: null, owner }))).toMatchObject(due(NOON + HOUR));
+  });
+
+  it("follows a time that the status has as missed when the ledger is lost", () => {
+    const decisions = [aDecision({ decision: "Missed", tick: NOON })];
+    const status = buildStatus(facts({ ledger: { lastTick: NOON, decisions } }));
+    const owner = { ...aLockedCronJob(), status };
     expect(awaitedRun(facts({ ledger: null, owner }))).toMatchObject(due(NOON + HOUR));
   });
 });
