@@ -54,7 +54,7 @@ export interface RunRequest
   isNamed?: true;
   /** At its acceptance, the schedule had still to decide the times after this one, ms. */
   decided?: number;
-  /** The job's token at the acceptance of a request without `token`. Of the newer runs, only one with the period of a skipped time takes its place. */
+  /** The job's token at the acceptance of a request without `token`. Of the newer runs, only the scheduled one, or one with the period of a skipped time, takes its place. */
   acceptedToken?: number;
   /** The Jobs of runs that had passed spec.after at its adoption. A mutex may still raise their tokens. */
   claimed?: string[];

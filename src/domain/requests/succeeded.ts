@@ -192,7 +192,10 @@ function whyServedByOtherTime(time: RequestedTime): string | undefined {
  * backfill, whatever its result is. This is no rule for a retry, whose scheduled run is the one that it repeats.
  */
 function whyServedBySchedule(time: RequestedTime): string | undefined {
-  const { owner, ledger, tick, lines, isNew } = time;
+  const { owner, ledger, request, tick, lines } = time;
+  // Also for a backfill by kubectl, because the Job names only one of the backfills that have waited for it.
+  const isNew = ({ job = "", token = 0 }: Partial<PastRun>): boolean =>
+    token > tokenOf(request) && request.claimed?.includes(job) !== true;
   const active = ledger.runs
     .filter((run) => run.tick === tick && run.jobUID !== undefined && !run.ended)
     .map(({ jobName: job, token }) => ({ job, token }));

@@ -327,7 +327,7 @@ describe("a manual run", () => {
     return {
       ...given,
       ...rest,
-      stored: { ...stored, lastTick: NOON },
+      stored: { ...stored, lastTick: NOON, token: 1 },
       spec: { concurrencyPolicy: "Allow" },
     };
   };

@@ -62,7 +62,7 @@ export function behind(
 ): Pick<ExtendedFacts, "jobs"> & { ledger: Partial<Ledger> } {
   const run = aStartedRun({ tick: NOON - HOUR, ...fields });
   const job = aJobView({ name: run.jobName, runId: run.runId, hasLaunchFinalizer: false });
-  return { ledger: { runs: [run] }, jobs: [job] };
+  return { ledger: { runs: [run], token: run.token }, jobs: [job] };
 }
 
 export const backfill = (from: number, to: number, id = "b1") => ({
