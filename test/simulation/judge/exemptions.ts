@@ -74,9 +74,9 @@ export const EXEMPTIONS = {
     limit: 0.006,
   },
   launchAcrossBackfill: {
-    what: "a backfill repeats a time whose launch had begun before a replica saw the request",
-    page: "daily-use.md#backfill",
-    limit: 0.003,
+    what: "a backfill repeats a time whose launch had begun: a POST cannot be taken back, and nothing orders an annotation by kubectl and a claim",
+    page: "daily-use.md#follow-and-cancel-requests",
+    limit: 0.002,
   },
   lateStatus: {
     what: "status.waiting shows an earlier state, because a fault keeps the writer from the present one",

@@ -1,5 +1,13 @@
 /** Manual runs: none is lost, none has the options of another one, and none takes the place of a scheduled run. */
-import { afterClear, beforeClear, meets, NOTICE_MS, phasesOfKinds, STEP_MS } from "./faults.ts";
+import {
+  afterClear,
+  beforeClear,
+  covers,
+  meets,
+  NOTICE_MS,
+  phasesOfKinds,
+  STEP_MS,
+} from "./faults.ts";
 import {
   askedAt,
   believedAt,
@@ -103,16 +111,34 @@ function isTrue(m: Model, { request }: Asked, { at, reason, job }: Entry): boole
   }
 }
 
+/** A write times out after 10 s, and so does the read that finds out what has become of it. */
+const SLOWEST_WRITE_MS = 20_000;
+
+/** "If its Job was already being created when you asked, it runs again." */
+function wasBeingCreated(m: Model, request: Request, { job, time, sentAt }: Run): boolean {
+  // A replica decides before it writes, and these faults make a write slow.
+  const slow = phasesOfKinds(m.seen.faults, "unreliable", "apiAway");
+  const isUnaware = (at: number): boolean =>
+    believedAt(m, Math.max(beforeClear(slow, at, 0), at - SLOWEST_WRITE_MS)) <= request.at;
+  const claimedAt = m.claims.findLast((claim) => claim.job === job)?.from ?? sentAt;
+  // A command notes what was claimed, so a later claim counts for it even if the replica has not seen the request.
+  const wasClaimed = request.isQueued === true ? claimedAt <= request.at : isUnaware(claimedAt);
+  // A POST that is repeated after a fault counts for only one of the backfills that have come since its claim.
+  const isShared =
+    covers(m.excuses, sentAt) &&
+    m.asked.some((one) => one.time === time && one.request !== request && one.request.at <= sentAt);
+  return wasClaimed && (isUnaware(sentAt) || isShared);
+}
+
 /** A time that had not run when the backfill was asked for runs once. */
 function* runsOnce(m: Model, { request, time }: Asked, run: Run): Iterable<Violation> {
   const scheduled = m.times.find((due) => due.time === time)?.run;
   if (scheduled === undefined || scheduled.createdAt <= request.at) return;
-  const isUnseen = believedAt(m, beforeClear(m.excuses, scheduled.sentAt, 0)) <= request.at;
   yield {
     kind: "a backfill repeats a time that had not run",
     at: Math.max(run.createdAt, scheduled.createdAt),
     text: `${clock(time)} runs as ${scheduled.job} and as ${run.job}`,
-    exemption: isUnseen ? "launchAcrossBackfill" : undefined,
+    exemption: wasBeingCreated(m, request, scheduled) ? "launchAcrossBackfill" : undefined,
   };
 }
 
