@@ -1,6 +1,6 @@
 /** What the rules of docs/run-policies.md need to know of a history. */
 import { covers, excusesOf, joined, type Span } from "../judge/faults.ts";
-import { has, modelOf, type Due, type Model } from "../judge/model.ts";
+import { has, isManual, modelOf, type Due, type Model } from "../judge/model.ts";
 import { activeSpan, type Entry, type Run, type Seen } from "../judge/seen.ts";
 import { withSuccessors } from "../judge/successors.ts";
 import { BEGIN } from "../world/time.ts";
@@ -53,14 +53,24 @@ export const limitOf = ({ rules }: Model): number =>
 export const countedRuns = (job: Model): Run[] =>
   job.runs.filter((run) => job.rules.times === "manual" || !isOfTrigger(job, run));
 
-/** The times of the job's own schedule, also those that an edit or a deletion leaves in doubt. */
+/** The schedule had this time when it came. */
+const wasInSchedule = ({ versions }: Model, time: number): boolean =>
+  has(versions.findLast(({ from }) => from < time) ?? versions[0]!, time);
+
+/**
+ * The times of the job's own schedule, also those that an edit or a deletion leaves in doubt. One that an edit has removed before it
+ * came counts only if the operator has decided it all the same.
+ */
 export function ownTimes(job: Model): Due[] {
   const { times } = job.rules;
   if (times === "after" || times === "manual") return [];
   const once = BEGIN + job.specs[0]!.every * 1000;
+  const isDecided = (time: number): boolean =>
+    [...job.runs, ...job.entries].some((one) => one.time === time && !isManual(one));
   return job.times.filter(
     ({ isSure, doubt, time }) =>
-      (isSure || doubt !== undefined) && (times !== "at" || time === once),
+      (isSure || (doubt !== undefined && (wasInSchedule(job, time) || isDecided(time)))) &&
+      (times !== "at" || time === once),
   );
 }
 

@@ -2,12 +2,11 @@
 import { dropsAreTold } from "../judge/drops.ts";
 import type { Allowance, Exemption } from "../judge/exemptions.ts";
 import { afterClear, covers, STATUS_MS, STEP_MS } from "../judge/faults.ts";
-import { isManual, isMiss, liesInPause, type Model } from "../judge/model.ts";
+import { has, isManual, isMiss, liesInPause, noticedAt, type Model } from "../judge/model.ts";
 import { clock, type Entry, type Violation, type Wait } from "../judge/seen.ts";
 import {
   busySpans,
   countedRuns,
-  hasLostRecords,
   isScheduled,
   isTrigger,
   jobNamed,
@@ -38,11 +37,6 @@ export const PIPELINE_EXEMPTIONS = {
     page: "run-policies.md#after-an-outage",
     limit: 0.12,
   },
-  overdueAtLaunch: {
-    what: "a run of an old time is overdue for the moment of its launch: after a pause, in a backfill, or with a new Ledger",
-    page: "on-call.md#lockedcronjoblate",
-    limit: 0.002,
-  },
   timeBeforeRestore: {
     what: "a time before a restore has no record, or its success is not followed",
     page: "guarantees.md#restores",
@@ -54,14 +48,14 @@ export const PIPELINE_EXEMPTIONS = {
     limit: 0.0005,
   },
   deletedResults: {
-    what: "a person deletes a job or its Ledger, and results that a follower needs with it",
+    what: "a job or its Ledger is deleted during a fault or for another schedule, and the records of a time up to then are lost with it",
     page: "backup-and-restore.md#delete-and-create",
-    limit: 0.03,
+    limit: 0.0035,
   },
   editedTimes: {
-    what: "an edit leaves in doubt whether a job had a time",
+    what: "a time has no record because no replica had seen its edit yet, or a restore or a deletion has undone the edit of an @every; or a follower passes over a time that an edit has dropped, because the history names only the last of those",
     page: "schedules.md#after-you-edit-a-schedule",
-    limit: 0.03,
+    limit: 0.008,
   },
   unevenRounds: {
     what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",
@@ -75,18 +69,37 @@ const withAncestors = (history: Case, job: Model): Model[] => [
   ...parentsOf(history, job).flatMap((parent) => withAncestors(history, parent)),
 ];
 
-/** Why the records of this time, or of the time that it needs, may be missing. */
-function doubtAbout(history: Case, job: Model, time: number, needed = time): Exemption | undefined {
-  const jobs = withAncestors(history, job);
-  if (Math.min(time, needed) <= history.restoredAt) return "timeBeforeRestore";
-  if (jobs.some(hasLostRecords)) return "deletedResults";
-  const isEdited = ({ specs }: Model): boolean => specs.some((spec) => spec.isEdited);
+/** The job or its Ledger was deleted during a fault, with or after this time. Only then may no replica have seen its last records. */
+const isLostInDeletion = (job: Model, time: number): boolean =>
+  (job.gaps ?? []).some(({ to, isTroubled }) => isTroubled && time <= to) ||
+  (job.ledgerDeletions ?? []).some((at) => time <= noticedAt(job, at) && covers(job.excuses, at));
+
+/** `@every` counts from the last scheduled time. After a restore or a deletion has undone an edit, that may be a time of either schedule. */
+const hasOtherRhythm = ({ restoredAt }: Case, job: Model): boolean =>
+  job.specs[0]!.offsetMs !== 0 &&
+  job.specs.at(-1)!.isEdited !== true &&
+  job.specs.some(
+    ({ isEdited, from }) => isEdited === true && (from < restoredAt || isLostInDeletion(job, from)),
+  );
+
+/** Why the job may have no record of this time. */
+function doubtAbout(history: Case, job: Model, time: number): Exemption | undefined {
+  if (time <= history.restoredAt) return "timeBeforeRestore";
   const origin = originOf(history, job);
-  // `@every` counts from the last scheduled time, and that may be one of an edit that a restore has lost.
-  const hasOtherTimes = history.restoredAt > 0 && job.specs[0]!.offsetMs !== 0 && isEdited(job);
-  const isUnsure = !sureTimes(job).includes(time) || jobs.slice(1).some(isEdited);
-  if (origin === job && (hasOtherTimes || isUnsure)) return "editedTimes";
-  return undefined;
+  const due = origin.times.find((one) => one.time === time);
+  const doubt = linesOf(origin, time).length === 0 ? due?.doubt : undefined;
+  if (doubt === "unseenEdit" || hasOtherRhythm(history, origin)) return "editedTimes";
+  const isLost = withAncestors(history, job).some((one) => isLostInDeletion(one, time));
+  return isLost || doubt === "unseenDeletion" ? "deletedResults" : undefined;
+}
+
+/** The parent's latest time up to this one is only counted in the line of a later time, and an edit has removed it from the schedule. */
+function needsUnnamedTime(history: Case, job: Model, parent: Model, time: number): boolean {
+  const origin = originOf(history, parent);
+  const latest = ownTimes(origin).findLast((due) => due.time <= time)?.time;
+  if (job.rules.times === "after" || latest === undefined) return false;
+  const [line] = linesOf(origin, latest);
+  return line !== undefined && line.time > latest && !sureTimes(origin).includes(latest);
 }
 
 /** The history goes on until it is at rest. */
@@ -117,7 +130,7 @@ export function* allTimesDecided(c: Case, job: Model): Iterable<Violation> {
     job.waits.at(-1)?.entries.find((one) => one.source === "Schedule" && isForParent(one)) ?? {};
   for (const time of timesToDecide(c, job)) {
     if (linesOf(job, time).length > 0 || time >= Date.parse(scheduledTime)) continue;
-    const exemption = job.deletedAt < Infinity ? "deletedResults" : doubtAbout(c, job, time);
+    const exemption = doubtAbout(c, job, time);
     const text = `${job.name} ${clock(time)}`;
     yield { kind: "unrecorded time", at: c.seen.end, text, exemption };
   }
@@ -162,11 +175,17 @@ function readyAt(history: Case, job: Model, parent: Model, time: number): number
 /** Why the follower may see other results of its parents than the checker. */
 function doubtAboutParents(history: Case, job: Model, time: number): Exemption | undefined {
   const parents = parentsOf(history, job);
-  const needed = parents.flatMap((parent) => neededTimes(history, job, parent, time));
-  const isUneven =
-    parents.some((parent) => isInRounds(history, job, parent)) && !hasEvenRounds(history, job);
-  const doubt = doubtAbout(history, job, time, Math.min(...needed.filter(Number.isFinite)));
-  return doubt ?? (isUneven ? "unevenRounds" : undefined);
+  const doubts = [
+    doubtAbout(history, job, time),
+    ...parents.flatMap((parent) =>
+      neededTimes(history, job, parent, time).map((one) => doubtAbout(history, parent, one)),
+    ),
+  ];
+  if (doubts.includes("timeBeforeRestore")) return "timeBeforeRestore";
+  if (parents.some((parent) => isInRounds(history, job, parent)) && !hasEvenRounds(history, job))
+    return "unevenRounds";
+  if (parents.some((parent) => needsUnnamedTime(history, job, parent, time))) return "editedTimes";
+  return doubts.find((doubt) => doubt !== undefined);
 }
 
 /** Why the job may leave out a time for which the others have succeeded. */
@@ -182,6 +201,8 @@ function isRightMiss(c: Case, job: Model, time: number, { reason, at }: Entry): 
   if (reason === "JobAlreadyActive") return policy === "Skip";
   if (reason === "CreateRefused") return c.seen.faults.some(({ kind }) => kind === "createFails");
   if (reason === "Backfill") return job.requests.some(({ kind }) => kind === "backfill");
+  if (reason === "ScheduleChanged")
+    return job.versions.some((spec) => spec.from <= at && time < spec.to && !has(spec, time));
   if (reason === "Suspended") return liesInPause(job, { time, at });
   return reason === "StopRequested" && job.stops.length > 0;
 }
@@ -282,15 +303,9 @@ export function* trueStatus(c: Case, job: Model): Iterable<Violation> {
     const graceMs = reason === "TemplateRejected" ? 60_000 + STATUS_MS : STATUS_MS;
     const end = job.statuses[i + 1]?.at ?? job.end;
     const hadFault = c.seen.faults.some(({ from, to }) => from <= at && to >= job.specs[0]!.from);
-    const hasOldTime =
-      job.holds.length > 0 ||
-      job.requests.some(({ kind }) => kind === "backfill") ||
-      job.ledgerDeletions?.some((deletedAt) => deletedAt <= at && at < deletedAt + STEP_MS) ===
-        true;
     const isOverdue = reason === "RunOverdue";
     if (!isOverdue && end <= at + graceMs) continue;
-    const ofLaunch = hasOldTime ? "overdueAtLaunch" : undefined;
-    const excuse = hadFault || !isOverdue ? "notReadyInFault" : ofLaunch;
+    const excuse = hadFault || !isOverdue ? "notReadyInFault" : undefined;
     yield {
       kind: `not Ready for ${reason} while all is well`,
       at,
