@@ -13,7 +13,7 @@ import { parseArgs } from "node:util";
 import { keyOf } from "../src/api/names.ts";
 import type { StoredRecord } from "../src/api/types.ts";
 import { addRuns } from "../src/domain/history/history.ts";
-import { EMPTY } from "../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../src/domain/formats/history.ts";
 import type { Ledger } from "../src/domain/formats/ledger.ts";
 import { objectWith } from "../src/kube/history.ts";
 import { resources } from "../src/kube/kinds.ts";
@@ -65,7 +65,7 @@ async function addHistory({ client }: Setup): Promise<void> {
     const { namespace, name } = record.metadata;
     const ledger = JSON.parse(record.spec.contents ?? "") as Ledger;
     const contents = JSON.stringify({ ...ledger, past });
-    const history = { ...addRuns(EMPTY, lines), logs: [] };
+    const history = { ...addRuns(EMPTY_HISTORY, lines), logs: [] };
     await Promise.all([
       client.update(resources.ledgers, { ...record, spec: { ...record.spec, contents } }),
       client.create(

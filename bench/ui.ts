@@ -13,7 +13,7 @@ import type { Page } from "playwright-core";
 import { keyOf } from "../src/api/names.ts";
 import type { LockedCronJob } from "../src/api/types.ts";
 import { addRuns } from "../src/domain/history/history.ts";
-import { EMPTY } from "../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../src/domain/formats/history.ts";
 import { serializeLedger } from "../src/domain/formats/ledger-json.ts";
 import { newLedger } from "../src/domain/formats/ledger.ts";
 import { specText } from "../src/domain/schedule/index.ts";
@@ -59,7 +59,7 @@ async function create(i: number): Promise<void> {
   const { name, namespace, uid } = object.metadata;
   const ledger = newLedger({ owner: uid, schedule: specText(object.spec), anchor: Date.now() });
   const past = { count: lines.length, lines: lines.slice(-10) };
-  const history = { ...addRuns(EMPTY, lines), logs: [] };
+  const history = { ...addRuns(EMPTY_HISTORY, lines), logs: [] };
   const { apiVersion, kind } = resources.ledgers;
   await Promise.all([
     client.create(resources.ledgers, {

@@ -2,7 +2,7 @@
 import { splitKey, type Key } from "../api/names.ts";
 import { EventReason } from "../api/reasons.ts";
 import { deploysOf } from "../domain/requests/deploys.ts";
-import { releasePatch } from "../domain/requests/managers.ts";
+import { disownPatch } from "../domain/requests/managers.ts";
 import { rankOf } from "../domain/replicas/election.ts";
 import { suspensionOf } from "../domain/suspend/suspension.ts";
 import { hasReason, resources } from "../kube/index.ts";
@@ -36,10 +36,10 @@ export function createDeploys(
   const suspended = jobState.whileJobExists<true>();
 
   async function release(key: Key): Promise<Outcome> {
-    if (!deploysOf(c.owners.cached(key)).hasFieldsToRelease) return done();
+    if (!deploysOf(c.owners.cached(key)).hasFieldsToDisown) return done();
     try {
       // The cache has no managedFields.
-      const body = releasePatch(await o.client.get(resources.lockedCronJobs, splitKey(key)));
+      const body = disownPatch(await o.client.get(resources.lockedCronJobs, splitKey(key)));
       if (body === undefined) return done();
       const how = { priority: "low", metadataOnly: true } as const;
       await o.client.patch(resources.lockedCronJobs, splitKey(key), { type: "merge", body }, how);
@@ -59,13 +59,13 @@ export function createDeploys(
   function ownerChanged(key: Key): void {
     const owner = c.owners.cached(key);
     if (owner === undefined) return;
-    const { hasFieldsToRelease, isSuspendedByHand, resumedBy } = deploysOf(owner);
+    const { hasFieldsToDisown, isSuspendedByHand, resumedBy } = deploysOf(owner);
     const wasSuspended = suspended.has(key);
     // A deploy may take the suspension over, and its rollback then ends it.
     if (isSuspendedByHand) suspended.set(key, true);
     else if (owner.spec.suspend !== true) suspended.delete(key);
     const rank = (): number => rankOf(c.replica, c.members.live(owner.metadata.namespace), key);
-    if (hasFieldsToRelease) queue.addAfter(key, rank() * STAND_BY_MS);
+    if (hasFieldsToDisown) queue.addAfter(key, rank() * STAND_BY_MS);
     if (resumedBy === undefined || !wasSuspended || rank() > 0) return;
     if (suspensionOf(owner, o.correctedClock.now()) !== undefined) return;
     const message = `A deploy by ${resumedBy} has ended the suspension that a person had set. If that was not intended, set suspend: true in the manifest`;

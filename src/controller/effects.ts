@@ -7,7 +7,7 @@ import {
 } from "../domain/decide/steps.ts";
 import { ledgerOf } from "../domain/decide/types.ts";
 import type { Snapshot } from "../domain/wiring/decide.ts";
-import { withClaims } from "../domain/ledger/ledger.ts";
+import { runsWithClaimAhead } from "../domain/ledger/ledger.ts";
 import type { Ledger } from "../domain/formats/ledger.ts";
 import { localStamp } from "./clocks.ts";
 import type { Context } from "./context.ts";
@@ -54,7 +54,7 @@ function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {
   if (step.do === "restore" || step.do === "launch") return undefined;
   // ORDER: before each step while a claim has no Job. A write raises the generation, which may be all that shows the Job of a restored claim.
   const recorded = step.do === "recordStarted" ? step.run.runId : undefined;
-  const claim = withClaims(ledger).find(
+  const claim = runsWithClaimAhead(ledger).find(
     (run) => run.jobUID === undefined && run.runId !== recorded,
   );
   // ORDER: before a failure stores the next try. The run may have succeeded in a version that a restore has lost.

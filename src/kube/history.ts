@@ -3,7 +3,7 @@ import { promisify } from "node:util";
 import { gunzip, gzip } from "node:zlib";
 import { API_VERSION, KIND, splitKey, type Key } from "../api/names.ts";
 import type { HistoryObject, ObjectMeta } from "../api/types.ts";
-import { readHistory, type Kept } from "../domain/formats/history.ts";
+import { readHistory, type HistoryContents } from "../domain/formats/history.ts";
 import { resources } from "./kinds.ts";
 
 const [zip, unzip] = [promisify(gzip), promisify(gunzip)];
@@ -11,7 +11,7 @@ const [zip, unzip] = [promisify(gzip), promisify(gunzip)];
 /** Far more than a history has. Only the operator writes it, and still it must not fill the memory. */
 const MAX_BYTES = 1_000_000;
 
-export const historyIn = (object: HistoryObject | undefined): Promise<Kept> =>
+export const historyIn = (object: HistoryObject | undefined): Promise<HistoryContents> =>
   readHistory(object, unpack);
 
 export const isOwnedBy = ({ ownerReferences = [] }: ObjectMeta, owner: string): boolean =>
@@ -27,7 +27,7 @@ export function owningItself(object: HistoryObject): HistoryObject {
 
 /** @param owner uid of the LockedCronJob: release d0ec88d reads only a History that it owns. undefined: the owners stay */
 export async function objectWith(
-  { runs, days, logs }: Kept,
+  { runs, days, logs }: HistoryContents,
   key: Key,
   owner: string | undefined,
   before: HistoryObject | undefined,

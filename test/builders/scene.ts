@@ -1,7 +1,7 @@
 import type { LockedCronJob } from "../../src/api/types.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { runOfLine } from "../../src/domain/formats/past-run.ts";
-import type { Scene } from "../../src/domain/restore/restore.ts";
+import type { RestoreFacts } from "../../src/domain/restore/restore.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 
@@ -14,7 +14,10 @@ function read(spec: Parameters<typeof parseSpec>[0]) {
 }
 
 /** At half past five. */
-export function aScene(owner: LockedCronJob = aLockedCronJob(), more: Partial<Scene> = {}): Scene {
+export function aScene(
+  owner: LockedCronJob = aLockedCronJob(),
+  more: Partial<RestoreFacts> = {},
+): RestoreFacts {
   return {
     owner,
     schedule: read(owner.spec),

@@ -1,6 +1,6 @@
 import { jobName } from "../../src/api/names.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
-import { nextTry, requestOf } from "../../src/domain/ledger/retries.ts";
+import { nextTry, manualOfTry } from "../../src/domain/ledger/retries.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { aLockedCronJob, aRun, NOON } from "../../tools/samples/objects.ts";
 
@@ -14,7 +14,7 @@ export function failedTries(
   let run = aRun({ tick, jobName: first });
   return Array.from({ length: count }, (_, i) => {
     const job = run.jobName;
-    const manual = requestOf(nextTry(owner, run, 0)!);
+    const manual = manualOfTry(nextTry(owner, run, 0)!);
     run = aRun({ tick, manual, jobName: manualJobName("report", manual, tick) });
     const startedAt = tick + i * 60_000;
     return { tick, job, startedAt, seconds: 5, outcome: "Failed", reason: "", replica: "a" };

@@ -14,7 +14,7 @@ import type { Job, KubeObject, LockedCronJob, Pod } from "../../src/api/types.ts
 import { addPast } from "../../src/domain/ledger/lines.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
 import { serializeLedger } from "../../src/domain/formats/ledger-json.ts";
-import { requestOf } from "../../src/domain/ledger/retries.ts";
+import { manualOfTry } from "../../src/domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { objectWith } from "../../src/kube/history.ts";
 import {
@@ -237,7 +237,7 @@ test.each([
   ],
   [
     "try of a time that has an older log",
-    manualJobName("report", requestOf(RETRY), RETRY.tick),
+    manualJobName("report", manualOfTry(RETRY), RETRY.tick),
     RETRY.tick,
   ],
   ["scheduled time", jobName("report", NOON + HOUR, false), NOON + HOUR],

@@ -13,7 +13,7 @@ import { stepId, type Decision } from "../../src/domain/decide/steps.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
 import { addRuns } from "../../src/domain/history/history.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
@@ -238,7 +238,7 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
         const { runs, days } = await historyOf(name);
         expect(runs).not.toEqual([]);
         expect(runs.map((line) => lineOf(runOfLine(line)!))).toEqual(runs);
-        expect(addRuns(EMPTY, runs).days).toEqual(days);
+        expect(addRuns(EMPTY_HISTORY, runs).days).toEqual(days);
       },
     );
 

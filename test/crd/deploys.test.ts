@@ -3,7 +3,7 @@ import { beforeAll, describe, expect, test } from "vitest";
 import { PERSON_MANAGERS } from "../../src/api/managers.ts";
 import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
-import { hasFieldsToRelease } from "../../src/domain/requests/managers.ts";
+import { hasFieldsToDisown } from "../../src/domain/requests/managers.ts";
 import { requestedOf } from "../../src/domain/requests/requested.ts";
 import { changing } from "../../src/ui/actions/steps.ts";
 import { variants } from "../../tools/ci/scope.ts";
@@ -79,7 +79,7 @@ describe("without an operator", () => {
 describeInAll("with an operator", () => {
   const { inGit, isSuspended, read, warning } = jobsIn(site, OPERATED);
   const released = (name: string) =>
-    until(`no person owns a field of ${name}`, async () => !hasFieldsToRelease(await read(name)));
+    until(`no person owns a field of ${name}`, async () => !hasFieldsToDisown(await read(name)));
 
   test.for([PERSON_MANAGERS.commandLine, PERSON_MANAGERS.kubectl])(
     "Helm 4 deploys over what %s still owns, and an event says that the suspension has ended",

@@ -2,12 +2,12 @@ import { createHash } from "node:crypto";
 import { expect, it } from "vitest";
 import { endOfLog } from "../../src/domain/history/failed-log.ts";
 import { addRuns } from "../../src/domain/history/history.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { historyIn, objectWith } from "../../src/kube/history.ts";
 import { variedRuns } from "../../tools/samples/past-runs.ts";
 
 const KEY = "team/report";
-const NOTHING = { ...EMPTY, logs: [] };
+const NOTHING = { ...EMPTY_HISTORY, logs: [] };
 
 /** A log in which nothing is alike. */
 function aFailedLog(job: string) {
@@ -19,7 +19,7 @@ function aFailedLog(job: string) {
 
 it("a full history of the most varied runs has at most 32 KB, and can be read again", async () => {
   const logs = ["report-1", "report-2", "report-3"].map(aFailedLog);
-  const history = { ...addRuns(EMPTY, variedRuns(500)), logs };
+  const history = { ...addRuns(EMPTY_HISTORY, variedRuns(500)), logs };
   const object = await objectWith(history, KEY, "uid-1", undefined);
   expect(JSON.stringify(object).length).toBeLessThan(32_768);
   expect(await historyIn(object)).toEqual(history);

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { stateOf } from "../../src/client/view/state.ts";
 import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { isShown, rowOf } from "../../src/ui/grid/rows.ts";
 import { troublesOf } from "../../src/client/facts/troubles.ts";
 import { planOf } from "../../src/ui/next/plan.ts";
@@ -18,7 +18,7 @@ const annotations = { [TRIGGER_ANNOTATION]: "x" };
 
 function sentences(scene: InFleet, lastTick = NOON): string {
   const object = inFleet(scene);
-  const runs = runsOf({ object, ledger: aLedger({ lastTick }), history: EMPTY }, NOW);
+  const runs = runsOf({ object, ledger: aLedger({ lastTick }), history: EMPTY_HISTORY }, NOW);
   return runs.map((run) => sentenceOf({ object, run, now: NOW, timeZone: "UTC" })).join("\n");
 }
 

@@ -1,7 +1,7 @@
 /** A LockedCronJob may have neither a schedule nor a Job template in its spec. */
 import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
@@ -36,7 +36,7 @@ it("the view of the job has no schedule, and the defaults of the other fields", 
 });
 
 it("its next run comes from the status", () => {
-  const runs = runsOf({ object, ledger: undefined, history: EMPTY }, NOON);
+  const runs = runsOf({ object, ledger: undefined, history: EMPTY_HISTORY }, NOON);
   const asked = runs.map((run) => ({ object, run, now: NOON, timeZone: "UTC" }));
   expect(asked.map(sentenceOf)).toEqual([expect.stringMatching(/^The next run starts .*13:00/)]);
   expect(asked.flatMap(factsOf).map(({ name }) => name)).toEqual(["Scheduled", "Starts in"]);

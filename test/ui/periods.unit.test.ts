@@ -1,7 +1,7 @@
 /** The calendar of a job's periods, and the requests for the times that are chosen in it. */
 import { describe, expect, it } from "vitest";
 import { addRuns } from "../../src/domain/history/history.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { localTime } from "../../src/domain/schedule/at-advice.ts";
@@ -87,7 +87,7 @@ describe("the days of a month", () => {
 
   it("keep their counts when their runs have left the history", () => {
     const history = addRuns(
-      EMPTY,
+      EMPTY_HISTORY,
       pastRuns({ ...SAMPLE, schedule: "@hourly", failsEach: 12 }, 600, NOW).map(lineOf),
     );
     expect(dailyCounts(history, [sheetNamed("2027-01-01", BERLIN)!])?.text).toMatch(

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import type { Standing } from "../../src/domain/fleet/standing.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
@@ -42,7 +42,7 @@ function shown(
   const ledger = aLedger({ lastTick: NOON, past: { count: lines.length, lines }, ...fields });
   const owner = aLockedCronJob(spec);
   const object = { ...owner, status: statusOf({ owner, ledger, now, fleet, jobs: [aJobView()] }) };
-  return runsOf({ object, ledger, history: EMPTY }, now);
+  return runsOf({ object, ledger, history: EMPTY_HISTORY }, now);
 }
 
 it("runs that are due wait for the active one, and the next one follows", () => {
@@ -128,7 +128,7 @@ it("without the right to read the ledger, the status tells the newest runs", () 
   const now = next + MINUTE;
   const status = statusOf({ ledger: aLedger({ lastTick: next, decisions }), now });
   const object = { ...aLockedCronJob(), status };
-  const known = { object, ledger: undefined, history: EMPTY };
+  const known = { object, ledger: undefined, history: EMPTY_HISTORY };
   expect(runsOf(known, now)).toMatchObject([
     { job, state: "Failed", replica: "me", startedAt: NOON + 50 },
     { tick: next, state: "Missed", message: "late" },
@@ -136,7 +136,7 @@ it("without the right to read the ledger, the status tells the newest runs", () 
   ]);
   // What the history has is not there twice.
   const runs = [lineOf(done({ outcome: "Failed" }))];
-  expect(runsOf({ ...known, history: { ...EMPTY, runs } }, now)).toMatchObject([
+  expect(runsOf({ ...known, history: { ...EMPTY_HISTORY, runs } }, now)).toMatchObject([
     { state: "Failed" },
     { state: "Missed" },
     { state: "Planned" },

@@ -30,7 +30,7 @@
     src/domain/ledger/ledger.ts:
       - ["0", "1", "ledger.lastLaunched ?? 0"]
     src/domain/restore/rebuild.ts:
-      - ["0", "1", "undefined ? 0"]
+      - ["0", "1", "lastLaunched : 0"]
       - ["0", "1", "inMark.until : 0"]
     src/domain/after/outdated.ts:
       - ["0", "1", "lastFire(0"]
@@ -122,7 +122,7 @@
 - reason: With undefined in place of the default, the comparison is false too.
   mutants:
     src/domain/decide/decide.ts:
-      - ["fresh.nextRunAt ?? Infinity", "(fresh.nextRunAt)"]
+      - ["withoutFailed.nextRunAt ?? Infinity", "(withoutFailed.nextRunAt)"]
     src/domain/decide/rescue.ts:
       - [
           "input.owner?.spec.pendingTimeoutSeconds ?? Infinity",

@@ -10,11 +10,11 @@ import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../src/api/types.ts";
 import { present } from "../../src/base/present.ts";
 import { addRuns } from "../../src/domain/history/history.ts";
-import { EMPTY } from "../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import type { Entry } from "../../src/domain/formats/ledger.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
-import { asRanges, needsEachTime, opened } from "../../src/domain/ledger/open-times.ts";
+import { asRanges, needsEachTime, withTimesOpen } from "../../src/domain/ledger/open-times.ts";
 import type { OpenTimes } from "../../src/domain/formats/open-times.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { objectWith } from "../../src/kube/history.ts";
@@ -230,14 +230,14 @@ export async function writePast(
       const contents = serializeLedger({
         ...ledger,
         ...(needsEachTime(spec) && {
-          openTimes: opened(list, asRanges(open, "Failed")),
+          openTimes: withTimesOpen(list, asRanges(open, "Failed")),
         }),
         past,
         consecutiveFailures: consecutive,
         decisions: [...ledger.decisions, ...saidOf(runs.at(-1))],
       });
       await client.update(resources.ledgers, { ...record, spec: { ...record.spec, contents } });
-      const kept = { ...addRuns(EMPTY, lines), logs };
+      const kept = { ...addRuns(EMPTY_HISTORY, lines), logs };
       const object = await objectWith(kept, keyOf(namespace, name), ledger.owner, undefined);
       await client.create(resources.histories, object).catch(unlessThere);
       return true;

@@ -2,7 +2,7 @@
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import type { Scopes } from "../../api/names.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
 import type { KubeClient, KubeObject, ResourceType, Selection } from "../../kube/index.ts";
@@ -126,7 +126,7 @@ export function table(texts: readonly (readonly string[])[]): string {
 
 /** All schedules in one cell. */
 export function scheduleText({ spec }: LockedCronJob): string {
-  if (timesFrom(spec) !== undefined) return `after ${namesAfter(spec).join()}`;
+  if (timesFrom(spec) !== undefined) return `after ${upstreamNames(spec).join()}`;
   const text = spec.schedule ?? (spec.schedules ?? []).map((one) => one.schedule).join("; ");
   return spec.businessDays === undefined ? text : `${text}, moved`;
 }

@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { readLedger } from "../../client/cluster/ask.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
 import type { Seen } from "../../client/facts/records.ts";
-import { MAX_UPSTREAM, namesAfter } from "../../domain/after/graph.ts";
+import { MAX_UPSTREAM, upstreamNames } from "../../domain/after/graph.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
@@ -13,7 +13,7 @@ export async function readSurroundings(
   job: LockedCronJob,
 ): Promise<Surroundings> {
   const { namespace } = job.metadata;
-  const [names, before] = [new Set(namesAfter(job.spec)), new Map<string, Seen>()];
+  const [names, before] = [new Set(upstreamNames(job.spec)), new Map<string, Seen>()];
   const ledgerOf = (one: LockedCronJob): Promise<Seen["ledger"]> =>
     readLedger(client, one).catch(() => undefined);
   // A Set also visits what is added during the loop.
@@ -24,7 +24,7 @@ export async function readSurroundings(
       .catch(() => undefined);
     if (object !== undefined)
       before.set(name, { object: withReference(object), ledger: await ledgerOf(object) });
-    for (const next of namesAfter(object?.spec)) names.add(next);
+    for (const next of upstreamNames(object?.spec)) names.add(next);
   }
   return { ledger: await ledgerOf(job), named: (name) => before.get(name) };
 }

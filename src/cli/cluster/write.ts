@@ -5,7 +5,7 @@ import { retryConflicts, writeChange } from "../../client/cluster/ask.ts";
 import { deployWarning } from "../../client/requests/next-deploy.ts";
 import type { Seen } from "../../client/facts/records.ts";
 import type { Change } from "../../domain/requests/change.ts";
-import { releasePatch } from "../../domain/requests/managers.ts";
+import { disownPatch } from "../../domain/requests/managers.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import type { Io } from "../framework/command.ts";
@@ -58,7 +58,7 @@ async function release(client: KubeClient, written: LockedCronJob): Promise<void
   try {
     await retryConflicts(async () => {
       const object = known.pop() ?? (await client.get(lockedCronJobs, { namespace, name }));
-      const patch = releasePatch(object);
+      const patch = disownPatch(object);
       if (patch !== undefined) await change({ client, namespace, name }, lockedCronJobs, patch);
     });
   } catch (error) {

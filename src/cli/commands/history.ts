@@ -6,7 +6,7 @@ import type { TypedSpan } from "../../client/time/read.ts";
 import { movedInNote } from "../../client/periods/named-run.ts";
 import { csvText } from "../../client/text/csv.ts";
 import { isConfirmed } from "../../domain/history/doubt.ts";
-import { type Kept, DAY_COLUMNS } from "../../domain/formats/history.ts";
+import { type HistoryContents, DAY_COLUMNS } from "../../domain/formats/history.ts";
 import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import {
   COLUMNS,
@@ -117,7 +117,7 @@ ${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC
 };
 
 async function showRuns(
-  kept: Kept & Seen,
+  kept: HistoryContents & Seen,
   chosen: TypedSpan,
   call: Call,
   io: Io,
@@ -151,7 +151,11 @@ async function showRuns(
   return 0;
 }
 
-export async function historyOf({ client, namespace, name }: Named): Promise<Kept & Seen> {
+export async function historyOf({
+  client,
+  namespace,
+  name,
+}: Named): Promise<HistoryContents & Seen> {
   const object = withReference(await client.get(lockedCronJobs, { namespace, name }));
   return readKept(client, object, historyIn);
 }
@@ -165,7 +169,7 @@ export function recordsOf(
 }
 
 /** A script may follow `kubectl apply` before the operator has created the ledger. */
-async function historyWithLedger(named: Named): Promise<Kept & Seen> {
+async function historyWithLedger(named: Named): Promise<HistoryContents & Seen> {
   const kept = await historyOf(named);
   if (kept.ledger !== undefined) return kept;
   await lookFor(named, kept.object, ({ ledger }) => ledger !== undefined);
@@ -174,7 +178,7 @@ async function historyWithLedger(named: Named): Promise<Kept & Seen> {
 
 /** Where the records begin, if the span may reach further back; otherwise empty. */
 function beginningText(
-  { object, ledger, runs, days }: Kept & Seen,
+  { object, ledger, runs, days }: HistoryContents & Seen,
   { from }: TypedSpan,
   { switches }: Call,
 ): string {
@@ -214,7 +218,7 @@ function objectOf(head: readonly string[], line: string): object {
 
 type Shown = Folded<PastRun & { try: Try | undefined }>;
 
-function shownRuns(kept: Kept & Seen, hasEachTry: boolean): Shown[] {
+function shownRuns(kept: HistoryContents & Seen, hasEachTry: boolean): Shown[] {
   const past = runsOfLines(kept.runs);
   const tries = triesOf(kept.object.metadata.name, [
     ...past,

@@ -19,7 +19,7 @@ import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import type { JobFacts, Statement } from "../../client/view/statement.ts";
 import { troublesOf } from "../../client/facts/troubles.ts";
 import { skipsText, spansText } from "../../client/view/wait-text.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
@@ -119,7 +119,7 @@ function scheduleWords(object: LockedCronJob): string {
   const times = parsed.schedule.resolved.map(
     ({ schedule, timeZone }) => `${inWords(schedule, timeZone)} (${timeZone})`,
   );
-  const after = spec.after?.length ? `, after ${namesAfter(spec).join(" and ")}` : "";
+  const after = spec.after?.length ? `, after ${upstreamNames(spec).join(" and ")}` : "";
   const except = spec.excludes?.length ? ", except on excluded days" : "";
   return (
     times.join("; ") + after + (spec.businessDays ? `. ${movesInWords(spec.businessDays)}` : except)

@@ -1,7 +1,7 @@
 /** Reads the ledger and the history of a job from the API server. */
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
-import type { Kept } from "../../domain/formats/history.ts";
+import type { HistoryContents } from "../../domain/formats/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { hasReason, undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -18,8 +18,8 @@ import { find } from "../facts/find.ts";
 export async function readKept(
   client: KubeClient,
   stored: LockedCronJob,
-  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
-): Promise<Kept & Seen> {
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+): Promise<HistoryContents & Seen> {
   return readRuns(client, await withPresentSchedule(client, stored), historyIn);
 }
 
@@ -27,8 +27,8 @@ export async function readKept(
 export async function readRuns(
   client: KubeClient,
   object: LockedCronJob,
-  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
-): Promise<Kept & Seen> {
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+): Promise<HistoryContents & Seen> {
   const named = { client, ...object.metadata };
   // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
   const ledger = ownLedger(object, await find(named, resources.ledgers));
@@ -37,7 +37,10 @@ export async function readRuns(
 }
 
 /** For a request that cannot be checked without them. @param why for people who may not read them */
-export async function requireRecords(reading: Promise<Kept & Seen>, why: string): Promise<Records> {
+export async function requireRecords(
+  reading: Promise<HistoryContents & Seen>,
+  why: string,
+): Promise<Records> {
   const { object, ledger, runs } = await reading.catch((error: unknown) => {
     if (!hasReason(error, "Forbidden")) throw error;
     throw new Error(`${error.message}. ${why}. Ask for the role view`, { cause: error });
@@ -54,7 +57,7 @@ export async function requireRecords(reading: Promise<Kept & Seen>, why: string)
 export async function readAllowed(
   client: KubeClient,
   object: LockedCronJob,
-  historyIn: (stored: HistoryObject | undefined) => Promise<Kept>,
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
 ): Promise<Readable> {
   const kept = await undefinedIfForbidden(readKept(client, object, historyIn));
   return kept === undefined

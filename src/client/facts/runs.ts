@@ -3,7 +3,7 @@ import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
 import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
-import { jobBeforeTry, requestOf } from "../../domain/ledger/retries.ts";
+import { jobBeforeTry, manualOfTry } from "../../domain/ledger/retries.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { aliasOf, manualJobName } from "../../domain/ledger/run-kind.ts";
 import { parseTime } from "../../base/text.ts";
@@ -63,7 +63,7 @@ export function waitingTries({ object, ledger }: Seen): WaitingTry[] {
   const { metadata, status } = object;
   if (ledger !== undefined) {
     return (ledger.retries ?? []).map((retry) => ({
-      job: manualJobName(metadata.name, requestOf(retry), retry.tick),
+      job: manualJobName(metadata.name, manualOfTry(retry), retry.tick),
       tick: retry.tick,
       failedJob: jobBeforeTry(metadata.name, retry),
     }));

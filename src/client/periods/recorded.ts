@@ -1,7 +1,7 @@
 /** The rows of the times that have a record of their own, or are due. */
 import { present } from "../../base/present.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
-import { isOfTrigger, requestOf, runsAtWork } from "../../domain/ledger/retries.ts";
+import { isOfTrigger, manualOfTry, runsAtWork } from "../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../domain/legacy/lines.ts";
 import { lastOf, openAt, overlapping } from "../../domain/ledger/open-times.ts";
 import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
@@ -61,7 +61,7 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
       ...present({ manualJob }),
     });
   }
-  const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(requestOf(retry)));
+  const tries = (ledger.retries ?? []).filter((retry) => !isOfTrigger(manualOfTry(retry)));
   for (const [state, runs] of [
     ["Waiting", tries],
     ["Active", runsAtWork(ledger)],

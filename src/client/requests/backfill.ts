@@ -1,7 +1,7 @@
 /** Asks for the runs of a past range again. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
@@ -56,7 +56,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   );
   const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, change.asked);
   const { count = 0 } = timesIn(object, from, to) ?? {};
-  const names = namesAfter(object.spec).join(", ");
+  const names = upstreamNames(object.spec).join(", ");
   const origin = timesFrom(object.spec);
   const lines = [
     `backfill requested for the runs ${onwards(object, first)} (id ${id})`,

@@ -1,6 +1,6 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import type { TimeRange } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
@@ -79,7 +79,7 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
         ...notes,
       ].join("\n"),
     };
-  const earlier = namesAfter(object.spec).join(", ");
+  const earlier = upstreamNames(object.spec).join(", ");
   const text = [
     `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
     ...repeatWarning(records, periods),

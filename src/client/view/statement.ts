@@ -4,7 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
@@ -145,7 +145,7 @@ function factsText(object: LockedCronJob, reason: string): string | undefined {
     case Reason.OnRequest:
       return timesFrom(object.spec) === undefined
         ? "It runs only on request."
-        : `It runs only after a run of ${namesAfter(object.spec).join(" and ")}.`;
+        : `It runs only after a run of ${upstreamNames(object.spec).join(" and ")}.`;
     case Reason.RunsOnce: {
       const [time] = writtenTimes(object)?.listed ?? [];
       return `Its only scheduled time ${time === undefined ? "has passed" : `was ${shownJobTime(object, time)}`}.`;

@@ -2,7 +2,7 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { needsEachTime } from "../../domain/ledger/open-times.ts";
-import { withClaims } from "../../domain/ledger/ledger.ts";
+import { runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { anySlotOf } from "../../domain/ledger/slots.ts";
@@ -233,6 +233,6 @@ export function withAttemptsOf(
 ): Key[] {
   const isOpen = ({ attempts }: Run): boolean => attempts.some((a) => !a.settled && isMeant(a.by));
   return Array.from(ledgers.inUse()).flatMap(([key, ledger]) =>
-    withClaims(ledger).some(isOpen) ? [key] : [],
+    runsWithClaimAhead(ledger).some(isOpen) ? [key] : [],
   );
 }

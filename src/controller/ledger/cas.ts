@@ -11,7 +11,7 @@ import {
 } from "../../domain/ledger/lines.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { withMissedInterval } from "../../domain/periods/missed-lines.ts";
-import { needsOlderLines, withOpenTimes } from "../../domain/periods/open-times/record.ts";
+import { writeNeedsHistory, withOpenTimes } from "../../domain/periods/open-times/record.ts";
 import { withFirstTimeApart } from "../../domain/periods/first.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
@@ -45,7 +45,7 @@ export async function writeLedger<S extends StepInput>(
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
   // A run has to end also if the History cannot be read. A time then stays in doubt, and the next write tries again for the done spans.
-  const past = needsOlderLines(named, { owner, before, schedule })
+  const past = writeNeedsHistory(named, { owner, before, schedule })
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
   const recorded = withMissedInterval(

@@ -17,7 +17,7 @@ import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { editWarningText, withEditWarning } from "../../domain/periods/edit-warning.ts";
 import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
-import { leap, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
+import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { withFixedMoves } from "../../domain/periods/moved-periods.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
@@ -354,7 +354,7 @@ export async function releaseLedger(
     // CRASH WINDOW: without the next lines it is rebuilt from the status.
     if (lives) {
       // In two writes. An object that is created with its contents counts as a copy from a backup.
-      const next = { ...ledger, token: leap(ledger.token, context.correctedClock.now()) };
+      const next = { ...ledger, token: tokenFromClock(ledger.token, context.correctedClock.now()) };
       await context.marks.raise(
         input.key,
         await context.ledgers.write(await context.ledgers.reserve(owner), next),

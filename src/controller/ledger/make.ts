@@ -4,10 +4,10 @@ import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
 import { ledgerTroubleOf, withProblem } from "../../domain/decide/ledger.ts";
-import { newestToken, withBegun } from "../../domain/legacy/ahead.ts";
+import { newestToken, withEarlyClaimIfStarted } from "../../domain/legacy/ahead.ts";
 import { firstLedger } from "../../domain/restore/first.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { withClaims } from "../../domain/ledger/ledger.ts";
+import { runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
@@ -106,7 +106,9 @@ async function fill(
   const pods = await context.jobs.livePods(key);
   const scene = sceneOf(context, key, owner, jobs);
   const own =
-    last?.ledger.owner === uid && old === undefined ? withBegun(last.ledger, jobs) : undefined;
+    last?.ledger.owner === uid && old === undefined
+      ? withEarlyClaimIfStarted(last.ledger, jobs)
+      : undefined;
   const first = firstLedger(
     {
       last: own,
@@ -139,7 +141,7 @@ async function fill(
   if (ledger.past !== undefined) context.history.add(key, ledger);
   if (ledger.restore?.at !== scene.now) reportMissed(context, { key, owner }, ledger, scene.now);
   // The runs of a predecessor have no lock any more. Theirs must not delay the first runs until they expire.
-  for (const run of withClaims(old)) {
+  for (const run of runsWithClaimAhead(old)) {
     if (run.lockKey !== "")
       void context.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
@@ -189,5 +191,5 @@ export function ledgerFor(
     if (contents.ledger.owner !== owner.metadata.uid) return { state: "orphan", why: "namesake" };
   }
   if (contents.state !== "present") return contents;
-  return { ...contents, ledger: withBegun(contents.ledger, jobs) };
+  return { ...contents, ledger: withEarlyClaimIfStarted(contents.ledger, jobs) };
 }

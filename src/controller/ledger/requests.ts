@@ -5,7 +5,7 @@ import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import type { Upstreams } from "../../domain/after/upstream.ts";
 import { addMissedJob } from "../../domain/ledger/ledger.ts";
 import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
-import { cursorOf, withDropped, withEnd, withRequest } from "../../domain/requests/taken.ts";
+import { cursorOf, withDropped, withEnd, withRequestTaken } from "../../domain/requests/taken.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import type { Manual } from "../../domain/formats/run.ts";
@@ -15,7 +15,7 @@ import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts"
 import { namedBackfill } from "../../domain/requests/open.ts";
 import { withOutdated } from "../../domain/after/outdated.ts";
 import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
-import { needsHistory, whyNotStarted } from "../../domain/requests/succeeded.ts";
+import { needsHistory, whyNotStarted } from "../../domain/requests/served.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
@@ -36,7 +36,7 @@ export async function passRequest(
   const ledger =
     request.kind === "backfill"
       ? withTimeSkipped(input.ledger, request.id, cursor, { reason, message })
-      : withRequest(input.ledger, request, cursor);
+      : withRequestTaken(input.ledger, request, cursor);
   const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
   recordEvent(context, input, "Normal", EventReason.RequestDone, message);

@@ -3,7 +3,7 @@
  * wait for it, nor take it for the lock of another program.
  */
 import { keyOf, runIdOf, splitKey, type Key } from "../../api/names.ts";
-import { activeRuns, needs } from "../../domain/ledger/ledger.ts";
+import { activeRuns, stillNeedsMutex } from "../../domain/ledger/ledger.ts";
 import {
   holderOf,
   LONGEST_LEASE_MS,
@@ -50,7 +50,7 @@ export async function releaseLeftOver(
   const isOverIn = (record: ReturnType<Ledgers["cached"]>): boolean =>
     record?.contents.state === "present" &&
     !activeRuns(record.contents.ledger).some(
-      (run) => run.lockValue === holder && needs(run, mutexOfKey(lockKey)),
+      (run) => run.lockValue === holder && stillNeedsMutex(run, mutexOfKey(lockKey)),
     );
   // ORDER: only the ledger as it is now shows that no live run has this lock.
   const isOver =

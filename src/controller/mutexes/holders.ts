@@ -18,7 +18,7 @@ import {
   parseHolder,
   type Holder,
 } from "../../domain/ledger/lock-terms.ts";
-import { needs } from "../../domain/ledger/ledger.ts";
+import { stillNeedsMutex } from "../../domain/ledger/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import type { MutexBook } from "../context.ts";
 import type {
@@ -52,7 +52,7 @@ export function createMutexBook(o: MutexParts): MutexBook {
     const record = await o.ledgers.read(parsed.key);
     if (record?.contents.state === "newer") return false;
     const run = runIn(record, parsed);
-    if (run !== undefined) return !needs(run, mutex);
+    if (run !== undefined) return !stillNeedsMutex(run, mutex);
     // It is over; or its ledger was deleted or lost while its pods are still running.
     const { namespace } = splitKey(parsed.key);
     const job = await o.jobs.read(namespace, parsed.jobName);
@@ -111,5 +111,5 @@ function runIn(record: LedgerRecord | undefined, { lockValue }: Holder): Run | u
 function liveRun({ ledgers }: MutexParts, holder = "", mutex?: string): Run | undefined {
   const parsed = parseHolder(holder);
   const run = parsed && runIn(ledgers.cached(parsed.key), parsed);
-  return run !== undefined && needs(run, mutex) ? run : undefined;
+  return run !== undefined && stillNeedsMutex(run, mutex) ? run : undefined;
 }

@@ -9,7 +9,7 @@
  */
 import { EventReason } from "../../api/reasons.ts";
 import { deadlineOf, lastStartOf } from "../../domain/gates/lateness.ts";
-import { findRun, grant, keepWaiting, leap } from "../../domain/ledger/ledger.ts";
+import { findRun, grant, keepWaiting, tokenFromClock } from "../../domain/ledger/ledger.ts";
 import type { Run, Waiting } from "../../domain/formats/run.ts";
 import { holderOf, type Busy, leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
@@ -91,7 +91,7 @@ async function takeRecords(
       const mark = marks[i] ?? 0;
       const next =
         record === undefined || record.token < mark
-          ? leap(mark, context.correctedClock.now())
+          ? tokenFromClock(mark, context.correctedClock.now())
           : record.token + 1;
       const token = Math.max(next, base);
       taken.push(await records.write(mutex, record, { holder, token }));

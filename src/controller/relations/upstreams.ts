@@ -8,7 +8,7 @@ import {
   type Key,
 } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { graphTrouble, namesAfter, type SpecOf } from "../../domain/after/graph.ts";
+import { graphTrouble, upstreamNames, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../domain/after/upstream.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
@@ -104,7 +104,7 @@ export function createUpstreams(
     },
     ownerChanged(key) {
       const { namespace } = splitKey(key);
-      const named = namesAfter(living(key)?.spec).map((name) => keyOf(namespace, name));
+      const named = upstreamNames(living(key)?.spec).map((name) => keyOf(namespace, name));
       for (const other of followers.set(key, new Map(named.map((one) => [one, true])))) {
         if (followers.of(other).size > 0) continue;
         known.forget(other);

@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { leap } from "../../domain/ledger/ledger.ts";
+import { tokenFromClock } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import {
@@ -16,7 +16,7 @@ import {
   restoredText,
   whyNot,
   withoutRun,
-  type Scene,
+  type RestoreFacts,
 } from "../../domain/restore/restore.ts";
 import { specOfText } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
@@ -35,7 +35,7 @@ export function sceneOf(
   key: Key,
   owner: LockedCronJob,
   jobs: readonly JobView[],
-): Scene {
+): RestoreFacts {
   return {
     owner,
     // A backup may lack a calendar. Then any time may have been a working day.
@@ -113,7 +113,7 @@ export const restore: Step<
   const moved = moveForward(input.ledger, loss, scene);
   const { unknownUntil } = loss;
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
-  const token = leap(held.token, Math.max(scene.now, unknownUntil ?? 0));
+  const token = tokenFromClock(held.token, Math.max(scene.now, unknownUntil ?? 0));
   return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
 };
 
@@ -153,7 +153,7 @@ async function recordRestore(
   context: Needs<Writes>,
   input: StepInput,
   ledger: Ledger,
-  scene: Scene,
+  scene: RestoreFacts,
 ): Promise<StepResult> {
   const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;

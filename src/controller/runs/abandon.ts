@@ -1,7 +1,7 @@
 /** Ends a run that has no Job. */
 import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { overAttempts } from "../../domain/decide/types.ts";
+import { attemptsToSettle } from "../../domain/decide/types.ts";
 import { nameTaken } from "../../domain/runs/end.ts";
 import { settle } from "../../domain/ledger/ledger.ts";
 import { missedRun } from "../../domain/ledger/lines.ts";
@@ -30,7 +30,7 @@ export const abandon: Step<"abandon", Ends | Schedules | "owners" | "attempts"> 
   if (heldBack !== undefined) return heldBack;
   const isOwn =
     job !== undefined && (job.runId === run.runId || reason === Reason.StartedByCronJob);
-  const over = overAttempts(run, context.attempts.fateOf);
+  const over = attemptsToSettle(run, context.attempts.fateOf);
   const ledger = settle(input.ledger, run.runId, over);
   // ORDER: its open attempts stay in the ledger. They keep the finalizer on the placeholder.
   const settled = { ...input, ledger: isOwn ? nameTaken(ledger, run.runId, job.uid) : ledger };

@@ -22,7 +22,7 @@ import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
-import { mayHaveSucceeded } from "../../domain/requests/succeeded.ts";
+import { mayHaveSucceeded } from "../../domain/requests/served.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
 import { recordEvent, reportMissed, warn } from "../events.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";

@@ -2,11 +2,16 @@
 import { LAUNCH_FINALIZER, NAME_LABEL, splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { adopt } from "../../domain/legacy/ahead.ts";
-import { isAlive, overAttempts } from "../../domain/decide/types.ts";
+import { isAlive, attemptsToSettle } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import { hasUnsettled, recordStarted, settle, withClaims } from "../../domain/ledger/ledger.ts";
+import {
+  hasUnsettled,
+  recordStarted,
+  settle,
+  runsWithClaimAhead,
+} from "../../domain/ledger/ledger.ts";
 import { withTimeSkipped } from "../../domain/requests/end.ts";
-import { startedText } from "../../domain/requests/succeeded.ts";
+import { startedText } from "../../domain/requests/served.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
@@ -23,7 +28,7 @@ export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   // Only the answer was lost.
   if (made !== undefined && context.attempts.fateOf(run, made) === "inDoubt")
     context.attempts.answered(run.runId, n);
-  const over = overAttempts(run, context.attempts.fateOf);
+  const over = attemptsToSettle(run, context.attempts.fateOf);
   const by = n > 1 ? ` by attempt ${n}` : "";
   const schedules = names.length > 0 ? ` (schedule ${names.join(", ")})` : "";
   const entry = entryOf(context, run.tick, "Launched", {
@@ -93,7 +98,9 @@ async function stillNeeded(
   // ORDER: a lost ledger is rebuilt first. Until then the Job may be the only record of its run.
   if (contents === undefined && isAlive(owner)) return "the ledger is lost";
   const known = contents?.state === "present" && job.runId !== undefined;
-  const run = withClaims(known ? contents.ledger : undefined).find((r) => r.runId === job.runId);
+  const run = runsWithClaimAhead(known ? contents.ledger : undefined).find(
+    (r) => r.runId === job.runId,
+  );
   const hasResult = run?.ended !== true && context.extensions.keepsResult(owner, job);
   const pending = run !== undefined && (run.jobUID === undefined || hasUnsettled(run) || hasResult);
   return pending ? "the ledger has its run after all" : undefined;

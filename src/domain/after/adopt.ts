@@ -3,7 +3,7 @@
  * id: the times that it repeats, and the new results that they need (docs/design/launch.md#after). Pure.
  */
 import { orNone, present } from "../../base/present.ts";
-import { namesAfter, originOf } from "./graph.ts";
+import { upstreamNames, originOf } from "./graph.ts";
 import type { Upstream } from "./progress.ts";
 import { resultsOf, type Results } from "./results.ts";
 import { earlierJobs, type Upstreams } from "./upstream.ts";
@@ -63,7 +63,7 @@ export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
   return [...earlier.values()].find((job) => {
     const { owner, ledger } = job;
     const asked = ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner);
-    const before = namesAfter(owner.spec).flatMap(
+    const before = upstreamNames(owner.spec).flatMap(
       (name) => earlier.get(name)?.ledger?.requests ?? [],
     );
     return asked.some(({ downstream }) => downstream) || before.some((one) => isOffered(job, one));
@@ -81,7 +81,7 @@ export function isReadyToAdopt(jobs: readonly Upstream[], request: RunRequest): 
   return [...earlier.values()].every(
     (job) =>
       job.schedule !== undefined &&
-      !(isOffered(job, request) && namesAfter(job.owner.spec).some(hasPart)),
+      !(isOffered(job, request) && upstreamNames(job.owner.spec).some(hasPart)),
   );
 }
 

@@ -2,7 +2,7 @@
  * For `--downstream`, this file tells which times of a follower depend on the times that run again in the jobs before it. The operator and
  * `--dry-run` share the rule. Pure.
  */
-import { lastWithout, MAX_PERIOD_TIMES, timesBetween } from "./needs.ts";
+import { lastTimeNotNeeding, MAX_PERIOD_TIMES, timesBetween } from "./needs.ts";
 import type { Upstream } from "./progress.ts";
 import { carriedOrClaimed, type Results } from "./results.ts";
 import { listTimes } from "../ledger/backlog.ts";
@@ -14,7 +14,7 @@ import { withOwnPeriods } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
 import { endsPeriod, passesPeriodOn } from "../ledger/lines.ts";
-import { writtenPeriod } from "../periods/period.ts";
+import { periodBySchedule } from "../periods/period.ts";
 
 /** What one job runs again. */
 export interface RepeatedPart {
@@ -144,14 +144,14 @@ function dependentPeriods(
   // A trigger cannot run again.
   if (isManual(origin.owner.spec)) return [];
   const pair = { follower: schedule, upstream: job.times, needsAll: job.needsAll };
-  const beforeLastTime = lastWithout(pair, to);
+  const beforeLastTime = lastTimeNotNeeding(pair, to);
   // The load of 12:00 runs again, and the next one was at 15:00. An hourly follower has used that result at 12:30, 13:30 and 14:30.
-  const latestUpTo = lastWithout(pair, successorOf(job.origin ?? job, to));
+  const latestUpTo = lastTimeNotNeeding(pair, successorOf(job.origin ?? job, to));
   let next = ownTimeAfter(origin, beforeLastTime);
   while (isSkippedIn(origin.scheduled, next)) next = ownTimeAfter(origin, next);
   const end = Math.min(dueUpTo, Math.max(next, latestUpTo));
-  return ownTimesBetween(origin, lastWithout(pair, from), end)
+  return ownTimesBetween(origin, lastTimeNotNeeding(pair, from), end)
     .filter((tick) => !isSkippedIn(origin.lines, tick))
-    .map((tick) => writtenPeriod(origin.times, tick))
+    .map((tick) => periodBySchedule(origin.times, tick))
     .filter(({ tick, previous = 0 }) => previous <= beforeLastTime || tick <= latestUpTo);
 }

@@ -7,7 +7,7 @@ import { timesFrom } from "../schedule/spec.ts";
 export const MAX_UPSTREAM = 100;
 
 /** The names in spec.after, which are those of the jobs that run before this one. */
-export const namesAfter = (spec: LockedCronJobSpec | undefined): string[] =>
+export const upstreamNames = (spec: LockedCronJobSpec | undefined): string[] =>
   spec?.after?.map(({ name }) => name) ?? [];
 
 /** undefined: there is no such job. */
@@ -51,7 +51,7 @@ export function graphTrouble(name: string, specOf: SpecOf): GraphTrouble | undef
       const message = `spec.after: more than ${MAX_UPSTREAM} jobs come before ${name}. Split the pipeline`;
       return { reason: Reason.UpstreamUnusable, message, path: [name] };
     }
-    for (const next of namesAfter(spec)) {
+    for (const next of upstreamNames(spec)) {
       const found = visit([...path, last], next);
       if (found !== undefined) return found;
     }
@@ -70,7 +70,7 @@ export function downstreamOf(
   const ordered: string[] = [];
   function visit(upstream: string): void {
     for (const [other, spec] of specs) {
-      if (seen.has(other) || !namesAfter(spec).includes(upstream)) continue;
+      if (seen.has(other) || !upstreamNames(spec).includes(upstream)) continue;
       seen.add(other);
       visit(other);
       ordered.unshift(other);

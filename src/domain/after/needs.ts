@@ -34,7 +34,7 @@ export function neededUpTo({ follower, upstream, needsAll }: Pair, tick: number)
 }
 
 /** The inverse of `neededUpTo`: the follower's runs up to the answer need only earlier times of the upstream than `time`. */
-export function lastWithout({ follower, upstream, needsAll }: Pair, time: number): number {
+export function lastTimeNotNeeding({ follower, upstream, needsAll }: Pair, time: number): number {
   const due = follower.unmovedAt(upstream.movedAt(time) - 1);
   return needsAll ? Math.max(time - 1, due) : due;
 }

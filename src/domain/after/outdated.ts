@@ -3,7 +3,7 @@
  * as after a cancellation, that time is open as `Outdated`. Pure.
  */
 import { present } from "../../base/present.ts";
-import { namesAfter } from "./graph.ts";
+import { upstreamNames } from "./graph.ts";
 import { neededUpTo } from "./needs.ts";
 import { backfillsWith, type Upstream } from "./progress.ts";
 import { earlierJobs, pairOf, type Upstreams } from "./upstream.ts";
@@ -12,7 +12,7 @@ import { periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import type { Rerun, RunRequest } from "../formats/request.ts";
 import { cancellationOf } from "../requests/queued-request.ts";
-import { asRanges, openAt, opened } from "../ledger/open-times.ts";
+import { asRanges, openAt, withTimesOpen } from "../ledger/open-times.ts";
 import { findRequest, isCancellable } from "../ledger/request-queue.ts";
 
 /**
@@ -41,7 +41,7 @@ export function withOutdated(
   );
   // While spec.after has a mistake, it is not known which results were replaced.
   if (!upstream.ok)
-    return { ...ledger, openTimes: opened(list, asRanges(doneOrAtWork, "InDoubt")) };
+    return { ...ledger, openTimes: withTimesOpen(list, asRanges(doneOrAtWork, "InDoubt")) };
   const checks = request.upstream.flatMap((rerun) =>
     upstream.jobs
       .filter(({ name }) => name === rerun.name)
@@ -52,7 +52,7 @@ export function withOutdated(
     .flatMap((period) => asRanges([period], "Outdated"));
   return {
     ...ledger,
-    openTimes: opened(
+    openTimes: withTimesOpen(
       list,
       ranges.map((range) => present({ ...range, job: olderJobAt(range.first) })),
     ),
@@ -94,6 +94,6 @@ export function awaitsCancellation({ id }: RunRequest, upstream: Upstreams | und
     if (ledger === undefined) return true;
     const part = findRequest(ledger, id);
     if (part === undefined || !isCancellable(part)) return false;
-    return cancellationOf(owner, id) !== undefined || namesAfter(owner.spec).some(isCancelledIn);
+    return cancellationOf(owner, id) !== undefined || upstreamNames(owner.spec).some(isCancelledIn);
   });
 }

@@ -7,7 +7,7 @@ import type { PastRun } from "../formats/past-run.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { isOfTrigger, requestOf } from "../ledger/retries.ts";
+import { isOfTrigger, manualOfTry } from "../ledger/retries.ts";
 import type { Rerun } from "../formats/request.ts";
 import {
   currentList,
@@ -22,10 +22,10 @@ import { spanOf, within } from "../formats/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { MAX_PERIOD_TIMES } from "./needs.ts";
-import { counts, type Results } from "./results.ts";
+import { countsForFollowers, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
 import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
-import { writtenPeriod } from "../periods/period.ts";
+import { periodBySchedule } from "../periods/period.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -88,12 +88,12 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   const run = `run ${rfc3339(time)}`;
   const isActive = ledger.runs.some(
     ({ tick, ended, manual }) =>
-      tick === time && ended !== true && counts(owner, isOfTrigger(manual)),
+      tick === time && ended !== true && countsForFollowers(owner, isOfTrigger(manual)),
   );
   if (isActive || activeJobsOfProvider(owner).some(({ tick }) => tick === time))
     return `has not finished ${run}`;
   const retry = ledger.retries?.find(
-    (one) => one.tick === time && counts(owner, isOfTrigger(requestOf(one))),
+    (one) => one.tick === time && countsForFollowers(owner, isOfTrigger(manualOfTry(one))),
   );
   if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
   if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
@@ -201,7 +201,7 @@ function repeatedPart(
 }
 
 /** After an edit, a backfill may have a time whose period begins before the first run of this job. */
-const periodOf = ({ times }: Upstream, tick: number): RunPeriod => writtenPeriod(times, tick);
+const periodOf = ({ times }: Upstream, tick: number): RunPeriod => periodBySchedule(times, tick);
 
 /**
  * Whether the period of a time without a result of its own is closed. Its line is lost or in another cluster, or runs of an earlier

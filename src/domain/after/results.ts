@@ -49,7 +49,7 @@ export interface Results {
  * Whether a run counts for the followers. A triggered run has the time of its claim, which is a time of the job only if the job is
  * `@manual`. So a trigger at 14:07 of a nightly job starts no follower.
  */
-export const counts = ({ spec }: LockedCronJob, isTriggered: boolean): boolean =>
+export const countsForFollowers = ({ spec }: LockedCronJob, isTriggered: boolean): boolean =>
   !isTriggered || isManual(spec);
 
 /**
@@ -70,7 +70,7 @@ export function resultsOf(
   const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
   const claimed = runs.filter(
-    ({ manual }) => manual?.kind !== "retry" && counts(owner, isOfTrigger(manual)),
+    ({ manual }) => manual?.kind !== "retry" && countsForFollowers(owner, isOfTrigger(manual)),
   );
   const known = new Set([
     ...lines.keys(),

@@ -9,7 +9,7 @@ import { isSkippedByPerson } from "../ledger/lines.ts";
 import { isOnlyRequested, type Due } from "../ledger/backlog.ts";
 import { periodAt, periodsIn } from "../formats/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
-import { namesAfter, originOf, type GraphTrouble, type SpecOf } from "./graph.ts";
+import { upstreamNames, originOf, type GraphTrouble, type SpecOf } from "./graph.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import type { Results } from "./results.ts";
 import { pairRounds, type Partner } from "./rounds.ts";
@@ -24,7 +24,7 @@ import {
   type Progress,
   type Upstream,
 } from "./progress.ts";
-import { lastWithout, neededUpTo, timesBetween, type Pair } from "./needs.ts";
+import { lastTimeNotNeeding, neededUpTo, timesBetween, type Pair } from "./needs.ts";
 import { previousTime } from "../periods/period.ts";
 import type { Rerun } from "../formats/request.ts";
 
@@ -78,7 +78,7 @@ export function earlierJobs(jobs: readonly Upstream[]): Map<string, Results> {
   const all = new Map<string, Results>(jobs.map((job) => [job.name, job]));
   // A Map also visits what is added during the loop.
   for (const { owner } of all.values())
-    for (const name of namesAfter(owner.spec))
+    for (const name of upstreamNames(owner.spec))
       if (jobs[0] && !all.has(name)) all.set(name, jobs[0].resultsFor(name));
   return all;
 }
@@ -263,7 +263,7 @@ export function newestReady(
     const firstBlocked = Math.min(obstacle.time, afterSuccess);
     const lastUnblocked = obstacle.upstream.hasSameTimes
       ? firstBlocked - 1
-      : lastWithout(pairOf(obstacle.upstream), firstBlocked);
+      : lastTimeNotNeeding(pairOf(obstacle.upstream), firstBlocked);
     tick = schedule.lastFire(from, Math.min(tick - 1, lastUnblocked));
   }
   return undefined;

@@ -9,7 +9,13 @@ import { isClockWrong } from "../replicas/clock.ts";
 import { whyJobless } from "../gates/texts.ts";
 import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
-import { ledgerOf, mayArrive, settleOver, type AttemptFate, type DecisionInput } from "./types.ts";
+import {
+  ledgerOf,
+  mayArrive,
+  decideSettle,
+  type AttemptFate,
+  type DecisionInput,
+} from "./types.ts";
 import { checkClaim } from "./gate-input.ts";
 import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
@@ -31,7 +37,7 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
     const isInTheWay = isAwaited || mayOverlapSuccessor;
     if (end.reason === Reason.Deleted && isInTheWay) return giveUp(input, run, end, noneInFlight);
     lookSoon(input);
-    return settleOver(input, run);
+    return decideSettle(input, run);
   }
   const stop = stopOf(input, run);
   if (stop !== undefined)

@@ -12,7 +12,7 @@ import { lockText } from "../ledger/slots.ts";
 import { blockerOf } from "../ledger/mutex-queue.ts";
 import { isClockWrong } from "../replicas/clock.ts";
 import { stopOf } from "./rescue.ts";
-import { isOrphan, ledgerOf, type DecisionInput } from "./types.ts";
+import { isOfDeletedJob, ledgerOf, type DecisionInput } from "./types.ts";
 import { checkClaim, gateInput } from "./gate-input.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
@@ -22,7 +22,7 @@ const IDLE_MS = 15_000;
 
 /** How a run ends that gets no Job any more; undefined when it may get one. */
 export function endWithoutJob(input: DecisionInput, run: Run): Decision | undefined {
-  if (!isOrphan(input, run)) return input.extensions.handOver(input, run).overruled;
+  if (!isOfDeletedJob(input, run)) return input.extensions.handOver(input, run).overruled;
   return abandon(run, Reason.Deleted, "the LockedCronJob was deleted before its Job was created");
 }
 

@@ -20,7 +20,7 @@ import { replacedIn } from "../requests/replaced.ts";
 import { pendingBackfills } from "../requests/open.ts";
 import { asManual } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
-import { editedAway, isEditedAway, whyServed } from "../requests/succeeded.ts";
+import { editedAway, isEditedAway, whyServed } from "../requests/served.ts";
 import { warning, type PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";

@@ -13,7 +13,7 @@ import { decideJobless } from "./jobless.ts";
 import { decideWaiting } from "./mutex-wait.ts";
 import { stopOf } from "./rescue.ts";
 import { dropFinalizer } from "./strays.ts";
-import { ledgerOf, settleOver, type DecisionInput } from "./types.ts";
+import { ledgerOf, decideSettle, type DecisionInput } from "./types.ts";
 import { isTime, lookSoon, unlessPaused } from "./timing.ts";
 import { abandon, type Decision } from "./steps.ts";
 
@@ -88,7 +88,7 @@ function decideStarted(
   const hasOpenAttempt = hasUnsettled(run);
   if (hasOpenAttempt) lookSoon(input);
   return (
-    settleOver(input, run) ??
+    decideSettle(input, run) ??
     // ORDER: only after every attempt is settled in the ledger. Until then a late POST must meet the Job. If the Job of 02:00
     // were deleted at 02:01, a POST that arrives at 02:02 would create it again.
     (hasOpenAttempt ? undefined : releaseJob(input, run, job)) ??

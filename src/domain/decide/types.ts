@@ -24,7 +24,7 @@ export type AttemptFate = "unsent" | "inDoubt" | "foreign" | "past";
 export const mayArrive = (fate: AttemptFate): boolean => fate === "inDoubt" || fate === "foreign";
 
 /** The numbers of the attempts that are not settled yet, though their POST cannot arrive any more. */
-export const overAttempts = (run: Run, fateOf: Snapshot["fateOf"]): number[] =>
+export const attemptsToSettle = (run: Run, fateOf: Snapshot["fateOf"]): number[] =>
   run.attempts.filter((a) => !a.settled && !mayArrive(fateOf(run, a))).map((a) => a.n);
 
 /** What the Ledger object holds for this LockedCronJob. */
@@ -172,8 +172,8 @@ export function warning(
 }
 
 /** Settles the attempts whose POST cannot arrive any more. */
-export function settleOver(input: DecisionInput, run: Run): Decision | undefined {
-  const ns = overAttempts(run, input.fateOf);
+export function decideSettle(input: DecisionInput, run: Run): Decision | undefined {
+  const ns = attemptsToSettle(run, input.fateOf);
   if (ns.length === 0) return undefined;
   const message = "no POST of these attempts can arrive any more";
   return { do: "settle", run, ns, reason: Reason.AttemptSettled, message };
@@ -187,5 +187,5 @@ export function isAlive(owner: LockedCronJob | undefined): owner is LockedCronJo
 export const isGone = (input: Snapshot): boolean => !isAlive(input.owner);
 
 /** Whether the LockedCronJob that claimed the run was deleted. */
-export const isOrphan = (input: Snapshot, { formerOwner }: Run): boolean =>
+export const isOfDeletedJob = (input: Snapshot, { formerOwner }: Run): boolean =>
   isGone(input) || formerOwner !== undefined;

@@ -7,7 +7,7 @@ import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { isOrphan, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
+import { isOfDeletedJob, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
 import { endsBySuspension } from "../decide/mutex-wait.ts";
 import { abandon, nothing, type Decision } from "../decide/steps.ts";
 import type { InSight } from "./sight.ts";
@@ -101,7 +101,7 @@ function leavesLater(input: FleetInput, run: Run): boolean {
 }
 
 const getsNoJob = (input: FleetInput, run: Run): boolean =>
-  isOrphan(input, run) || run.overruled === true || endsBySuspension(input, run);
+  isOfDeletedJob(input, run) || run.overruled === true || endsBySuspension(input, run);
 
 /** For the same reason, the later runs of a deleted or suspended LockedCronJob end first. */
 function endsLater(input: FleetInput, run: Run): boolean {

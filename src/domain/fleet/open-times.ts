@@ -7,7 +7,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { SHARED_TIMES } from "../formats/open-times-json.ts";
 import { withList } from "../ledger/open-times.ts";
 import type { SharedTimes } from "../formats/open-times.ts";
-import { hasChangesOf, merged, sharedOf } from "../periods/open-times/shared.ts";
+import { hasChangesOf, mergeOpenTimes, sharedOf } from "../periods/open-times/shared.ts";
 import { fits } from "../formats/schema.ts";
 import type { FleetState, Part } from "./state.ts";
 import { oldFieldsOf } from "../legacy/cursor.ts";
@@ -31,7 +31,7 @@ function listIn(part: Part | undefined): SharedTimes {
 
 /** What this cluster tells. A replica whose ledger is behind takes nothing back. */
 export function listEntries(ledger: Ledger, told: Part | undefined): string[] {
-  const list = merged(listIn(told), sharedOf(ledger.openTimes));
+  const list = mergeOpenTimes(listIn(told), sharedOf(ledger.openTimes));
   return list.changes === undefined ? [] : [PREFIX + JSON.stringify(sharedOf(list))];
 }
 
@@ -45,7 +45,7 @@ export function withOpenTimesOfFleet(ledger: Ledger, state: FleetState | undefin
   const newest = lists.filter((list) =>
     lists.every((other) => hasChangesOf(list, other) || !hasChangesOf(other, list)),
   );
-  const list = newest.reduce(merged, sharedOf(ledger.openTimes));
+  const list = newest.reduce(mergeOpenTimes, sharedOf(ledger.openTimes));
   const { ranges, unknown, skips, changes } = list;
   return withList(ledger, { ranges, unknown, skips, ...oldFieldsOf(list), changes });
 }

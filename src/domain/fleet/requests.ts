@@ -2,7 +2,7 @@
 import { MAX_REQUESTS } from "../ledger/ledger.ts";
 import type { BackfillProgress, Ledger } from "../formats/ledger.ts";
 import { orNone, present } from "../../base/present.ts";
-import { digestOf, fewDone, isFinal, progressOf } from "../requests/taken.ts";
+import { digestOf, limitedDigests, isFinal, progressOf } from "../requests/taken.ts";
 import type { Shared } from "./state.ts";
 
 type Requests = Pick<Ledger, "triggers" | "backfill" | "backfills" | "resumes" | "done">;
@@ -21,7 +21,7 @@ export function mergeRequests(older: Requests, newer: Requests): Merged {
     Math.max(...[...first, ...second].filter(({ id }) => id === of).map(({ cursor }) => cursor));
   // The newest backfill has a place of its own in a ledger.
   const kept = MAX_REQUESTS + 1;
-  const done = fewDone([
+  const done = limitedDigests([
     ...(older.done ?? []),
     ...(newer.done ?? []),
     ...triggers.slice(0, -MAX_REQUESTS).map((id) => digestOf({ kind: "trigger", id })),

@@ -25,13 +25,13 @@ export interface History {
   days: readonly string[];
 }
 
-export const EMPTY: History = { runs: [], days: [] };
+export const EMPTY_HISTORY: History = { runs: [], days: [] };
 
 /** A number for each outcome, and how long the runs took together. */
 export const DAY_COLUMNS = ["day", ...OUTCOMES, "seconds"] as const;
 
 /** All that a History object holds. */
-export interface Kept extends History {
+export interface HistoryContents extends History {
   /** Of the newest runs that failed, if the operator keeps them. */
   logs: readonly FailedLog[];
   /** Why the object cannot be read, and what to do. It must not be written then. */
@@ -41,7 +41,7 @@ export interface Kept extends History {
 /** Unpacks a text from base64 and gzip. Node and browsers have different ways. */
 export type Unpack = (packed: string) => Promise<string>;
 
-const NOTHING: Kept = { ...EMPTY, logs: [] };
+const NOTHING: HistoryContents = { ...EMPTY_HISTORY, logs: [] };
 
 const DAY_LINE = new RegExp(`^[^,]+(,-?[\\d.]+){${DAY_COLUMNS.length - 1}}$`);
 
@@ -53,7 +53,7 @@ const LOGS = v.array(
 export async function readHistory(
   object: HistoryObject | undefined,
   unpack: Unpack,
-): Promise<Kept> {
+): Promise<HistoryContents> {
   if (object === undefined) return NOTHING;
   const { runs, days, logs, ...others } = { ...object.spec };
   const lines = async (text = ""): Promise<string[]> =>
@@ -76,7 +76,10 @@ export async function readHistory(
   }
 }
 
-function unreadable({ metadata: { namespace, name } }: HistoryObject, why: string): Kept {
+function unreadable(
+  { metadata: { namespace, name } }: HistoryObject,
+  why: string,
+): HistoryContents {
   const problem =
     `History ${namespace}/${name} cannot be read, and is kept: ${why}. If a newer release wrote it, upgrade. ` +
     `Else begin a new one: ${kubectlIn(namespace, "delete", `histories.${GROUP}`, name)}`;

@@ -13,7 +13,7 @@ export interface Backfill {
   policy: "Forbid" | "Allow";
   /** Of `--downstream`: the jobs in spec.after whose times run again, too. Releases up to bd616cb6 refuse a request with this field. */
   upstream?: readonly Rerun[];
-  /** This job's token before the request. A run with a higher one may take the place of the request: see requests/succeeded.ts. */
+  /** This job's token before the request. A run with a higher one may take the place of the request: see requests/served.ts. */
   token?: number;
   /** `from` is a time of the history, and runs although an edit has removed it. Releases up to bd616cb6 refuse this field, too. */
   recorded?: true;

@@ -5,7 +5,7 @@ import { backlogOf, type Backlog, isOffRhythm, isOnlyRequested } from "../ledger
 import { activeRuns } from "../ledger/ledger.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { findRequest } from "../ledger/request-queue.ts";
-import { awaitedWork } from "../requests/succeeded.ts";
+import { awaitedWork } from "../requests/served.ts";
 import { waitFor } from "./active-runs.ts";
 import { catchUpOf, ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";

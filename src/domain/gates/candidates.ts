@@ -4,7 +4,7 @@ import { dueIn } from "../ledger/backlog.ts";
 import { newestReady } from "../after/upstream.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
-import { requestOf } from "../ledger/retries.ts";
+import { manualOfTry } from "../ledger/retries.ts";
 import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills } from "../requests/open.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -58,7 +58,7 @@ export function retriedRuns({ owner, ledger }: Sources): Candidate[] {
   const limit = activeLimit(owner.spec);
   const policy = owner.spec.concurrencyPolicy === "Allow" ? "Allow" : "Forbid";
   return (ledger.retries ?? []).map((retry) => {
-    return { source: "Retry", tick: retry.tick, policy, limit, request: requestOf(retry), retry };
+    return { source: "Retry", tick: retry.tick, policy, limit, request: manualOfTry(retry), retry };
   });
 }
 

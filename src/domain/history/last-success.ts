@@ -27,7 +27,7 @@ function newestSuccess(ledger: Ledger): number | undefined {
  * The ledger after a success. `lastSuccess` says when a run last succeeded, and `succeeded` has the newest scheduled time with a
  * success. If Friday has succeeded, a backfill of the Monday before it raises `lastSuccess`, and that time stays Friday.
  */
-export function withSuccess(
+export function withLastSuccess(
   ledger: Ledger,
   run: Pick<Run, "tick" | "manual"> | undefined,
   endedAt: number,

@@ -66,8 +66,9 @@ export function skipTo(ledger: Ledger, tick: number, created: number): Ledger {
 }
 
 /** The runs, and the next one if release d0ec88d has claimed it ahead of its time. */
-export const withClaims = ({ runs, ahead }: Pick<Ledger, "runs" | "ahead"> = { runs: [] }): Run[] =>
-  ahead === undefined ? runs : [...runs, ahead];
+export const runsWithClaimAhead = (
+  { runs, ahead }: Pick<Ledger, "runs" | "ahead"> = { runs: [] },
+): Run[] => (ahead === undefined ? runs : [...runs, ahead]);
 
 /** True while a POST may still arrive for this run. */
 export function hasUnsettled(run: Run): boolean {
@@ -77,7 +78,7 @@ export function hasUnsettled(run: Run): boolean {
 /** True while a finalizer must keep the ledger, because only the ledger knows of POSTs that may still arrive. */
 export function mustStay(ledger: Ledger): boolean {
   const mayHaveTurn = ledger.turn !== undefined && ledger.turn.is !== "over";
-  return mayHaveTurn || withClaims(ledger).some(hasUnsettled);
+  return mayHaveTurn || runsWithClaimAhead(ledger).some(hasUnsettled);
 }
 
 export function findRun(ledger: Ledger, runId: string): Run | undefined {
@@ -104,7 +105,7 @@ export function isOver(run: Run): boolean {
  * Whether the run still needs a mutex that names it. A run that waits may get any slot of its semaphore. Once it was granted
  * `team/db.1`, it does not need `team/db.2`, so that slot is freed before the run ends.
  */
-export function needs(run: Run, mutex = ""): boolean {
+export function stillNeedsMutex(run: Run, mutex = ""): boolean {
   const { semaphores = [], mutexes = [] } = run.lock ?? {};
   const isSlot = semaphores.some(({ name }) => name === semaphoreOf(mutex));
   const isSpareSlot = isSlot && run.waiting === undefined && !mutexes.includes(mutex);
@@ -284,4 +285,5 @@ export function keepWaiting(
  * A token that is above all earlier ones, even if they are lost: the clock in ms. No count that began at an earlier time has
  * reached it, because a run takes longer than a millisecond.
  */
-export const leap = (token: number, now: number): number => Math.max(token + 1, Math.floor(now));
+export const tokenFromClock = (token: number, now: number): number =>
+  Math.max(token + 1, Math.floor(now));

@@ -165,11 +165,11 @@ function withRanges<T extends SharedTimes>(list: T, ranges: readonly OpenRange[]
 }
 
 /** The list in which these times are open, whatever it had of them. */
-export const opened = <T extends SharedTimes>(list: T, added: readonly OpenRange[]): T =>
+export const withTimesOpen = <T extends SharedTimes>(list: T, added: readonly OpenRange[]): T =>
   added.reduce((next, range) => withRanges(next, inserted(next.ranges ?? [], range)), list);
 
 /** The list without the times from `from` to `to`, both included. It is the same object if it had none of them. */
-export const closed = <T extends SharedTimes>(list: T, from: number, to = from): T =>
+export const withTimesClosed = <T extends SharedTimes>(list: T, from: number, to = from): T =>
   between(list.ranges, from, to).length === 0
     ? list
     : withRanges(list, withoutSpan(list.ranges, from, to));
@@ -178,12 +178,12 @@ export const closed = <T extends SharedTimes>(list: T, from: number, to = from):
  * The list in which the repeatable times of `ranges` have this state, because a run that the list does not know may have done them.
  * @param ranges default: all of the list
  */
-export const doubted = <T extends SharedTimes>(
+export const withTimesInDoubt = <T extends SharedTimes>(
   list: T,
   state: OpenState,
   ranges = list.ranges ?? [],
 ): T =>
-  opened(
+  withTimesOpen(
     list,
     ranges.filter(isRepeatable).map((range) => ({ ...range, state })),
   );

@@ -18,7 +18,7 @@ export const DEFAULT_DELAY_SECONDS = 60;
 const DEFAULT_MAX_DELAY_SECONDS = 86_400;
 
 /** What the run of a try has in `manual`. */
-export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
+export const manualOfTry = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
 
 /**
  * The Job of the second try, or of a later one.
@@ -26,7 +26,7 @@ export const requestOf = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry"
  * @param first the Job of try 1
  */
 export const jobOfTry = (name: string, first: string, number: number, tick: number): string =>
-  manualJobName(name, requestOf({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
+  manualJobName(name, manualOfTry({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
 
 /** The number of a run's try. Its first Job is try 1. */
 export const tryOf = (request: Manual | undefined): number =>
@@ -35,7 +35,7 @@ export const tryOf = (request: Manual | undefined): number =>
 /** The Job after whose failure this try follows. */
 export function jobBeforeTry(name: string, retry: Pick<Retry, "id" | "tick">): string {
   const first = `${name}-${retry.id.slice(0, retry.id.lastIndexOf("-"))}`;
-  const number = tryOf(requestOf(retry)) - 1;
+  const number = tryOf(manualOfTry(retry)) - 1;
   return number === 1 ? first : jobOfTry(name, first, number, retry.tick);
 }
 
@@ -57,7 +57,7 @@ export function isSameWork(one: Work, other: Work): boolean {
   return one.manual?.kind === other.manual?.kind && one.manual?.id === other.manual?.id;
 }
 
-export const workOfTry = (retry: Retry): Work => ({ tick: retry.tick, manual: requestOf(retry) });
+export const workOfTry = (retry: Retry): Work => ({ tick: retry.tick, manual: manualOfTry(retry) });
 
 /** The runs of scheduled times that have no result yet. */
 export const runsAtWork = ({ runs }: Ledger): Run[] =>
@@ -141,7 +141,7 @@ export function cancelRetry(
   { id, tick }: Pick<Retry, "id" | "tick">,
   why: Pick<Entry, "at" | "reason" | "message" | "replica">,
 ): Ledger {
-  const job = manualJobName(name, requestOf({ id }), tick);
+  const job = manualJobName(name, manualOfTry({ id }), tick);
   const rest = withoutRetries(ledger, (one) => one.id === id);
   const mayHaveSucceeded = why.reason === Reason.MayHaveRun;
   const counted = mayHaveSucceeded ? rest : countLastFailure(rest);

@@ -22,7 +22,7 @@ export const lastUntil = ({ handedOver }: FleetPart): number | undefined =>
  * Records that this cluster could not start a run, so that it goes last for a while. Outside a fleet, the ledger stays as it is.
  * @param left the scheduled time that is open again
  */
-export function hasFailedToStart<L extends FleetPart>(ledger: L, at: number, left?: number): L {
+export function recordFailureToStart<L extends FleetPart>(ledger: L, at: number, left?: number): L {
   if (ledger.turn === undefined) return ledger;
   const handedOver = { at, count: (ledger.handedOver?.count ?? 0) + 1 };
   const isLeft = left !== undefined && ledger.turn.is === "ours";

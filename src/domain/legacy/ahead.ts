@@ -10,7 +10,7 @@ import type { Run } from "../formats/run.ts";
  * The ledger with the early claim of release d0ec88d as a run, if the Job of that claim exists. That release creates the Job of
  * 02:00 without another write, so until then the ledger shows 02:00 as undecided.
  */
-export function withBegun(
+export function withEarlyClaimIfStarted(
   ledger: Ledger,
   jobs: readonly Pick<JobView, "runId" | "ownerUid">[],
 ): Ledger {

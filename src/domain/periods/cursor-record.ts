@@ -78,7 +78,10 @@ export function endOfLastPeriod(
  * Whether this run of a request has taken hours of the skipped period away from the next scheduled run. Friday to Sunday are
  * skipped, and a backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again.
  */
-export const takesBack = (run: Run, skipped: { tick: number; previous: number }): boolean =>
+export const backfillsSkippedPeriod = (
+  run: Run,
+  skipped: { tick: number; previous: number },
+): boolean =>
   run.manual !== undefined &&
   !isOfTrigger(run.manual) &&
   run.jobUID !== undefined &&
@@ -87,7 +90,9 @@ export const takesBack = (run: Run, skipped: { tick: number; previous: number })
 
 function afterBackfill(cursor: PeriodCursor, run: Run): PeriodCursor {
   const skipped = skippedPeriod(cursor);
-  return skipped !== undefined && takesBack(run, skipped) ? movedTo(cursor, run.tick) : cursor;
+  return skipped !== undefined && backfillsSkippedPeriod(run, skipped)
+    ? movedTo(cursor, run.tick)
+    : cursor;
 }
 
 /**

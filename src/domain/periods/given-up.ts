@@ -6,7 +6,7 @@ import { present } from "../../base/present.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { addPast } from "../ledger/lines.ts";
-import { asRanges, closed, opened } from "../ledger/open-times.ts";
+import { asRanges, withTimesClosed, withTimesOpen } from "../ledger/open-times.ts";
 import { withCursorAt } from "./cursor-record.ts";
 
 /**
@@ -30,5 +30,5 @@ export function withGiveUpOfOther(
   const hasRest = begin !== undefined && previous !== undefined && begin < previous;
   if (!hasRest || openTimes?.since === undefined) return next;
   const rest = asRanges([{ tick: previous, previous: begin }], "Missed");
-  return { ...next, openTimes: opened(closed(openTimes, tick), rest) };
+  return { ...next, openTimes: withTimesOpen(withTimesClosed(openTimes, tick), rest) };
 }

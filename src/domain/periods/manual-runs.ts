@@ -4,7 +4,7 @@
  */
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { timeOfManualWork } from "./manual-work.ts";
-import { isOfTrigger, requestOf } from "../ledger/retries.ts";
+import { isOfTrigger, manualOfTry } from "../ledger/retries.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
@@ -28,9 +28,9 @@ export function openManualRuns(
     .filter(({ ended, manual }) => !ended && isOfTrigger(manual))
     .map(({ jobName: name, tick, manual }) => ({ ...manual, name, tick, isWaiting: false }));
   const tries = (ledger.retries ?? [])
-    .filter((retry) => isOfTrigger(requestOf(retry)))
+    .filter((retry) => isOfTrigger(manualOfTry(retry)))
     .map((retry) => ({
-      name: manualJobName(owner.metadata.name, requestOf(retry), retry.tick),
+      name: manualJobName(owner.metadata.name, manualOfTry(retry), retry.tick),
       tick: retry.tick,
       isWaiting: true,
     }));

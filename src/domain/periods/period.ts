@@ -26,7 +26,7 @@ const linesOf = ({ ledger, past }: FactsWithoutOwner): readonly PastRun[] =>
   past ?? runsOfLines(ledger.past?.lines);
 
 /** The period of a time by this schedule alone. It knows nothing of skips and edits, so a stored period goes first. */
-export const writtenPeriod = (schedule: Schedule, tick: number): RunPeriod => ({
+export const periodBySchedule = (schedule: Schedule, tick: number): RunPeriod => ({
   tick,
   previous: schedule.previous(tick) ?? undefined,
 });

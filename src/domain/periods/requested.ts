@@ -8,7 +8,7 @@ import { hasStarted } from "../ledger/lines.ts";
 import { openAt, periodsOf } from "../ledger/open-times.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import type { PeriodFacts } from "./facts.ts";
-import { previousTime, writtenPeriod } from "./period.ts";
+import { previousTime, periodBySchedule } from "./period.ts";
 
 /** The period with which an open time runs again; undefined if the time is not open. */
 export function periodToRetry(ledger: Ledger, tick: number): RunPeriod[] | undefined {
@@ -41,7 +41,7 @@ export function periodsOfTimes(
   const { past = [], ledger } = facts;
   // Inherited times may have gaps, and be of several schedules.
   if (schedule.origin !== undefined && !isRetry)
-    return times.map((tick) => writtenPeriod(schedule, tick));
+    return times.map((tick) => periodBySchedule(schedule, tick));
   return adjacentPeriods(times, (first) => {
     // A request that has begun goes on from its cursor. After a restore, the cursor may stand a millisecond before the next time,
     // and is then no end of a period.

@@ -29,7 +29,7 @@ import {
 } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
 import type { Run } from "../formats/run.ts";
-import { whyServed } from "./succeeded.ts";
+import { whyServed } from "./served.ts";
 import { hasLostPeriod } from "../legacy/lines.ts";
 import { periodsOfTimes, periodToRetry } from "../periods/requested.ts";
 

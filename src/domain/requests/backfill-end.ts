@@ -18,7 +18,7 @@ import {
   progressOf,
   scheduleFor,
   withEnd,
-  withRequest,
+  withRequestTaken,
 } from "./taken.ts";
 
 /**
@@ -79,7 +79,9 @@ export function outdatedBackfill(
  */
 export function withOpenState(owner: LockedCronJob, ledger: Ledger): Ledger {
   const found = backfillWithoutState(owner, ledger);
-  return found ? withRequest(ledger, { kind: "backfill", id: found.id }, found.cursor) : ledger;
+  return found
+    ? withRequestTaken(ledger, { kind: "backfill", id: found.id }, found.cursor)
+    : ledger;
 }
 
 /** The backfill of the annotation, if its cursor has no state: a release up to 0.2.0 has written it, or the ledger was rebuilt. */

@@ -3,12 +3,12 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
 import { present } from "../../base/present.ts";
-import { deployerOf, hasFieldsToRelease, isApplier, LAST_APPLIED } from "./managers.ts";
+import { deployerOf, hasFieldsToDisown, isApplier, LAST_APPLIED } from "./managers.ts";
 import { managersOf, owns, type Path } from "../objects/managed-fields.ts";
 
 export interface DeployFacts {
   /** A deploy could conflict with what a person has written: see managers.ts. */
-  hasFieldsToRelease?: true;
+  hasFieldsToDisown?: true;
   /** spec.suspend is true, and no deploy has written it. */
   isSuspendedByHand?: true;
   /** The field manager of the deploy that has written false into spec.suspend. */
@@ -31,7 +31,7 @@ export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deplo
   const isSuspended = object.spec.suspend === true;
   const deployer = deployerOf(object, ["spec", "suspend"]);
   const deploys: DeployFacts = present({
-    hasFieldsToRelease: hasFieldsToRelease(object) || undefined,
+    hasFieldsToDisown: hasFieldsToDisown(object) || undefined,
     isSuspendedByHand: (isSuspended && deployer === undefined) || undefined,
     resumedBy: isSuspended ? undefined : deployer,
     statesPolicy:

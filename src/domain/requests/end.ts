@@ -2,7 +2,7 @@
 import { clipped } from "../../base/text.ts";
 import { MAX_REQUESTS } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { cursorOf, withDropped, withEnd, withRequest } from "./taken.ts";
+import { cursorOf, withDropped, withEnd, withRequestTaken } from "./taken.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
 import {
   asManual,
@@ -74,7 +74,7 @@ export function withTimeSkipped(
   tick: number,
   why: { reason: string; message: string },
 ): Ledger {
-  const ledger = withRequest(before, asManual({ id }), tick);
+  const ledger = withRequestTaken(before, asManual({ id }), tick);
   const request = findRequest(before, id);
   if (request?.state !== "Open") return ledger;
   const skipped = {

@@ -57,7 +57,7 @@ function ownedAnnotations({ fieldsV1 }: ManagedFields): Record<string, unknown> 
 }
 
 /** Whether a deploy could conflict with what a person has written. */
-export function hasFieldsToRelease(object: Annotated): boolean {
+export function hasFieldsToDisown(object: Annotated): boolean {
   const entries = managersOf(object);
   const mayConflict = (entry: ManagedFields): boolean =>
     owns(entry, ["spec"]) ||
@@ -92,10 +92,10 @@ function releasedFields(object: Annotated): ManagedFields[] {
 }
 
 /** The merge patch that releases the fields; undefined when there are none. It applies only to this version. */
-export function releasePatch(
+export function disownPatch(
   object: Annotated & { metadata: { resourceVersion?: string | undefined } },
 ): object | undefined {
-  if (!hasFieldsToRelease(object)) return undefined;
+  if (!hasFieldsToDisown(object)) return undefined;
   const { resourceVersion } = object.metadata;
   return { metadata: { resourceVersion, managedFields: releasedFields(object) } };
 }

@@ -11,13 +11,20 @@ import { addPast, isResolution } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun, type Requested, type TimeRange } from "../formats/past-run.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { digestOf, isResolved, withDone } from "./taken.ts";
-import { isOfTrigger, requestOf, runsAtWork, withoutRetries } from "../ledger/retries.ts";
+import { digestOf, isResolved, withDigests } from "./taken.ts";
+import { isOfTrigger, manualOfTry, runsAtWork, withoutRetries } from "../ledger/retries.ts";
 import { queuedResolutions, type Resolution } from "./queued-request.ts";
 import { asManual } from "../ledger/request-queue.ts";
 import { timesText } from "../ledger/missed-text.ts";
 import { spansLeft } from "./confirmed-spans.ts";
-import { between, closed, lastOf, openAt, withList, withoutSpan } from "../ledger/open-times.ts";
+import {
+  between,
+  withTimesClosed,
+  lastOf,
+  openAt,
+  withList,
+  withoutSpan,
+} from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
 
 /** So many skips may wait. Each run writes the ledger, so it has to stay small. */
@@ -94,7 +101,7 @@ export function withResolution(
   past = runsOfLines(before.past?.lines),
 ): Resolved {
   const { action, from, to } = asked;
-  const finished = withDone(before, [digestOf(asManual(asked))]);
+  const finished = withDigests(before, [digestOf(asManual(asked))]);
   const person = signature.by.unverifiedUser ?? "a person";
   if (action === "Skip" || action === "Unskip")
     return withSkip(finished, asked, signature.by, person);
@@ -188,7 +195,7 @@ function withClosed(
     ...(count > 1 && { count }),
     ...(ms > 0 && { previous: last - ms }),
   };
-  const openTimes = before.openTimes && closed(before.openTimes, first, last);
+  const openTimes = before.openTimes && withTimesClosed(before.openTimes, first, last);
   const failure = runsOfLines(before.past?.lines).findLast(({ outcome }) => outcome === "Failed");
   // The count of failures in a row ends when the newest failure is closed. If the ledger has no line of a failure, the count ends
   // once no open time is left.
@@ -205,7 +212,7 @@ function withClosed(
   return {
     ...withoutRetries(
       withWord(before, line, signature),
-      (retry) => isInRange(retry) && !isOfTrigger(requestOf(retry)),
+      (retry) => isInRange(retry) && !isOfTrigger(manualOfTry(retry)),
     ),
     ...present({ openTimes }),
     ...(endsFailures && { consecutiveFailures: 0 }),

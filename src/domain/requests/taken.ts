@@ -51,8 +51,8 @@ export function digestOf({ kind, id }: Manual): string {
 }
 
 /** The ledger with these digests of requests that are carried out. */
-export function withDone(ledger: Ledger, digests: readonly string[]): Ledger {
-  const done = fewDone([...(ledger.done ?? []), ...digests]);
+export function withDigests(ledger: Ledger, digests: readonly string[]): Ledger {
+  const done = limitedDigests([...(ledger.done ?? []), ...digests]);
   return done.length === 0 ? ledger : { ...ledger, done };
 }
 
@@ -60,7 +60,7 @@ export function withDone(ledger: Ledger, digests: readonly string[]): Ledger {
  * At most MAX_DONE of the digests, each once. Those of random ids leave first: a manifest with the trigger `release-7` may be applied again
  * after 500 triggers of the command, and must not start a second run.
  */
-export function fewDone(digests: readonly string[]): string[] {
+export function limitedDigests(digests: readonly string[]): string[] {
   const done = [...new Set(digests)];
   while (done.length > MAX_DONE) {
     const random = done.findIndex((digest) => digest.startsWith(RANDOM_PREFIX));
@@ -107,10 +107,13 @@ export const hasRequest = (ledger: Ledger, { kind, id }: Manual): boolean =>
   kind === "trigger" ? ledger.triggers?.includes(id) === true : cursorOf(ledger, id) !== undefined;
 
 /** The ledger in which the trigger is carried out, or the backfill has come up to `cursor`. */
-export function withRequest(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
+export function withRequestTaken(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
   if (kind !== "trigger") return withProgress(ledger, { id, cursor, state: "Open" });
   const all = [...(ledger.triggers ?? []), id];
-  return withDone({ ...ledger, triggers: all.slice(-MAX_REQUESTS) }, digestsBeyondLimit(kind, all));
+  return withDigests(
+    { ...ledger, triggers: all.slice(-MAX_REQUESTS) },
+    digestsBeyondLimit(kind, all),
+  );
 }
 
 /** The ledger with this progress, as that of its newest backfill. The progress of a backfill that has ended does not change. */
@@ -124,7 +127,7 @@ export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger
   // An open request keeps its cursor, however many newer ones there are.
   const ids = all.map((b) => b.id).filter((one) => findRequest(ledger, one)?.state !== "Open");
   const gone = ids.slice(0, -MAX_REQUESTS);
-  return withDone(
+  return withDigests(
     { ...next, backfills: all.filter((b) => !gone.includes(b.id)) },
     digestsBeyondLimit("backfill", ids),
   );
@@ -183,7 +186,7 @@ const asDropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}`
 
 /** The ledger in which the request is over without a run. A second digest tells it from one that has run. */
 export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
-  withDone(ledger, [request, asDropped(request)].map(digestOf));
+  withDigests(ledger, [request, asDropped(request)].map(digestOf));
 
 export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
   done?.includes(digestOf(asDropped(request))) === true;

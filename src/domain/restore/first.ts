@@ -13,12 +13,12 @@ import { withCoordinated } from "../ledger/coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "../ledger/retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
-import { leap } from "../ledger/ledger.ts";
+import { tokenFromClock } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { isAhead, shortUid } from "./mark.ts";
 import type { Mark, Trace } from "../formats/mark.ts";
-import { digestOf, withDone } from "../requests/taken.ts";
-import { asRestored, holdRequests, moveForward, type Scene } from "./restore.ts";
+import { digestOf, withDigests } from "../requests/taken.ts";
+import { asRestored, holdRequests, moveForward, type RestoreFacts } from "./restore.ts";
 import {
   afterGap,
   fromLedger,
@@ -46,7 +46,7 @@ export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
 }
 
 /** The contents for the Ledger object. Its token is above all earlier ones, even if those are lost. */
-export function firstLedger(o: Origins, scene: Scene): Ledger {
+export function firstLedger(o: Origins, scene: RestoreFacts): Ledger {
   const { owner, now } = scene;
   const { uid, creationTimestamp } = owner.metadata;
   const created = Date.parse(creationTimestamp);
@@ -112,14 +112,14 @@ export function firstLedger(o: Origins, scene: Scene): Ledger {
   // Only the lines that were added since the rebuild open times. The earlier lines are older than the list, and must raise no alert.
   const facts = { ...scene, before: rebuilt };
   ledger = withOpenTimes(withCursor(ledger, facts), facts);
-  return { ...ledger, token: leap(ledger.token, Math.max(now, declaredAt)) };
+  return { ...ledger, token: tokenFromClock(ledger.token, Math.max(now, declaredAt)) };
 }
 
 /**
  * What remains of a ledger may be older than a try that has run. It shows the second try of Monday as waiting for 02:30, and a lost
  * version has started that try. Without the cancellation, the try would run twice.
  */
-function withoutTries(ledger: Ledger, { owner, now: at, replica }: Scene): Ledger {
+function withoutTries(ledger: Ledger, { owner, now: at, replica }: RestoreFacts): Ledger {
   const message = "the LockedCronJob or its Ledger was created again, which cancels further tries";
   const why = { at, replica, reason: Reason.RetryCancelled, message };
   return (ledger.retries ?? []).reduce(
@@ -129,7 +129,11 @@ function withoutTries(ledger: Ledger, { owner, now: at, replica }: Scene): Ledge
 }
 
 /** What the job takes over from its predecessor's ledger, or else from the checkpoint; undefined when there is neither. */
-function fromPredecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledger | undefined {
+function fromPredecessor(
+  o: Origins,
+  mark: Mark | undefined,
+  scene: RestoreFacts,
+): Ledger | undefined {
   if (o.namesake === undefined) {
     return mark && withOwnTimes(fromMark(mark, scene), scene);
   }
@@ -139,7 +143,7 @@ function fromPredecessor(o: Origins, mark: Mark | undefined, scene: Scene): Ledg
 }
 
 /** Adds these runs, whose Job may be gone, as active. Each trigger for which a predecessor has a Job counts as carried out. */
-function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: Scene): Ledger {
+function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: RestoreFacts): Ledger {
   const triggers = jobs.flatMap(({ manual, ownerUid, placeholder }) =>
     manual?.kind === "trigger" && ownerUid !== ledger.owner && placeholder === undefined
       ? [digestOf(manual)]
@@ -147,7 +151,7 @@ function withTraces(ledger: Ledger, runs: readonly Trace[], { jobs }: Scene): Le
   );
   return runs.reduce(
     (next, run) => (next.runs.some(({ runId }) => runId === run.runId) ? next : inherit(next, run)),
-    withDone(ledger, triggers),
+    withDigests(ledger, triggers),
   );
 }
 

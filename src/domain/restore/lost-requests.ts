@@ -7,7 +7,7 @@ import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import type { Scene } from "./restore.ts";
+import type { RestoreFacts } from "./restore.ts";
 import { parseTime } from "../../base/text.ts";
 import { addMissedJob } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
@@ -22,7 +22,7 @@ type Claim = Pick<Run, "jobName" | "tick" | "manual">;
 export function recordLostRequests(
   rebuilt: Ledger,
   last: Ledger | undefined,
-  scene: Scene,
+  scene: RestoreFacts,
 ): Ledger {
   const { owner, jobs, now, replica } = scene;
   const accountedJobs = new Set([
@@ -48,7 +48,7 @@ const isManualClaimWithoutJob = ({ manual, jobUID, formerOwner }: Run): boolean 
   manual !== undefined && jobUID === undefined && formerOwner === undefined;
 
 /** The manual claims without a Job, by the last version of the ledger, or by the status if that is newer. */
-function joblessClaims(last: Ledger | undefined, { owner, now }: Scene): Claim[] {
+function joblessClaims(last: Ledger | undefined, { owner, now }: RestoreFacts): Claim[] {
   const { token = 0, active = [], backfill } = owner.status ?? {};
   const known = (last?.runs ?? []).filter(isManualClaimWithoutJob);
   if (last !== undefined && last.token >= token) return known;

@@ -11,7 +11,7 @@ import { ticksFrom, restoredAt } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { withFixedMoves } from "../periods/moved-periods.ts";
 import type { Schedule } from "../schedule/index.ts";
-import { holdDue, type Scene } from "./restore.ts";
+import { holdDue, type RestoreFacts } from "./restore.ts";
 import type { Results } from "../after/results.ts";
 
 /** Whether the ledger needs the step `noteMoves`, and the schedule is known well enough for it. */
@@ -64,7 +64,7 @@ export function reopenedAnchor(ledger: Ledger, source: Results, now: number): nu
 }
 
 /** The ledger with this unmoved anchor. If a restore has left `unknownUntil`, the times that were due by then are held back. */
-export function withMoves(before: Ledger, scene: Scene, anchor: number): Ledger {
+export function withMoves(before: Ledger, scene: RestoreFacts, anchor: number): Ledger {
   const { unknownUntil, ...rest } = before;
   const ledger: Ledger = { ...rest, anchor, moved: true };
   if (unknownUntil === undefined) return ledger;

@@ -5,7 +5,13 @@ import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { asRanges, doubted, isBehind, openAt, opened } from "../ledger/open-times.ts";
+import {
+  asRanges,
+  withTimesInDoubt,
+  isBehind,
+  openAt,
+  withTimesOpen,
+} from "../ledger/open-times.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { listOfStatus } from "../requests/open-times-status.ts";
 
@@ -24,7 +30,7 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
     (run) => isTracked(run) && !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run),
   );
   const known = isBehind(ledger) ? withLostLines(list) : list;
-  return opened(
+  return withTimesOpen(
     known,
     active.flatMap((run) => asRanges([run], "MayHaveRun")),
   );
@@ -39,7 +45,7 @@ function withLostLines(list: OpenTimes): OpenTimes {
   const done = counted
     ? { ...list.done, counted: present({ ...counted, line: undefined }) }
     : list.done;
-  return doubted(present({ ...list, done, since: undefined }), "MayHaveRun");
+  return withTimesInDoubt(present({ ...list, done, since: undefined }), "MayHaveRun");
 }
 
 /**
@@ -60,7 +66,7 @@ export function withListOfMark(
     : own;
   return list === undefined
     ? ledger
-    : { ...ledger, openTimes: isNewest ? list : doubted(list, "MayHaveRun") };
+    : { ...ledger, openTimes: isNewest ? list : withTimesInDoubt(list, "MayHaveRun") };
 }
 
 /**
@@ -77,5 +83,8 @@ export function withKnownList(
   const shown = listOfStatus(status);
   if (rebuilt.openTimes === undefined && Object.keys(shown).length === 0) return rebuilt;
   const list = { lines: rebuilt.past?.count ?? 0, ...rebuilt.openTimes, ...shown };
-  return { ...rebuilt, openTimes: withLostLines(opened(list, rebuilt.openTimes?.ranges ?? [])) };
+  return {
+    ...rebuilt,
+    openTimes: withLostLines(withTimesOpen(list, rebuilt.openTimes?.ranges ?? [])),
+  };
 }

@@ -6,9 +6,9 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { cursorOf, digestOf, withDone } from "../requests/taken.ts";
+import { cursorOf, digestOf, withDigests } from "../requests/taken.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
-import type { Scene } from "./restore.ts";
+import type { RestoreFacts } from "./restore.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import { namedBackfill, remainingOf, unacceptedBackfills } from "../requests/open.ts";
 import { asManual, findRequest, isOpenRequest, requestName } from "../ledger/request-queue.ts";
@@ -21,7 +21,7 @@ import { requestOfStatus } from "../requests/status.ts";
 export function withKnownRequests(
   rebuilt: Ledger,
   last: Ledger | undefined,
-  { owner, jobs, now, replica }: Scene,
+  { owner, jobs, now, replica }: RestoreFacts,
 ): Ledger {
   const isCurrent = last !== undefined && last.token >= rebuilt.token;
   const shown = (owner.status?.requests ?? []).map(requestOfStatus);
@@ -56,5 +56,5 @@ export function withKnownRequests(
   const begunWithoutCursor = unacceptedBackfills(owner, ledger).filter(
     ({ id }) => begun.includes(id) && cursorOf(ledger, id) === undefined,
   );
-  return withDone(ledger, begunWithoutCursor.map(asManual).map(digestOf));
+  return withDigests(ledger, begunWithoutCursor.map(asManual).map(digestOf));
 }

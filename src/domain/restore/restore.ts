@@ -27,7 +27,7 @@ import {
 import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { periodsIn } from "../formats/period-ranges.ts";
-import { cancelRetry, requestOf, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
+import { cancelRetry, manualOfTry, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
 import { withRequestEnded } from "../requests/end.ts";
@@ -51,8 +51,8 @@ import {
   hasRequest,
   isTaken,
   requestsOf,
-  withDone,
-  withRequest,
+  withDigests,
+  withRequestTaken,
 } from "../requests/taken.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -60,7 +60,7 @@ import { withListOfMark } from "./open-times.ts";
 import { laterCursor } from "../ledger/cursor.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
-export interface Scene {
+export interface RestoreFacts {
   owner: LockedCronJob;
   /** undefined when the schedule is not valid. Then the job has no times. */
   schedule: Schedule | undefined;
@@ -90,7 +90,7 @@ const MAX_PROBLEM = 1_000;
  * to 15:00 are recorded as `Restored`, and 16:00 and 17:00 are left to the catch-up policy. With `unknownUntil`, each further time up
  * to that instant is held back too.
  */
-export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
+export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Ledger {
   const { mark, unknownUntil } = loss;
   let ledger = before.ahead === undefined ? before : adopt(before, before.ahead);
   ledger = withListOfMark(ledger, mark, unknownUntil === undefined);
@@ -102,7 +102,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
     if (!isJobless) ledger = replaceRun(ledger, withoutFurtherTry(run));
   }
   for (const retry of ledger.retries ?? []) {
-    const why = whyNot({ ...retry, manual: requestOf(retry) }, loss);
+    const why = whyNot({ ...retry, manual: manualOfTry(retry) }, loss);
     if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
   if (mark !== undefined) ledger = upToMark(ledger, mark, scene);
@@ -119,7 +119,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: Scene): Ledger {
 }
 
 /** Records the times that the checkpoint has decided or tried, and takes over its counters, its requests and its open times. */
-function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
+function upToMark(before: Ledger, mark: Mark, scene: RestoreFacts): Ledger {
   const { settled, launched, tried, gaps } = mark;
   // If the backup is from before the step `noteMoves`, only the checkpoint has an anchor that is an unmoved time.
   const anchor = Math.min(before.anchor, gaps?.until ?? settled);
@@ -144,11 +144,11 @@ function upToMark(before: Ledger, mark: Mark, scene: Scene): Ledger {
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
 }
 
-const passOverDue = (ledger: Ledger, until: number, scene: Scene): Ledger =>
+const passOverDue = (ledger: Ledger, until: number, scene: RestoreFacts): Ledger =>
   passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
 
 /** The ledger in which each undecided time that was due by the instant `until` is held back, because it may have run. */
-export function holdDue(ledger: Ledger, until: number, scene: Scene): Ledger {
+export function holdDue(ledger: Ledger, until: number, scene: RestoreFacts): Ledger {
   const held = passOverDue(ledger, until, scene);
   // The job from which a follower has its times may be restored later, and bring further times. The anchor keeps those decided too.
   const anchor =
@@ -157,9 +157,9 @@ export function holdDue(ledger: Ledger, until: number, scene: Scene): Ledger {
 }
 
 /** Cancels a try that may have started since the backup, and tells a person how to retry the run. */
-function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Scene): Ledger {
+function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: RestoreFacts): Ledger {
   const { owner } = scene;
-  const what = `try ${tryOf(requestOf(retry))} of run ${rfc3339(retry.tick)} was`;
+  const what = `try ${tryOf(manualOfTry(retry))} of run ${rfc3339(retry.tick)} was`;
   const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
   const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To retry it: ${commandFor(owner.metadata, "retry")}`;
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
@@ -169,7 +169,7 @@ function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: Sce
  * Keeps the times decided that the checkpoint has after a time that still waited. 10:00 had no Job yet, and the policy Skip had
  * skipped 11:00. Then 10:00 may still start. Without this, 11:00 would be due again too.
  */
-function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
+function passOverGaps(before: Ledger, { gaps }: Mark, scene: RestoreFacts): Ledger {
   if (gaps === undefined) return before;
   const carried = timesInLedger({ ...before, runs: [] }).open;
   const isOpen = (tick: number): boolean => tick > ticksFrom(before) || carried.includes(tick);
@@ -192,7 +192,7 @@ function passOverGaps(before: Ledger, { gaps }: Mark, scene: Scene): Ledger {
  * `@every` counts from where the checkpoint does, because edits in the lost versions may have moved its times. If the backup has
  * `@every 2h` at 10:00 and the checkpoint ends with 12:30, the next time is 14:30, and not 14:00.
  */
-function withRhythm(ledger: Ledger, mark: Mark, { schedule }: Scene): Ledger {
+function withRhythm(ledger: Ledger, mark: Mark, { schedule }: RestoreFacts): Ledger {
   const { settled, gaps } = mark;
   if (typeof schedule?.intervalSeconds !== "number" || gaps !== undefined) return ledger;
   if (mark.schedule !== shortSchedule(ledger.schedule) || settled <= ticksFrom(ledger))
@@ -220,7 +220,7 @@ export function whyNot(
 }
 
 /** Removes the claim. If it has a placeholder and open attempts, it stays as an ended run, which keeps the placeholder's finalizer. */
-function endClaim(ledger: Ledger, run: Run, { jobs }: Scene): Ledger {
+function endClaim(ledger: Ledger, run: Run, { jobs }: RestoreFacts): Ledger {
   const placeholder = jobs.find(({ runId }) => runId === run.runId);
   if (placeholder === undefined || !hasUnsettled(run))
     return { ...ledger, runs: ledger.runs.filter(({ runId }) => runId !== run.runId) };
@@ -229,7 +229,7 @@ function endClaim(ledger: Ledger, run: Run, { jobs }: Scene): Ledger {
 }
 
 /** The ledger in which a claim that must not get a Job has ended, and is recorded with the reason `why`. */
-export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: Scene): Ledger {
+export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: RestoreFacts): Ledger {
   const { tick, jobName, manual } = run;
   const rest = endClaim(ledger, run, scene);
   if (manual?.kind === "retry") return holdRetry(rest, { ...manual, tick }, scene);
@@ -246,7 +246,7 @@ function passOver(
   ledger: Ledger,
   lastOf: (schedule: Schedule, from: number) => number | null,
   why: Why,
-  scene: Scene,
+  scene: RestoreFacts,
 ): Ledger {
   if (scene.schedule === undefined) return ledger;
   const { from, schedule } = backlogOf(ledger, scene.schedule);
@@ -258,7 +258,7 @@ function passOver(
   return record(decided, entryFor(last, why, text, scene), { first, count }, scene);
 }
 
-function entryFor(tick: number, reason: Why, what: string, { now, replica }: Scene): Entry {
+function entryFor(tick: number, reason: Why, what: string, { now, replica }: RestoreFacts): Entry {
   const message = `${what} ${WHY[reason]}`;
   return { at: now, tick, decision: "Missed", reason, message, replica };
 }
@@ -268,7 +268,7 @@ function record(
   ledger: Ledger,
   entry: Entry,
   { first, count }: Pick<TimeRange, "first" | "count">,
-  scene: Scene,
+  scene: RestoreFacts,
 ): Ledger {
   if (entry.reason === Reason.MayHaveRun) {
     return withHeldRange(
@@ -282,7 +282,7 @@ function record(
 }
 
 /** Adds times to `mayHaveRun`. If they continue the last range of the same restore, that range grows. */
-function withHeldRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
+function withHeldRange(ledger: Ledger, times: TimeRange, scene: RestoreFacts): Ledger {
   const { mayHaveRun: ranges = [] } = ledger;
   const range = { ...times, at: scene.now };
   const before = ranges.at(-1);
@@ -297,7 +297,7 @@ function withHeldRange(ledger: Ledger, times: TimeRange, scene: Scene): Ledger {
  * The ledger with the note that it was restored now.
  * @param problem what a person has to know of this restore. The problems of earlier restores stay until a person has reviewed them.
  */
-export function asRestored(ledger: Ledger, { owner, now }: Scene, problem?: string): Ledger {
+export function asRestored(ledger: Ledger, { owner, now }: RestoreFacts, problem?: string): Ledger {
   const { at = 0, problem: earlier } = ledger.restore ?? {};
   const isReviewed = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
   const problems = new Set([isReviewed ? undefined : earlier, problem].flatMap((one) => one ?? []));
@@ -309,7 +309,7 @@ export function asRestored(ledger: Ledger, { owner, now }: Scene, problem?: stri
 function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
-    ...withDone(before, mark.done),
+    ...withDigests(before, mark.done),
     ...present({ cursor: mark.cursor && laterCursor(mark.cursor, before.cursor) }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
@@ -326,26 +326,35 @@ function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
  * A checkpoint has only the cursor of its newest backfill, which goes on from there. Any other request that had begun and was still
  * open is held back, because from its cursor in the backup it would repeat times.
  */
-function withBackfills(before: Ledger, { backfill, done, open = [] }: Mark, scene: Scene): Ledger {
+function withBackfills(
+  before: Ledger,
+  { backfill, done, open = [] }: Mark,
+  scene: RestoreFacts,
+): Ledger {
   const all = [...askedBackfills(scene.owner), ...(before.requests ?? [])];
   const known = new Map(all.map((one) => [digestOf(asManual(one)), one]));
   let ledger = before;
   for (const [digest, one] of known) {
     if (digest === backfill?.digest || !done.includes(digest)) continue;
     if (open.includes(digest)) ledger = holdBackfill(ledger, one, scene);
-    else if (hasRequest(ledger, asManual(one))) ledger = withRequest(ledger, asManual(one), one.to);
+    else if (hasRequest(ledger, asManual(one)))
+      ledger = withRequestTaken(ledger, asManual(one), one.to);
   }
   const newest = backfill && known.get(backfill.digest);
-  if (backfill && newest === undefined) ledger = withDone(ledger, [backfill.digest]);
+  if (backfill && newest === undefined) ledger = withDigests(ledger, [backfill.digest]);
   if (backfill && newest && backfill.cursor > (cursorOf(ledger, newest.id) ?? -Infinity))
-    ledger = withRequest(ledger, asManual(newest), backfill.cursor);
+    ledger = withRequestTaken(ledger, asManual(newest), backfill.cursor);
   const lost = open.filter((digest) => !known.has(digest));
   const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}. To see what has run: ${commandFor(scene.owner.metadata, "history")}`;
-  return lost.length === 0 ? ledger : asRestored(withDone(ledger, lost), scene, problem);
+  return lost.length === 0 ? ledger : asRestored(withDigests(ledger, lost), scene, problem);
 }
 
 /** Cancels a backfill or a retry, because the times that it had left in the backup may have run since. */
-function holdBackfill(ledger: Ledger, asked: AskedBackfill | RunRequest, scene: Scene): Ledger {
+function holdBackfill(
+  ledger: Ledger,
+  asked: AskedBackfill | RunRequest,
+  scene: RestoreFacts,
+): Ledger {
   const { owner, schedule = NO_TIMES, now } = scene;
   const request = "state" in asked ? asked : newRequest(owner, asked, now);
   if (!isOpenRequest(request) || hasEnded(owner, ledger, request)) return ledger;
@@ -381,12 +390,16 @@ const heldTriggerText = ({ id }: Manual, owner: LockedCronJob): string =>
  * The ledger in which no request of the backup starts any more. The backup of 12:05 has a trigger in its annotation, which the
  * operator has carried out at 12:06. Without a checkpoint that shows this, the restored annotation would start a second run.
  */
-export function holdRequests(before: Ledger, scene: Scene): Ledger {
+export function holdRequests(before: Ledger, scene: RestoreFacts): Ledger {
   const { owner, now } = scene;
   let ledger = owner.spec.after === undefined ? before : { ...before, adoptsAfter: now };
   for (const request of requestsOf(owner)) {
     if (request.kind === "trigger" && !isTaken(owner, ledger, request))
-      ledger = asRestored(withRequest(ledger, request, 0), scene, heldTriggerText(request, owner));
+      ledger = asRestored(
+        withRequestTaken(ledger, request, 0),
+        scene,
+        heldTriggerText(request, owner),
+      );
   }
   for (const backfill of [...(ledger.requests ?? []), ...unacceptedBackfills(owner, ledger)])
     ledger = holdBackfill(ledger, backfill, scene);
@@ -402,7 +415,7 @@ export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
     (now.past?.count ?? 0) < (before.past?.count ?? 0));
 
 /** The message for the event of a restore that was recognised at `now`. */
-export function restoredText(ledger: Ledger, { owner, now }: Scene): string {
+export function restoredText(ledger: Ledger, { owner, now }: RestoreFacts): string {
   const ranges = (ledger.mayHaveRun ?? []).filter(({ at }) => at === now);
   const count = ranges.reduce((sum, range) => sum + range.count, 0);
   const last = rfc3339(Math.max(0, ...ranges.map((range) => range.last)));

@@ -18,7 +18,7 @@ import type { Mark, Trace } from "../formats/mark.ts";
 import { addPast } from "../ledger/lines.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
-import type { Scene } from "./restore.ts";
+import type { RestoreFacts } from "./restore.ts";
 import { specText } from "../schedule/index.ts";
 
 /** A deploy that deletes and creates takes no longer. After a longer gap it is a new job, which catches nothing up, ms. */
@@ -29,7 +29,7 @@ const MAX_FORMER_OWNERS = 4;
  * The predecessor's ledger, with this job as its owner. The predecessor's runs get no Job any more. Those that have a Job are active
  * until their pods are gone.
  */
-export function fromLedger(old: Ledger, { owner, jobs }: Scene): Ledger {
+export function fromLedger(old: Ledger, { owner, jobs }: RestoreFacts): Ledger {
   const ledger = old.ahead === undefined ? old : adopt(old, old.ahead);
   const runs = ledger.runs
     .filter((run) => run.ended !== true || hasUnsettled(run))
@@ -52,7 +52,7 @@ export function fromLedger(old: Ledger, { owner, jobs }: Scene): Ledger {
 }
 
 /** A new ledger that begins where the predecessor's checkpoint ends. `moveForward` adds what else the checkpoint knows. */
-export function fromMark(mark: Mark, { owner }: Scene): Ledger {
+export function fromMark(mark: Mark, { owner }: RestoreFacts): Ledger {
   const schedule = specText(owner.spec);
   const resume = resumeOf(owner);
   // Any other checkpoint may be that of a job in another cluster with the same clusterId, whose past is not ours.
@@ -81,7 +81,7 @@ const createdAt = ({ metadata }: LockedCronJob): number => Date.parse(metadata.c
  * CronJob at 01:55 and migrated again at 02:03: its old ledger has not decided 02:00, but the CronJob has run it. If both the job and
  * its predecessor belong to a fleet, the register tells what has run.
  */
-export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
+export function withOwnTimes(ledger: Ledger, scene: RestoreFacts): Ledger {
   const { metadata, spec } = scene.owner;
   const schedule = specText(spec);
   const mayHaveRunElsewhere =
@@ -109,7 +109,7 @@ export function withOwnTimes(ledger: Ledger, scene: Scene): Ledger {
  * 02:01 still gets the run of 02:00. A job that is created again on Friday does not catch up the days since its deletion on Monday.
  * @param endedAt when the predecessor was deleted, ms
  */
-export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
+export function afterGap(ledger: Ledger, scene: RestoreFacts, endedAt = 0): Ledger {
   if (scene.schedule === undefined) return ledger;
   const created = createdAt(scene.owner);
   const { from, schedule } = backlogOf(ledger, scene.schedule);
@@ -127,7 +127,11 @@ export function afterGap(ledger: Ledger, scene: Scene, endedAt = 0): Ledger {
  * Matches the runs of a restored ledger with the Jobs that exist. A restored Job has a new uid. If a Job was not restored, its result
  * is unknown, and its run ends as `Stopped`. All attempts are settled, because no POST for the cluster of the backup can arrive.
  */
-export function withRestoredJobs(ledger: Ledger, scene: Scene, pods: readonly Trace[]): Ledger {
+export function withRestoredJobs(
+  ledger: Ledger,
+  scene: RestoreFacts,
+  pods: readonly Trace[],
+): Ledger {
   let { past } = ledger;
   const runs = ledger.runs.flatMap((run): Run[] => {
     const { runId, tick, token, jobName: job } = run;

@@ -14,7 +14,7 @@ import {
 } from "../ledger/request-queue.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { periodsLeft } from "../requests/open.ts";
-import { whyServed } from "../requests/succeeded.ts";
+import { whyServed } from "../requests/served.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import { withOutdated } from "../after/outdated.ts";
 import { piecesByPeriod, wasDone } from "../periods/repeats.ts";

@@ -8,7 +8,7 @@ import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
 import { withPassed, withTurnTaken } from "../requests/order.ts";
-import { cursorOf, withRequest } from "../requests/taken.ts";
+import { cursorOf, withRequestTaken } from "../requests/taken.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
 
 type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
@@ -101,7 +101,7 @@ function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   if (kind === "backfill" && tick <= (cursorOf(ledger, id) ?? -Infinity)) {
     throw new Error(`run ${tick} of backfill ${id} was started already`);
   }
-  const next = withRequest(ledger, manual, tick);
+  const next = withRequestTaken(ledger, manual, tick);
   return kind === "backfill" ? withEndIfDone(next, id) : next;
 }
 

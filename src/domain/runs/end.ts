@@ -1,7 +1,7 @@
 /** This file records the result of a run, and removes the run from the ledger. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { putBack } from "../ledger/backlog.ts";
-import { hasFailedToStart, withTurn } from "../ledger/turn.ts";
+import { recordFailureToStart, withTurn } from "../ledger/turn.ts";
 import {
   activeRuns,
   addMissed,
@@ -17,7 +17,7 @@ import type { Run } from "../formats/run.ts";
 import { countLastFailure, withRetry } from "../ledger/retries.ts";
 import { addPast } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
-import { withSuccess } from "../history/last-success.ts";
+import { withLastSuccess } from "../history/last-success.ts";
 import { present } from "../../base/present.ts";
 
 /** How a run ended. */
@@ -81,7 +81,7 @@ export function withOutcome(
   const { success, failure, retry, later } = ending;
   const { lastFailure = 0, consecutiveFailures = 0 } = ledger;
   if (success !== undefined) {
-    return { ...withSuccess(ledger, run, success), consecutiveFailures: 0 };
+    return { ...withLastSuccess(ledger, run, success), consecutiveFailures: 0 };
   }
   if (failure === undefined) {
     const isLastTryWithoutResult = run?.manual?.kind === "retry" && later !== true;
@@ -118,8 +118,8 @@ function withAbilityToStart(
   run: Run | undefined,
   { again, entry }: Ending,
 ): Ledger {
-  if (again === true) return hasFailedToStart(ledger, entry.at, run?.tick);
-  if (entry.reason === Reason.NeverStarted) return hasFailedToStart(ledger, entry.at);
+  if (again === true) return recordFailureToStart(ledger, entry.at, run?.tick);
+  if (entry.reason === Reason.NeverStarted) return recordFailureToStart(ledger, entry.at);
   const { handedOver: _, ...rest } = ledger;
   return entry.decision === "Finished" ? rest : ledger;
 }

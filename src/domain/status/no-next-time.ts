@@ -3,7 +3,7 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../schedule/spec.ts";
-import { namesAfter } from "../after/graph.ts";
+import { upstreamNames } from "../after/graph.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";
@@ -20,7 +20,7 @@ export function withoutNextTime(
   if (time === undefined) {
     return yes(
       Reason.OnRequest,
-      `runs only on request: ${first === undefined ? trigger : `after a run of ${namesAfter(owner.spec).join(" and ")}`}`,
+      `runs only on request: ${first === undefined ? trigger : `after a run of ${upstreamNames(owner.spec).join(" and ")}`}`,
     );
   }
   const { lastLaunched = 0, lastTick = 0, anchor = 0, runs = [] } = ledger ?? {};

@@ -17,7 +17,7 @@ import { findRequest } from "../ledger/request-queue.ts";
 import { wentFirst } from "../requests/order.ts";
 import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills, repeatOf, waitingRequest } from "../requests/open.ts";
-import { awaitedWork } from "../requests/succeeded.ts";
+import { awaitedWork } from "../requests/served.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeJobsOfProvider } from "../job/provider.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";

@@ -3,7 +3,7 @@ import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withCheckedOpenTimes } from "../../client/requests/retry-coverage.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { ALL_TIME } from "../../domain/formats/span.ts";
 import { periodsToRetry } from "../../domain/requests/open-times.ts";
@@ -93,7 +93,7 @@ function RetryOpen({ object, ticks: chosen }: Props) {
     }),
   );
   const succeeded = ticks.filter((tick) => outcomes.get(tick)?.successes).length;
-  const earlier = namesAfter(object.spec);
+  const earlier = upstreamNames(object.spec);
   const later = followersOf([object], jobs.found.value.objects.values()).map(
     ({ metadata }) => metadata.name,
   );

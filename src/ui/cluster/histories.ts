@@ -4,7 +4,7 @@
  */
 import { signal, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
-import { readHistory, type Kept } from "../../domain/formats/history.ts";
+import { readHistory, type HistoryContents } from "../../domain/formats/history.ts";
 import { BATCH } from "../../domain/ledger/lines.ts";
 import type { Past } from "../../domain/formats/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
@@ -19,13 +19,13 @@ const BACKOFF = { baseMs: 200, maxMs: 30_000 };
 export type HistoryOf = (
   object: LockedCronJob,
   past: Past | undefined,
-) => ReadonlySignal<Kept | undefined>;
+) => ReadonlySignal<HistoryContents | undefined>;
 
 export function createHistories(client: KubeClient, ended: AbortSignal): HistoryOf {
   /** By the uid of the LockedCronJob. `count`: the runs that the ledger had counted when it was read. */
-  const known = new Map<string, { kept: Signal<Kept | undefined>; count: number }>();
+  const known = new Map<string, { kept: Signal<HistoryContents | undefined>; count: number }>();
 
-  async function read({ metadata }: LockedCronJob): Promise<Kept> {
+  async function read({ metadata }: LockedCronJob): Promise<HistoryContents> {
     const { namespace, name } = metadata;
     const fieldSelector = `metadata.name=${name}`;
     // The rows are drawn before. Until then they have the newest runs, from the ledger.
@@ -36,7 +36,10 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
   }
 
   /** Until it succeeds, because no view asks again after a failure. */
-  async function keep(object: LockedCronJob, kept: Signal<Kept | undefined>): Promise<void> {
+  async function keep(
+    object: LockedCronJob,
+    kept: Signal<HistoryContents | undefined>,
+  ): Promise<void> {
     for (let failures = 1; !ended.aborted; failures++) {
       try {
         kept.value = await read(object);
@@ -50,7 +53,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
 
   return (object, { count, lines } = { count: 0, lines: [] }) => {
     const { uid } = object.metadata;
-    const one = known.get(uid) ?? { kept: signal<Kept>(), count: -Infinity };
+    const one = known.get(uid) ?? { kept: signal<HistoryContents>(), count: -Infinity };
     known.set(uid, one);
     // The ledger has only the newest runs, and the history gets them in batches. Together they must have all.
     // A new ledger counts from 0.
@@ -65,7 +68,7 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
 export const bytesOf = (base64: string): Uint8Array<ArrayBuffer> =>
   Uint8Array.from(atob(base64), (char) => char.charCodeAt(0));
 
-export const historyIn = (object: HistoryObject | undefined): Promise<Kept> =>
+export const historyIn = (object: HistoryObject | undefined): Promise<HistoryContents> =>
   readHistory(object, unpack);
 
 async function unpack(packed: string): Promise<string> {

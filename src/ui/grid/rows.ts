@@ -2,7 +2,7 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { forecastOf } from "../../client/forecast/forecast.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
@@ -84,7 +84,7 @@ function startOf(object: LockedCronJob, now: number): number {
 function withPipelines(rows: readonly Row[]): Row[] {
   const byKey = new Map(rows.map((row) => [row.key, row]));
   const earlier = ({ object: { metadata, spec } }: Row): Row[] =>
-    namesAfter(spec).flatMap((name) => byKey.get(keyOf(metadata.namespace, name)) ?? []);
+    upstreamNames(spec).flatMap((name) => byKey.get(keyOf(metadata.namespace, name)) ?? []);
   const edges = Map.groupBy(
     rows.flatMap((row) => earlier(row).map((first) => ({ first, row }))),
     ({ first }) => first,

@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Action, Cause } from "../../client/advice/actions.ts";
 import { foldTries } from "../../client/facts/tries.ts";
-import { counts } from "../../domain/after/results.ts";
+import { countsForFollowers } from "../../domain/after/results.ts";
 import { endOf, isLostInRestore } from "../../domain/ledger/lines.ts";
 import { isBroken, isResultOfTime, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
@@ -120,7 +120,7 @@ function upstreamFailures(
 /** Of the job's latest time up to `last`. With `after`, the first failure since then, as in the status and the grid. */
 function neededFailure(job: JobRuns, last: number, after: number | undefined): Failure | undefined {
   const runs = job.runs.filter(
-    ({ tick, manual }) => tick <= last && counts(job.object, manual === "trigger"),
+    ({ tick, manual }) => tick <= last && countsForFollowers(job.object, manual === "trigger"),
   );
   const needed = after === undefined ? runs.slice(-1) : runs.filter(({ tick }) => tick > after);
   return needed

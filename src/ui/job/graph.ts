@@ -1,7 +1,7 @@
 /** The jobs before and after one job, in columns, and their runs for one scheduled time. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { graphTrouble, namesAfter, originOf, type SpecOf } from "../../domain/after/graph.ts";
-import { counts } from "../../domain/after/results.ts";
+import { graphTrouble, upstreamNames, originOf, type SpecOf } from "../../domain/after/graph.ts";
+import { countsForFollowers } from "../../domain/after/results.ts";
 import { isResultOfTime } from "../runs/run.ts";
 import type { Run } from "../runs/runs.ts";
 
@@ -30,7 +30,7 @@ const MOST_NODES = 40;
 /** @param all of its namespace, by name */
 export function pipelineOf(own: string, all: ReadonlyMap<string, LockedCronJob>): Pipeline {
   const specOf: SpecOf = (name) => all.get(name)?.spec;
-  const before = (name: string): string[] => namesAfter(specOf(name));
+  const before = (name: string): string[] => upstreamNames(specOf(name));
   const followers = Map.groupBy(
     [...all.keys()].toSorted().flatMap((name) => before(name).map((first) => ({ first, name }))),
     ({ first }) => first,
@@ -93,7 +93,9 @@ function columnsOf(
 export const countedRuns = ({ object }: Node, runs: readonly Run[]): Run[] =>
   runs
     .filter(isResultOfTime)
-    .filter(({ manual }) => object !== undefined && counts(object, manual === "trigger"));
+    .filter(
+      ({ manual }) => object !== undefined && countsForFollowers(object, manual === "trigger"),
+    );
 
 /** The newest run of a job for this time of the job in the middle. @param runs see countedRuns; oldest first */
 export function runFor({ match }: Node, runs: readonly Run[], time: number): Run | undefined {

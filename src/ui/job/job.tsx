@@ -2,7 +2,7 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
-import { EMPTY } from "../../domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../domain/formats/history.ts";
 import { semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { foldTries } from "../../client/facts/tries.ts";
 import { isInFleet, membersText } from "../../client/advice/fleet.ts";
@@ -27,7 +27,7 @@ import { usePods } from "./use-pods.ts";
 import { When } from "./when.tsx";
 
 export function Job({ object }: { object: LockedCronJob }) {
-  const { ledger, history = EMPTY } = useRecords(object);
+  const { ledger, history = EMPTY_HISTORY } = useRecords(object);
   const current = currentOf(useCluster(), object);
   const pods = usePods(object);
   // The newest runs are only in the ledger.

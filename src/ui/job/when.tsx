@@ -6,7 +6,7 @@ import { here, standsBack } from "../../client/advice/fleet.ts";
 import { forecastsOf, forecastText } from "../../client/forecast/forecast.ts";
 import { overlapText } from "../../client/text/overlap.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
 import { dueAtOf } from "../runs/schedule.ts";
@@ -24,7 +24,7 @@ export function When({ object }: { object: LockedCronJob }) {
       <h2>When it runs</h2>
       {object.spec.after && (
         <p>
-          After {namesAfter(object.spec).join(", ")},{" "}
+          After {upstreamNames(object.spec).join(", ")},{" "}
           {first === undefined ? "at these times" : `with the scheduled times of ${first}`}:
         </p>
       )}

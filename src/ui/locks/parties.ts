@@ -3,7 +3,7 @@ import { keyOf, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, StoredRecord } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
-import { EMPTY } from "../../domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../domain/formats/history.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run as LedgerRun } from "../../domain/formats/run.ts";
@@ -126,7 +126,7 @@ function runsIn({ object, ledger }: Active, now: number): [id: string, party: Pa
     const wait = { since: Date.parse(busy.lastTransitionTime), message: busy.message };
     return [[key, { ...shared, id: key, run: undefined, holds: [], behind: [], wait }]];
   }
-  const runs = runsOf({ object, ledger, history: EMPTY }, now);
+  const runs = runsOf({ object, ledger, history: EMPTY_HISTORY }, now);
   const parties = activeRuns(ledger).map((run): Party => {
     const wait = waitOf(run);
     return {

@@ -1,7 +1,7 @@
 /** A step of a pipeline starts when the jobs in its spec.after have ended. All times are in ms. */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { objectKey } from "../../kube/resources.ts";
 import type { Bar, Due } from "./bars.ts";
 
@@ -9,7 +9,7 @@ import type { Bar, Due } from "./bars.ts";
 export type Upstreams = readonly (readonly Bar[])[] | undefined;
 
 const keysBefore = ({ metadata, spec }: LockedCronJob): string[] =>
-  namesAfter(spec).map((name) => keyOf(metadata.namespace, name));
+  upstreamNames(spec).map((name) => keyOf(metadata.namespace, name));
 
 /** @returns what plans a job once, after the jobs that it waits for */
 export function inOrder<Plan extends { readonly bars: readonly Bar[] }>(

@@ -1,7 +1,7 @@
 import { computed, useSignal, type ReadonlySignal } from "@preact/signals";
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Kept } from "../../domain/formats/history.ts";
+import type { HistoryContents } from "../../domain/formats/history.ts";
 import { blocksOf } from "../../domain/job/pods.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { rowOf } from "../grid/rows.ts";
@@ -90,7 +90,7 @@ const specId = ({ metadata: { uid, generation = 0 }, status }: LockedCronJob): s
 
 const byNext = (a: Plan, b: Plan): number => (a.next ?? Infinity) - (b.next ?? Infinity) || 0;
 
-type Unread = Set<ReadonlySignal<Kept | undefined>>;
+type Unread = Set<ReadonlySignal<HistoryContents | undefined>>;
 
 /** The ledger has the newest runs. The history is read only if none of them has succeeded, because each one is a request. */
 function usualOf(
@@ -108,7 +108,7 @@ function usualOf(
   return usualSeconds(kept?.runs ?? []);
 }
 
-function untilRead(history: ReadonlySignal<Kept | undefined>): Promise<void> {
+function untilRead(history: ReadonlySignal<HistoryContents | undefined>): Promise<void> {
   return new Promise((resolve) => {
     const stop = history.subscribe((kept) => {
       if (kept === undefined) return;

@@ -1,5 +1,5 @@
 /** What the timeline shows, for people who read or hear it. */
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { effectText } from "../../domain/schedule/index.ts";
 import { duration } from "../../base/text.ts";
@@ -64,7 +64,7 @@ export function nextText({ row, next, usual }: Plan, clock: OffsetAt, period: Pe
   if (next === undefined) return "No next run";
   const takes =
     usual === undefined || next >= period.to ? "" : `, takes ${duration(1_000 * usual)}`;
-  const names = namesAfter(row.object.spec).join(", ");
+  const names = upstreamNames(row.object.spec).join(", ");
   return `${whenText(next, clock, period)}${takes}${names && `, after ${names}`}`;
 }
 

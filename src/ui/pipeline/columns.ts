@@ -1,5 +1,5 @@
 /** The runs of a pipeline, by job and scheduled time. Pure. */
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { countedRuns, runFor, type Node } from "../job/graph.ts";
 import { isBroken, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
@@ -63,13 +63,13 @@ function firstBroken(runs: readonly Run[], after: number, to: number): Run | und
  */
 export function causeOf({ node, run }: Cell, column: Column): Cell | undefined {
   if (run !== undefined && run.state !== "Missed" && run.state !== "Waiting") return undefined;
-  const names = new Set(namesAfter(node.object?.spec));
+  const names = new Set(upstreamNames(node.object?.spec));
   let cause: Cell | undefined;
   for (const cell of column.cells.toReversed()) {
     if (cell.node === node || !names.has(cell.node.name) || cell.run?.state === "Succeeded")
       continue;
     if (isBroken(cell.run)) cause = cell;
-    for (const name of namesAfter(cell.node.object?.spec)) names.add(name);
+    for (const name of upstreamNames(cell.node.object?.spec)) names.add(name);
   }
   return cause;
 }

@@ -1,6 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { objectKey } from "../../kube/resources.ts";
 
 /** The other jobs that have one of these in spec.after. */
@@ -11,7 +11,7 @@ export function followersOf(
   const keys = new Set(objects.map(objectKey));
   return [...all].filter(
     (one) =>
-      namesAfter(one.spec).some((name) => keys.has(keyOf(one.metadata.namespace, name))) &&
+      upstreamNames(one.spec).some((name) => keys.has(keyOf(one.metadata.namespace, name))) &&
       !keys.has(objectKey(one)),
   );
 }

@@ -8,7 +8,7 @@ import type { Records } from "../../client/facts/records.ts";
 import { openBackfills } from "../../client/facts/requests.ts";
 import { openRuns } from "../../client/facts/runs.ts";
 import { nameOf } from "../../client/requests/stage.ts";
-import { namesAfter } from "../../domain/after/graph.ts";
+import { upstreamNames } from "../../domain/after/graph.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
@@ -64,7 +64,7 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   const stages = all.filter(({ periods }) => periods.length > 0);
   if (stages.length === 0) throw new Refusal(`${name} has no such scheduled time any more`);
   const obstacles: string[] = [];
-  for (const job of new Set(stages.flatMap(({ records }) => namesAfter(records.object.spec)))) {
+  for (const job of new Set(stages.flatMap(({ records }) => upstreamNames(records.object.spec)))) {
     if (stages.some((stage) => nameOf(stage) === job)) continue;
     const newest = new Map((await recordsOf(job)).past.map(({ tick, outcome }) => [tick, outcome]));
     if (wanted.ticks.some((tick) => (newest.get(tick) ?? "Succeeded") !== "Succeeded"))

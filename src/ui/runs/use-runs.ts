@@ -1,7 +1,7 @@
 import { computed } from "@preact/signals";
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { type Kept, EMPTY } from "../../domain/formats/history.ts";
+import { type HistoryContents, EMPTY_HISTORY } from "../../domain/formats/history.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
@@ -13,14 +13,14 @@ export const useRecords = (object: LockedCronJob): Records => recordsIn(useClust
 
 interface Records {
   ledger?: Ledger;
-  history?: Kept;
+  history?: HistoryContents;
 }
 
 const lastRuns = new WeakMap<LockedCronJob, { inputs: readonly unknown[]; runs: Run[] }>();
 
 /** As useRuns, for jobs that a component finds while it is drawn. */
 export function runsIn(cluster: Cluster, object: LockedCronJob): Run[] {
-  const { ledger, history = EMPTY } = recordsIn(cluster, object);
+  const { ledger, history = EMPTY_HISTORY } = recordsIn(cluster, object);
   const now = cluster.now.peek();
   const inputs = [ledger, history, nextTimeOf(object) <= now, versionsBefore(cluster, object)];
   const last = lastRuns.get(object);
@@ -50,7 +50,7 @@ export function useRuns(object: LockedCronJob, atMost = Infinity): Run[] {
   const next = nextTimeOf(object);
   const isDue = useMemo(() => computed(() => next <= now.value), [next]).value;
   return useMemo(() => {
-    const { runs, days } = history ?? EMPTY;
+    const { runs, days } = history ?? EMPTY_HISTORY;
     const newest = { runs: runs.slice(-Math.min(atMost, runs.length)), days };
     return runsOf({ object, ledger, history: newest, named: namedIn(cluster, object) }, now.peek());
   }, [object, ledger, history, isDue, atMost, others]);

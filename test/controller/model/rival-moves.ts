@@ -3,7 +3,7 @@ import { API_VERSION, LAUNCH_FINALIZER, MUTEX_KIND } from "../../../src/api/name
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { slotsOf } from "../../../src/domain/ledger/slots.ts";
 import { parseToken, tokenText } from "../../../src/domain/formats/mark.ts";
-import { leap } from "../../../src/domain/ledger/ledger.ts";
+import { tokenFromClock } from "../../../src/domain/ledger/ledger.ts";
 import { fenceNamed, writeFence } from "./api-server.ts";
 import { once } from "./memo.ts";
 import { blame, may, type Move } from "./move.ts";
@@ -76,7 +76,10 @@ function take(cluster: Cluster, rival: Rival, name: string): { fenced: Cluster; 
   const last = fenceNamed(cluster, name)?.spec.token ?? 0;
   const mark = parseToken(cluster.redis?.mutexMark ?? "");
   // Its own ledger has leapt at a restore that was declared.
-  const token = Math.max(last < mark ? leap(mark, cluster.now) : last + 1, cluster.declaredAt ?? 0);
+  const token = Math.max(
+    last < mark ? tokenFromClock(mark, cluster.now) : last + 1,
+    cluster.declaredAt ?? 0,
+  );
   const fenced = put(cluster, name, rivalHolder(rival), token, [LAUNCH_FINALIZER]);
   return { fenced: raise(fenced, { of: "mutexMark", text: tokenText(token) }), token };
 }

@@ -1,6 +1,6 @@
 /** A claim ahead of time, as a replica of release d0ec88d leaves it. */
 import { describe, expect, it } from "vitest";
-import { adopt, newestToken, withBegun } from "../../../src/domain/legacy/ahead.ts";
+import { adopt, newestToken, withEarlyClaimIfStarted } from "../../../src/domain/legacy/ahead.ts";
 import { decide } from "../../../src/domain/wiring/decide.ts";
 import { mustStay } from "../../../src/domain/ledger/ledger.ts";
 import { check } from "../../builders/decisions.ts";
@@ -71,8 +71,8 @@ describe("a stored claim", () => {
   });
 
   it("is a run as soon as its Job exists, and by no other Job", () => {
-    expect(withBegun(stored, [aJobView()])).toEqual(adopt(stored, ahead));
+    expect(withEarlyClaimIfStarted(stored, [aJobView()])).toEqual(adopt(stored, ahead));
     const others = [aJobView({ runId: "other" }), aJobView({ ownerUid: "other" })];
-    expect(withBegun(stored, others)).toBe(stored);
+    expect(withEarlyClaimIfStarted(stored, others)).toBe(stored);
   });
 });

@@ -5,7 +5,7 @@ import { describe as statusText } from "../../../src/cli/commands/status.ts";
 import { claimedRun } from "../../../src/domain/gates/candidates.ts";
 import { checkGates } from "../../../src/domain/gates/chain.ts";
 import type { Gate } from "../../../src/domain/gates/types.ts";
-import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";
 import { triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import { awaitedRequest } from "../../../src/domain/status/overdue.ts";
@@ -175,7 +175,7 @@ describe("one more gate in the chain", () => {
       expect(statusText(object, { jobs: [], pods: [], warnings: [] }, now)).toMatch(
         /Waiting .*the books are frozen/,
       );
-      expect(runsOf({ object, ledger, history: EMPTY }, now)).toContainEqual(
+      expect(runsOf({ object, ledger, history: EMPTY_HISTORY }, now)).toContainEqual(
         expect.objectContaining({
           state: "Waiting",
           reason: "Frozen",

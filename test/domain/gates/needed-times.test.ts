@@ -1,6 +1,6 @@
 /** Which time of a job in spec.after a run needs, where its records have gaps. */
 import { describe, expect, it } from "vitest";
-import { lastWithout, neededUpTo } from "../../../src/domain/after/needs.ts";
+import { lastTimeNotNeeding, neededUpTo } from "../../../src/domain/after/needs.ts";
 import { obstaclesOf } from "../../../src/domain/after/upstream.ts";
 import { isLeftOut } from "../../../src/domain/history/outcome.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
@@ -37,7 +37,10 @@ it("a run that is moved needs the times until it is due, but with All only those
   };
   const pairs = [false, true].map((needsAll) => ({ follower: moved, upstream, needsAll }));
   expect(pairs.map((pair) => neededUpTo(pair, hour(0)))).toEqual([hour(2), hour(0)]);
-  expect(pairs.map((pair) => lastWithout(pair, hour(0)))).toEqual([hour(-2) - 1, hour(0) - 1]);
+  expect(pairs.map((pair) => lastTimeNotNeeding(pair, hour(0)))).toEqual([
+    hour(-2) - 1,
+    hour(0) - 1,
+  ]);
 });
 
 it("a requested time is left out on purpose only if the job before it has left it out", () => {

@@ -18,7 +18,7 @@ import {
   afterTaken,
   digestOf,
   withDropped,
-  withRequest,
+  withRequestTaken,
 } from "../../../src/domain/requests/taken.ts";
 import { replacedIn } from "../../../src/domain/requests/replaced.ts";
 import { MAX_QUEUED } from "../../../src/domain/requests/annotations.ts";
@@ -56,7 +56,7 @@ describe("triggers of the command", () => {
       step = stepIn({ owner, ledger })
     ) {
       started.push(step.manual!.id);
-      ledger = withRequest(ledger, step.manual!, step.tick);
+      ledger = withRequestTaken(ledger, step.manual!, step.tick);
     }
     expect(started).toEqual(ids);
     expect(Object.values(afterTaken(owner, ledger)).filter((value) => value === null)).toHaveLength(
@@ -82,9 +82,9 @@ describe("triggers of the command", () => {
   it("go on behind one that is not valid, which gets a warning", () => {
     const owner = asked(annotated({ [`${QUEUED_TRIGGER_PREFIX}0`]: "{" }), "t1");
     expect(stepIn({ owner, ledger: idle })).toMatchObject({ manual: { id: "t1" } });
-    expect(stepIn({ owner, ledger: withRequest(idle, trigger("t1"), 0) }).event?.message).toContain(
-      "trigger.0",
-    );
+    expect(
+      stepIn({ owner, ledger: withRequestTaken(idle, trigger("t1"), 0) }).event?.message,
+    ).toContain("trigger.0");
   });
 
   it("can be stopped while they wait", () => {

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { addRuns } from "../../../src/domain/history/history.ts";
-import { EMPTY, type History } from "../../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY, type History } from "../../../src/domain/formats/history.ts";
 import { addMissed } from "../../../src/domain/ledger/ledger.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { addPast, isBatch, newIn } from "../../../src/domain/ledger/lines.ts";
@@ -63,7 +63,7 @@ describe("a run that is over", () => {
 
 /** What the history gets while runs end; `lost` batches never reach it. */
 function historyOf(runs: readonly PastRun[], lost: readonly number[] = []): History {
-  let [past, history, batches]: [Past | undefined, History, number] = [undefined, EMPTY, 0];
+  let [past, history, batches]: [Past | undefined, History, number] = [undefined, EMPTY_HISTORY, 0];
   for (const run of runs) {
     const next = addPast(past, run);
     if (isBatch(past, next) && !lost.includes(batches++)) history = addRuns(history, next.lines);
@@ -97,7 +97,7 @@ describe("the history", () => {
         count: 7,
       }),
     );
-    const { days } = addRuns(EMPTY, missed);
+    const { days } = addRuns(EMPTY_HISTORY, missed);
     expect(days).toHaveLength(366);
     expect(days.at(-1)).toBe("2027-02-04,0,0,0,7,0,0");
   });

@@ -2,18 +2,18 @@
 import { expect, it } from "vitest";
 import { mergeRequests, withRequests } from "../../../src/domain/fleet/requests.ts";
 import { NEW } from "../../../src/domain/fleet/state.ts";
-import { withEnd, withRequest } from "../../../src/domain/requests/taken.ts";
+import { withEnd, withRequestTaken } from "../../../src/domain/requests/taken.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import { aLedger, aRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
 
 const REQUEST = { kind: "backfill", id: "b" } as const;
 const to = NOON + HOUR;
-const OPEN = withRequest(aLedger(), REQUEST, NOON);
+const OPEN = withRequestTaken(aLedger(), REQUEST, NOON);
 const ENDED = withEnd(OPEN, { id: "b", to });
 
 it("an end moves the cursor past the whole range, and stays", () => {
   expect(ENDED.backfill).toEqual({ id: "b", cursor: to, last: NOON, state: "Done" });
-  expect(withRequest(ENDED, REQUEST, to + HOUR)).toEqual(ENDED);
+  expect(withRequestTaken(ENDED, REQUEST, to + HOUR)).toEqual(ENDED);
 });
 
 it("a checkpoint has the end, once the last run may have its Job", () => {

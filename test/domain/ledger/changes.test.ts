@@ -1,13 +1,13 @@
 /** Each change of the ledger, with all that it changes and nothing else. */
 import { describe, expect, it } from "vitest";
-import { adopt, newestToken, withBegun } from "../../../src/domain/legacy/ahead.ts";
+import { adopt, newestToken, withEarlyClaimIfStarted } from "../../../src/domain/legacy/ahead.ts";
 import { claim, remember } from "../../../src/domain/runs/claim.ts";
 import { cursorOf } from "../../../src/domain/requests/taken.ts";
 import { endRun, nameTaken, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   grant,
   keepWaiting,
-  leap,
+  tokenFromClock,
   mustStay,
   recordStarted,
   skipTo,
@@ -149,8 +149,8 @@ describe("a claim ahead of time", () => {
 
   it("is found among other Jobs", () => {
     const jobs = [aJobView({ runId: "other" }), aJobView()];
-    expect(withBegun(aLedger({ ahead }), jobs).runs).toEqual([ahead]);
-    expect(withBegun(aLedger(), jobs)).toEqual(aLedger());
+    expect(withEarlyClaimIfStarted(aLedger({ ahead }), jobs).runs).toEqual([ahead]);
+    expect(withEarlyClaimIfStarted(aLedger(), jobs)).toEqual(aLedger());
   });
 });
 
@@ -300,5 +300,8 @@ it("without a claim ahead, the newest token is that of the ledger", () => {
 });
 
 it("a token that has to be above all lost ones is the clock, or the next token if that is higher", () => {
-  expect([leap(7, NOON + 0.5), leap(NOON + 9, NOON)]).toEqual([NOON, NOON + 10]);
+  expect([tokenFromClock(7, NOON + 0.5), tokenFromClock(NOON + 9, NOON)]).toEqual([
+    NOON,
+    NOON + 10,
+  ]);
 });

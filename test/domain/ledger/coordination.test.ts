@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { claim, waitingTimes, type Claim } from "../../../src/domain/runs/claim.ts";
 import { endRun, type Ending } from "../../../src/domain/runs/end.ts";
-import { grant, needs } from "../../../src/domain/ledger/ledger.ts";
+import { grant, stillNeedsMutex } from "../../../src/domain/ledger/ledger.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";
 import {
@@ -128,7 +128,7 @@ describe("a run with a semaphore", () => {
     ["needs a mutex that names it for as long as it is active", holder, "team/books", true],
     ["needs it then also if it has no lock settings", aRun(), "team/books", true],
   ])("%s", (_, run, mutex, isNeeded) => {
-    expect(needs(run, mutex)).toBe(isNeeded);
+    expect(stillNeedsMutex(run, mutex)).toBe(isNeeded);
   });
 });
 

@@ -4,7 +4,7 @@ import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
 import { buildJob } from "../../../src/domain/job/build.ts";
 import { occasionWithPeriod } from "../../../src/domain/runs/occasion.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { lastSuccessBefore, withSuccess } from "../../../src/domain/history/last-success.ts";
+import { lastSuccessBefore, withLastSuccess } from "../../../src/domain/history/last-success.ts";
 import { periodStart } from "../../../src/domain/periods/period.ts";
 import { periodsOfAsked } from "../../../src/domain/requests/accept.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
@@ -101,7 +101,10 @@ describe("the period of noon begins", () => {
 
 describe("the last success", () => {
   const after = (...runs: Parameters<typeof aRun>[0][]): Ledger =>
-    runs.reduce((ledger: Ledger, one, i) => withSuccess(ledger, aRun(one), ago(2) + i), aLedger());
+    runs.reduce(
+      (ledger: Ledger, one, i) => withLastSuccess(ledger, aRun(one), ago(2) + i),
+      aLedger(),
+    );
   const old = { tick: ago(30) };
   const trigger = (requested = {}) =>
     ({ tick: ago(3), manual: { kind: "trigger", id: "t", requested } }) as const;

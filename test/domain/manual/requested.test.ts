@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { TRIGGER_ANNOTATION, TRIGGER_BY_ANNOTATION } from "../../../src/api/names.ts";
-import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { endRun, nameTaken } from "../../../src/domain/runs/end.ts";
 import { COLUMNS, lineOf, runOfLine, type PastRun } from "../../../src/domain/formats/past-run.ts";
 import { requestedOf, requestManagers } from "../../../src/domain/requests/requested.ts";
@@ -88,7 +88,7 @@ it("the page knows who asked while the run waits, while it runs, and when it is 
     [aLockedCronJob(), endRun(givenUp, runId, { entry: aDecision(), past }), "Missed"],
   ] as const;
   for (const [owner, ledger, state] of ledgers) {
-    const runs = runsOf({ object: owner, ledger, history: EMPTY }, NOON);
+    const runs = runsOf({ object: owner, ledger, history: EMPTY_HISTORY }, NOON);
     expect(runs.filter((run) => run.requested)).toMatchObject([{ state, requested }]);
   }
 });

@@ -3,19 +3,19 @@ import type { OpenState } from "../../../src/api/status.ts";
 import { addPast, missedRun } from "../../../src/domain/ledger/lines.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
-  closed,
+  withTimesClosed,
   countOf,
   currentList,
   isCompleteAt,
   lastOf,
   openAt,
-  opened,
+  withTimesOpen,
   periodsOf,
 } from "../../../src/domain/ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../../../src/domain/formats/open-times.ts";
 import { withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
 import { withResolution } from "../../../src/domain/requests/resolve.ts";
-import { merged } from "../../../src/domain/periods/open-times/shared.ts";
+import { mergeOpenTimes } from "../../../src/domain/periods/open-times/shared.ts";
 import {
   listOfStatus,
   openCount,
@@ -62,11 +62,11 @@ describe("the list of open times", () => {
         ms: dice.pick(HOUR, HOUR, 2 * HOUR),
       };
       if (dice.chance(0.6)) {
-        list = opened(list, [added]);
+        list = withTimesOpen(list, [added]);
         for (const { tick } of periodsOf([added]))
           model.set(tick, { ...added, first: tick, count: 1 });
       } else {
-        list = closed(list, added.first, lastOf(added));
+        list = withTimesClosed(list, added.first, lastOf(added));
         for (let tick = added.first; tick <= lastOf(added); tick += HOUR) model.delete(tick);
       }
       expect([...model.keys()].map((tick) => openAt(list, tick))).toEqual([...model.values()]);
@@ -156,11 +156,11 @@ describe("the list of open times", () => {
       { ranges: [range(1, 2)], changes: { a: 2 } },
       { ranges: [range(2, 2)], changes: { a: 1, b: 1 } },
     ];
-    expect([merged(old, b), merged(b, old)]).toEqual([b, b]);
+    expect([mergeOpenTimes(old, b), mergeOpenTimes(b, old)]).toEqual([b, b]);
     const both = {
       ranges: [range(1, 1, "InDoubt"), range(2), range(3, 1, "InDoubt")],
       changes: { a: 2, b: 1 },
     };
-    expect([merged(a, b), merged(b, a)]).toEqual([both, both]);
+    expect([mergeOpenTimes(a, b), mergeOpenTimes(b, a)]).toEqual([both, both]);
   });
 });

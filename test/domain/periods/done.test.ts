@@ -3,7 +3,7 @@ import { addPast } from "../../../src/domain/ledger/lines.ts";
 import type { PastRun } from "../../../src/domain/formats/past-run.ts";
 import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { needsOlderLines, withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
+import { writeNeedsHistory, withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
 import { coverage } from "../../../src/domain/periods/coverage.ts";
 import { MAX_DONE_SPANS } from "../../../src/domain/ledger/done-spans.ts";
 import { SPAN_LISTS } from "../../../src/domain/formats/done-spans.ts";
@@ -52,7 +52,7 @@ function aJob() {
     end(to: number, more: Partial<PastRun> = {}) {
       const facts = { owner, before: job.ledger, schedule: undefined, now: NOON };
       job.endByOld(to, more);
-      const reads = needsOlderLines(job.ledger, facts) && !job.isHistoryDown;
+      const reads = writeNeedsHistory(job.ledger, facts) && !job.isHistoryDown;
       job.reads += Number(reads);
       const past = reads ? job.history.slice(0, -1) : undefined;
       const text = serializeLedger(withOpenTimes(job.ledger, { ...facts, past }));

@@ -10,7 +10,7 @@ import {
   MAX_DONE,
   afterTaken,
   wasDoneBefore,
-  withRequest,
+  withRequestTaken,
 } from "../../../src/domain/requests/taken.ts";
 import {
   aLedger,
@@ -75,7 +75,8 @@ describe("a mark", () => {
 
   it("is small whatever the ledger has", () => {
     let ledger = aLedger({ schedule: "x".repeat(50_000) });
-    for (let n = 0; n < 2_000; n++) ledger = withRequest(ledger, trigger(`${n}`.repeat(60)), 0);
+    for (let n = 0; n < 2_000; n++)
+      ledger = withRequestTaken(ledger, trigger(`${n}`.repeat(60)), 0);
     expect(markText(markOf(ledger, 2)).length).toBeLessThan(8_000);
   });
 
@@ -147,9 +148,9 @@ describe("a request", () => {
   it.each(["trigger", "backfill"] as const)(
     "%s stays done after any number of others from commands",
     (kind) => {
-      let ledger = withRequest(aLedger(), { kind, id: "from-git" }, 0);
+      let ledger = withRequestTaken(aLedger(), { kind, id: "from-git" }, 0);
       for (let n = 0; n < 3 * MAX_DONE; n++)
-        ledger = withRequest(ledger, { kind, id: random(n) }, 0);
+        ledger = withRequestTaken(ledger, { kind, id: random(n) }, 0);
       const stored = parseLedger(serializeLedger(ledger));
       expect(stored.ok && wasDoneBefore(owner, stored.ledger, { kind, id: "from-git" })).toBe(true);
       expect(wasDoneBefore(owner, ledger, { kind, id: "new" })).toBe(false);

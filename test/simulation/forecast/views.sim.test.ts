@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { comingTimes, knownTimes } from "../../../src/client/facts/coming-times.ts";
 import { forecastOf, forecastText } from "../../../src/client/forecast/forecast.ts";
-import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { rowOf } from "../../../src/ui/grid/rows.ts";
 import { planOf } from "../../../src/ui/next/plan.ts";
 import { barsText, notesOf } from "../../../src/ui/next/words.ts";
@@ -24,7 +24,7 @@ function pageOf(w: World, name: string) {
     plan,
     next: forecastText(forecastOf({ object, ledger }, now, named), now),
     timeline: [...notesOf(plan, utc, day), barsText(plan.bars, utc)].join(". "),
-    planned: runsOf({ object, ledger, named, history: EMPTY }, now).at(-1),
+    planned: runsOf({ object, ledger, named, history: EMPTY_HISTORY }, now).at(-1),
   };
 }
 

@@ -1,7 +1,7 @@
 /** How the operator records a Job that others have created from the CronJob. */
 import { describe, expect, it } from "vitest";
 import type { Job } from "../../../src/api/types.ts";
-import { EMPTY } from "../../../src/domain/formats/history.ts";
+import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
 import { USUAL, withFailure, create } from "./by-hand.ts";
@@ -90,7 +90,7 @@ describe("a Job from the CronJob", () => {
       const known = {
         object: w.get("bill"),
         ledger: JSON.parse(w.ledgerText("bill")),
-        history: EMPTY,
+        history: EMPTY_HISTORY,
       };
       const runs = runsOf(known, w.stage.time.now).filter(({ job }) => job === "again");
       expect(runs.map((run) => [runIn(runs, idOf(run))?.state, jobWithLog(run)])).toEqual([

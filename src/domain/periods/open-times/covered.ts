@@ -8,11 +8,11 @@ import type { PastRun } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import {
   between,
-  closed,
-  doubted,
+  withTimesClosed,
+  withTimesInDoubt,
   lastOf,
   openAt,
-  opened,
+  withTimesOpen,
   overlapping,
   spanOfRange,
 } from "../../ledger/open-times.ts";
@@ -38,7 +38,7 @@ function piecesOf({ owner, past, done }: Lines, ranges: readonly OpenRange[]): P
 export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = ALL_TIME): T {
   const ranges = overlapping(list.ranges, span).filter(({ state }) => state !== "Outdated");
   const done = merged(piecesOf(lines, ranges).filter(mayBeDone));
-  return doubted(
+  return withTimesInDoubt(
     list,
     "InDoubt",
     done.flatMap((part) => overlapping(ranges, part)),
@@ -55,7 +55,7 @@ export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly
     if (open === undefined || !(looksUndone(open.state) || open.state === "InDoubt")) return [];
     return [{ ...open, state: "InDoubt", manualJob: job }];
   });
-  return opened(list, doubts);
+  return withTimesOpen(list, doubts);
 }
 
 /**
@@ -80,7 +80,7 @@ const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): Op
  * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
  * @param span the period of the new line, which `lines` has and `earlier` lacks
  */
-export function withoutCovered<T extends SharedTimes>(
+export function closeTimesDoneByOthers<T extends SharedTimes>(
   list: T,
   lines: Lines,
   earlier: Lines,
@@ -103,7 +103,7 @@ export function withoutCovered<T extends SharedTimes>(
   const confirmed = done.filter(({ is }) => is === "confirmed");
   const candidates = [...lacking, ...coveredIn(ranges, [span, ...confirmed])];
   return coveredIn(candidates, done).reduce(
-    (next, range) => closed(next, range.first, lastOf(range)),
+    (next, range) => withTimesClosed(next, range.first, lastOf(range)),
     list,
   );
 }

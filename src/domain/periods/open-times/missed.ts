@@ -8,7 +8,7 @@ import { backlogOfOldLine } from "../../legacy/missed.ts";
 import { endOfLastPeriod } from "../cursor-record.ts";
 import { previousTime } from "../period.ts";
 import type { TimesFacts } from "../facts.ts";
-import { asRanges, between, openAt, opened, periodsOf } from "../../ledger/open-times.ts";
+import { asRanges, between, openAt, withTimesOpen, periodsOf } from "../../ledger/open-times.ts";
 import { MAX_LISTED_TIMES, type OpenTimes } from "../../formats/open-times.ts";
 import { doneParts } from "../../ledger/done-spans.ts";
 import { spanOf, without, type TimeSpan } from "../../formats/span.ts";
@@ -117,5 +117,5 @@ export function withTimesNotInherited(
   const unlisted = periods.filter(
     (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
   );
-  return opened(list, asRanges(unlisted, "Missed"));
+  return withTimesOpen(list, asRanges(unlisted, "Missed"));
 }

@@ -15,18 +15,18 @@ import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
 import { spansAfter, spansBefore, spansNeedHistory, type DoneFacts } from "../done-record.ts";
 import { withSpansNoted } from "../done-shared.ts";
-import { withDoubts, withManualRepairs, withoutCovered } from "./covered.ts";
+import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import type { PeriodRecords } from "../../history/records.ts";
 import type { TimesFacts } from "../facts.ts";
 import { contains, spanOf, without } from "../../formats/span.ts";
 import { findRequest } from "../../ledger/request-queue.ts";
 import {
   asRanges,
-  closed,
-  doubted,
+  withTimesClosed,
+  withTimesInDoubt,
   needsEachTime,
   openAt,
-  opened,
+  withTimesOpen,
   overlapping,
   spanOfRange,
   withoutSpan,
@@ -47,7 +47,7 @@ export interface WriteFacts extends DoneFacts {
  * succeeded. A backfill of last month's Monday fails. Only the History tells whether a policy had left Monday out, or a manual
  * run may have done it.
  */
-export function needsOlderLines(ledger: Ledger, facts: TimesFacts): boolean {
+export function writeNeedsHistory(ledger: Ledger, facts: TimesFacts): boolean {
   if (spansNeedHistory(ledger, facts)) return true;
   const { past, openTimes } = ledger;
   if (openTimes === undefined) return false;
@@ -83,7 +83,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     lines: count,
     ...(isNeeded && { since: hasGap ? now : since }),
   };
-  if (hasGap) list = doubted(list, "InDoubt");
+  if (hasGap) list = withTimesInDoubt(list, "InDoubt");
   const fresh = added > 0 ? runsOfLines(lines.slice(-added)) : [];
   for (const line of fresh) list = withLine(list, line, ledger, facts);
   list = withTimesNotInherited(list, fresh, ledger, facts);
@@ -118,7 +118,11 @@ function withOverlapJudged(
   if (previous === undefined) return list;
   const span = { from: tick - count * (tick - previous), to: tick };
   const closes = line.outcome === "Succeeded" || isResolution(line);
-  return withDoubts(closes ? withoutCovered(list, records, earlier, span) : list, records, span);
+  return withDoubts(
+    closes ? closeTimesDoneByOthers(list, records, earlier, span) : list,
+    records,
+    span,
+  );
 }
 
 /** The list after one new line. A success closes its time, and a failure or a miss opens it. */
@@ -133,7 +137,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const isTriggered = run ? isOfTrigger(run.manual) : kind === "trigger" || isTryWithoutPeriod;
   // A confirmation may have only a part of an open period. `withOverlapJudged` then closes the times that are done as a whole.
   if (line.reason === Reason.Confirmed && previous !== undefined)
-    return doubted(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
+    return withTimesInDoubt(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
   const told = stateOfLine(line);
   if (told === "Done") {
@@ -156,7 +160,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const ranges = asRanges(periods, state).map((range) =>
     mayHaveFinished(line) ? { ...range, job } : range,
   );
-  return opened(unknown ? withUnknown(list, unknown) : list, ranges);
+  return withTimesOpen(unknown ? withUnknown(list, unknown) : list, ranges);
 }
 
 /** The times that a failure or a miss opens, with their periods. */
@@ -219,12 +223,12 @@ function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number 
 
 /**
  * A success closes its own time if it had the whole open period. Each other open time that shares hours with the success is in
- * doubt, because a retry would do those hours twice. `withoutCovered` closes such a time once all of it is done.
+ * doubt, because a retry would do those hours twice. `closeTimesDoneByOthers` closes such a time once all of it is done.
  */
 function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
-  if (line.previous === undefined) return closed(list, line.tick);
+  if (line.previous === undefined) return withTimesClosed(list, line.tick);
   const listed = openAt(list, line.tick);
   const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
-  const rest = isWhole ? closed(list, line.tick) : list;
-  return doubted(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
+  const rest = isWhole ? withTimesClosed(list, line.tick) : list;
+  return withTimesInDoubt(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
 }

@@ -8,11 +8,11 @@ import { runsAtWork } from "../../ledger/retries.ts";
 import { restoredAt } from "../../ledger/ledger.ts";
 import {
   between,
-  doubted,
+  withTimesInDoubt,
   isRepeatable,
   lastOf,
   openAt,
-  opened,
+  withTimesOpen,
   withList,
   withUnknown,
 } from "../../ledger/open-times.ts";
@@ -56,7 +56,7 @@ export function withClaimsNoted(ledger: Ledger, before: Ledger | undefined): Led
     .map((range): OpenRange =>
       present({ ...range, isClaimed: active.includes(range.first) || undefined }),
     );
-  return { ...ledger, openTimes: opened(list, ranges) };
+  return { ...ledger, openTimes: withTimesOpen(list, ranges) };
 }
 
 const contentsOf = (list: SharedTimes | undefined): string =>
@@ -88,7 +88,7 @@ export function withChangeNoted(ledger: Ledger, before: Ledger | undefined, now:
  * The newer one of two lists, or their merge if both have changed. If only one of the two then lists Saturday, the other cluster
  * may have repaired it, so Saturday is in doubt.
  */
-export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
+export function mergeOpenTimes(own: SharedTimes, other: SharedTimes): SharedTimes {
   if (hasChangesOf(own, other)) return own;
   // A list without a version vector is not replaced unless it is empty, because the other list may lack its times.
   if (hasChangesOf(other, own) && (own.changes !== undefined || contentsOf(own) === "{}"))
@@ -107,7 +107,10 @@ export function merged(own: SharedTimes, other: SharedTimes): SharedTimes {
       ? withUnknown(a, b.unknown)
       : a;
   return present({
-    ...opened(doubted(opened(withBothUnknown, b.ranges ?? []), "InDoubt"), openInBoth),
+    ...withTimesOpen(
+      withTimesInDoubt(withTimesOpen(withBothUnknown, b.ranges ?? []), "InDoubt"),
+      openInBoth,
+    ),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
     ...oldFieldsOf(a, b),
     changes: changesOfBoth(a, b),

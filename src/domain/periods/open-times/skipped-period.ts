@@ -5,12 +5,12 @@
 import { orNone } from "../../../base/present.ts";
 import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
-import { cursorOfPeriods, endOfLastPeriod, takesBack } from "../cursor-record.ts";
+import { cursorOfPeriods, endOfLastPeriod, backfillsSkippedPeriod } from "../cursor-record.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
 import { withDoubts } from "./covered.ts";
 import type { TimesFacts } from "../facts.ts";
 import { spanOf } from "../../formats/span.ts";
-import { asRanges, opened, withList } from "../../ledger/open-times.ts";
+import { asRanges, withTimesOpen, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 
 /**
@@ -25,13 +25,13 @@ export function withRestOfSkipped(
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const end = runs.find((run) => takesBack(run, skipped))?.previous;
+  const end = runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
   if (end === undefined || end <= skipped.previous) return list;
   // The next run has got the whole month already.
   if (endOfLastPeriod(before) !== skipped.previous) return list;
   const rest = { tick: end, previous: skipped.previous };
   const records = { owner, past: runsOfLines(past?.lines) };
-  return withDoubts(opened(list, asRanges([rest], "Missed")), records, spanOf(rest));
+  return withDoubts(withTimesOpen(list, asRanges([rest], "Missed")), records, spanOf(rest));
 }
 
 /** The ledger without the planned skips whose times are decided. */
