@@ -11,6 +11,7 @@ import {
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import {
+  MAX_QUEUED_REQUESTS,
   queuedBackfills,
   queuedRequests,
   type AnyQueued,
@@ -39,6 +40,8 @@ import { withListed } from "../ledger/backlog.ts";
 
 /** So many digests are kept. Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
+/** A request needs its digest until its annotation is removed, and so many annotations are read at once. */
+const LEAST_RANDOM = MAX_QUEUED_REQUESTS;
 /** The form of the ids that our commands make. No manifest brings such an id back. */
 const RANDOM_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 /** Begins the digest of such an id. */
@@ -57,16 +60,20 @@ export function withDigests(ledger: Ledger, digests: readonly string[]): Ledger 
 }
 
 /**
- * At most MAX_DONE of the digests, each once. Those of random ids leave first: a manifest with the trigger `release-7` may be applied again
- * after 500 triggers of the command, and must not start a second run.
+ * The digests that stay, each once. Beyond MAX_DONE, those of random ids leave first: a manifest with the trigger `release-7` may be
+ * applied again after 500 triggers of the command, and must not start a second run.
+ *
+ * The newest random ones stay on top of that bound. After 500 triggers from manifests, the digest of a `confirm` would otherwise be
+ * lost in the write that adds it, and the operator would record that confirmation again and again.
  */
 export function limitedDigests(digests: readonly string[]): string[] {
-  const done = [...new Set(digests)];
-  while (done.length > MAX_DONE) {
-    const random = done.findIndex((digest) => digest.startsWith(RANDOM_PREFIX));
-    done.splice(Math.max(0, random), 1);
-  }
-  return done;
+  const all = [...new Set(digests)];
+  if (all.length <= MAX_DONE) return all;
+  const random = all.filter((digest) => digest.startsWith(RANDOM_PREFIX));
+  const named = all.filter((digest) => !digest.startsWith(RANDOM_PREFIX)).slice(-MAX_DONE);
+  const room = Math.max(LEAST_RANDOM, MAX_DONE - named.length);
+  const kept = new Set([...named, ...random.slice(-room)]);
+  return all.filter((digest) => kept.has(digest));
 }
 
 /** The cursor and the state of this backfill; undefined when the ledger has none. */

@@ -10,6 +10,7 @@ import {
   MAX_DONE,
   afterTaken,
   wasDoneBefore,
+  withDigests,
   withRequestTaken,
 } from "../../../src/domain/requests/taken.ts";
 import {
@@ -157,6 +158,20 @@ describe("a request", () => {
       expect(ledger.done).toHaveLength(MAX_DONE);
     },
   );
+
+  it("of a command counts as done after any number of triggers from manifests", () => {
+    let ledger = aLedger();
+    for (let n = 0; n < 2 * MAX_DONE; n++)
+      ledger = withRequestTaken(ledger, { kind: "trigger", id: `release-${n}` }, 0);
+    const isDone = (id: string) => wasDoneBefore(owner, ledger, { kind: "trigger", id });
+    const named = ledger.done;
+    for (let n = 0; n < MAX_DONE; n++) {
+      ledger = withDigests(ledger, [digestOf({ kind: "trigger", id: random(n) })]);
+      expect(isDone(random(n))).toBe(true);
+    }
+    expect(ledger.done).toEqual(expect.arrayContaining(named!));
+    expect(isDone(random(0))).toBe(false);
+  });
 
   it("is noted on the LockedCronJob once the ledger has it, and so is done for a copy", () => {
     const annotations = { [TRIGGER_ANNOTATION]: "t1" };
