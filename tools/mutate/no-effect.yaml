@@ -5,8 +5,9 @@
   mutants:
     src/domain/decide/jobless.ts:
       - ["0", "1", "noneInFlight ? 0"]
-    src/domain/decide/mutex-wait.ts:
+    src/domain/decide/claim-end.ts:
       - ["0", "1", "lastLaunched = 0"]
+    src/domain/decide/mutex-wait.ts:
       - ["0", "1", "1 : 0"]
     src/domain/decide/past-time.ts:
       - ["0", "1", "lastSuccess = 0"]
@@ -135,7 +136,7 @@
       - ["refusal?.count ?? 0", "(refusal?.count)"]
       - ["attempts.at(-1)?.n ?? 0", "(attempts.at(-1)?.n)"]
     src/domain/runs/claim.ts:
-      - ["cursorOf(ledger, id) ?? -Infinity", "(cursorOf(ledger, id))"]
+      - ["backfillCursorOf(ledger, id) ?? -Infinity", "(backfillCursorOf(ledger, id))"]
 
 - reason: The check is for the compiler. The field that is read next is absent in each other case.
   mutants:

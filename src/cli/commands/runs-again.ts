@@ -9,7 +9,7 @@ import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
 import { jobTime, differsFromUtc } from "../../client/time/local.ts";
 import type { Records, Seen } from "../../client/facts/records.ts";
 import { knownLedger, lacksQueue, openBackfills } from "../../client/facts/requests.ts";
-import { cursorOf } from "../../domain/requests/taken.ts";
+import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { RunRequest } from "../../domain/formats/request.ts";
@@ -124,7 +124,7 @@ async function tellAnswer(
     );
   }
   await tellWait(cluster, object, io, (one) =>
-    cursorOf(knownLedger(one), id) === undefined
+    backfillCursorOf(knownLedger(one), id) === undefined
       ? openBackfills(one, io.now()).find((open) => open.id === id)?.job
       : undefined,
   );

@@ -6,7 +6,7 @@ import { downstreamOf } from "../../domain/after/graph.ts";
 import { newLedger, type Ledger } from "../../domain/formats/ledger.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { toRanges } from "../../domain/formats/period-ranges.ts";
-import { cursorOf } from "../../domain/requests/taken.ts";
+import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { newRequest } from "../../domain/requests/accept.ts";
 import {
@@ -61,7 +61,7 @@ export function openBackfills(seen: Seen, now = 0): OpenBackfill[] {
   const isSure = ({ id, request }: PendingBackfill): boolean =>
     request !== undefined ||
     !hasHiddenTimes(object) ||
-    cursorOf(ledger, id) === undefined ||
+    backfillCursorOf(ledger, id) === undefined ||
     object.status?.waiting?.some((wait) => wait.request === id) === true;
   return pendingBackfills(object, ledger, writtenTimes(object))
     .filter((one) => one.next <= Math.max(ticksFrom(ledger), now) && isSure(one))
@@ -75,7 +75,7 @@ export function shownRequests(seen: Seen): RequestStatus[] {
   const asked = unacceptedBackfills(object, ledger)
     .filter(
       ({ id }) =>
-        pending.includes(id) || (!lacksQueue(object) && cursorOf(ledger, id) === undefined),
+        pending.includes(id) || (!lacksQueue(object) && backfillCursorOf(ledger, id) === undefined),
     )
     .map((one) => requestStatus(ledger, newRequest(object, one, 0)));
   return [...(seen.ledger ? requestsStatus(ledger) : (object.status?.requests ?? [])), ...asked];

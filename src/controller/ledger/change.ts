@@ -18,7 +18,7 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { editWarningText, withEditWarning } from "../../domain/periods/edit-warning.ts";
 import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
-import { withFixedMoves } from "../../domain/periods/moved-periods.ts";
+import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
 import { firstOwnPeriod } from "../../domain/periods/first.ts";
@@ -73,7 +73,7 @@ export async function rebase(
   );
   const next =
     old && (old.isMoved || calendar.schedule.isMoved)
-      ? withFixedMoves(warned, old, context.correctedClock.now())
+      ? withMovedTimesStored(warned, old, context.correctedClock.now())
       : warned;
   const outcome = catchesUp ? "rebased" : "runs count from now on";
   const done = (): StepResult => {

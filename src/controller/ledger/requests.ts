@@ -5,7 +5,12 @@ import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import type { Upstreams } from "../../domain/after/upstream.ts";
 import { addMissedJob } from "../../domain/ledger/ledger.ts";
 import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
-import { cursorOf, withDropped, withEnd, withRequestTaken } from "../../domain/requests/taken.ts";
+import {
+  backfillCursorOf,
+  withDropped,
+  withEnd,
+  withRequestTaken,
+} from "../../domain/requests/taken.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import type { Manual } from "../../domain/formats/run.ts";
@@ -98,7 +103,7 @@ export const skipRun: Step<"skipRun", Writes> = async (
 export const endBackfill: Step<"endBackfill", Writes> = async (context, input, step) => {
   const [{ owner }, { warns, reason, message }] = [input, step];
   const asked = warns && owner && namedBackfill(owner);
-  const state = cursorOf(input.ledger, step.id) === undefined ? "Refused" : "Done";
+  const state = backfillCursorOf(input.ledger, step.id) === undefined ? "Refused" : "Done";
   const ended = withEnd(input.ledger, step);
   const request =
     asked && owner && newRequest(owner, asked, Math.floor(context.correctedClock.now()));

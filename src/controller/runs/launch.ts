@@ -11,7 +11,7 @@ import type { OutdatedClaim } from "../../domain/gates/outdated.ts";
 import { addAttempt, findRun, settle } from "../../domain/ledger/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, locksOf, mutexesOf } from "../../domain/ledger/lock-terms.ts";
-import { hasMovedPeriods, withFixedMoves } from "../../domain/periods/moved-periods.ts";
+import { hasMovedPeriods, withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import type { Basics, Candidate, Election, Ends, Needs, Sends, Step } from "../context.ts";
 import { recordEvent, reportMissed } from "../events.ts";
 import { passIfNeedless } from "../ledger/requests.ts";
@@ -86,7 +86,7 @@ export const launch: Step<
     ? withMissedPeriod(withRun, previousTime(input, due.superseded.tick))
     : withRun;
   const claimed = hasMovedPeriods(next, input.schedule)
-    ? withFixedMoves(next, input.schedule, context.correctedClock.now())
+    ? withMovedTimesStored(next, input.schedule, context.correctedClock.now())
     : next;
   const { written, lost } = await writeLedger(context, input, claimed);
   if (written === undefined) {

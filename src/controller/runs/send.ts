@@ -8,7 +8,7 @@ import { lastStartOf } from "../../domain/gates/lateness.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { recordRefusal } from "../../domain/ledger/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
-import { withPassed } from "../../domain/requests/order.ts";
+import { withYielded } from "../../domain/requests/order.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Basics, Needs, Sends, Writes } from "../context.ts";
 import { warn } from "../events.ts";
@@ -175,7 +175,7 @@ async function refuse(
   const at = context.correctedClock.now();
   const retryAt = at + backoffMs(count, REFUSAL_BACKOFF.baseMs, REFUSAL_BACKOFF.maxMs);
   // A request that went before the next scheduled run would be refused too, and be missed for it.
-  const ledger = run.manual === undefined ? withPassed(input.ledger, []) : input.ledger;
+  const ledger = run.manual === undefined ? withYielded(input.ledger, []) : input.ledger;
   const next = recordRefusal(ledger, run.runId, n, { ...refusal, at, retryAt });
   return commit(context, input, next, `refused: ${refusal.reason}`);
 }

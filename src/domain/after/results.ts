@@ -5,7 +5,7 @@ import { endsPeriod, isScheduled } from "../ledger/lines.ts";
 import { withListed, hasTime, isOffRhythm } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { fixedMove } from "../periods/moved-periods.ts";
+import { storedMovedTime } from "../periods/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { outcomesOf, type TimeOutcome } from "../history/outcome.ts";
 import { withCoveredOutcomes } from "../periods/open-times/covered.ts";
@@ -35,7 +35,7 @@ export interface Results {
   /** The lines of the schedule itself, which no backfill or try replaces. */
   scheduled: ReadonlyMap<number, PastRun>;
   outcomes: ReadonlyMap<number, TimeOutcome>;
-  /** The times that have a line or a claim, or that wait. Oldest first. */
+  /** The times that have a line or a claim, or that wait: up to the last decided one, and a backfill's later ones that the schedule lacks. Oldest first. */
   known: readonly number[];
   /** The times that the job has had, whatever its schedule was then, and those that it will have. */
   times: Schedule;
@@ -53,13 +53,13 @@ export const countsForFollowers = ({ spec }: LockedCronJob, isTriggered: boolean
   !isTriggered || isManual(spec);
 
 /**
- * @param own the schedule of its present spec; undefined while that is not valid
+ * @param ofSpec the schedule of its present spec; undefined while that is not valid
  * @param past the lines of its History and its ledger, oldest first
  */
 export function resultsOf(
   owner: LockedCronJob,
   ledger: Ledger | undefined,
-  own: Schedule | undefined,
+  ofSpec: Schedule | undefined,
   past: readonly string[],
 ): Results {
   const recorded = runsOfLines(past);
@@ -67,29 +67,32 @@ export function resultsOf(
   const outcomes = withCoveredOutcomes(outcomesOf(records), records);
   const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));
   const scheduled = new Map(recorded.filter(isScheduled).map((run) => [run.tick, run]));
-  const schedule = ledger?.schedule === specText(owner.spec) ? own : undefined;
+  const schedule = ledger?.schedule === specText(owner.spec) ? ofSpec : undefined;
   const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
   const claimed = runs.filter(
     ({ manual }) => manual?.kind !== "retry" && countsForFollowers(owner, isOfTrigger(manual)),
   );
-  const known = new Set([
+  const candidates = new Set([
     ...lines.keys(),
     ...claimed.map(({ tick }) => tick),
     ...carried.filter((tick) => tick > lastTick),
     // Without the times that a backfill has still to start, a backfill of a follower would pass over them, to a later time with a line.
     ...(ledger ? pendingBackfills(owner, ledger, schedule).flatMap(timesLeft) : []),
   ]);
-  // Up to here the times come from the records, and after that from the schedule.
+  // Up to here the times come from the records, and after that from the schedule. A `@manual` job has only those of its records.
   const until =
-    ledger === undefined ? 0 : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? known : []));
-  const listed = [...known]
+    ledger === undefined
+      ? 0
+      : Math.max(ticksFrom(ledger), ...(isManual(owner.spec) ? candidates : []));
+  const known = [...candidates]
     .filter((tick) => tick <= until || (ledger && schedule && isOffRhythm(ledger, schedule, tick)))
     .toSorted((a, b) => a - b);
-  const { next, lastFire, lastDue, countFires } = withListed(listed, until, schedule ?? NO_TIMES);
+  const { next, lastFire, lastDue, countFires } = withListed(known, until, schedule ?? NO_TIMES);
   // The ledger is being read, or has still to get an edit of the schedule.
-  const awaitsLedger = schedule === undefined && (own !== undefined || ledger === undefined);
+  const awaitsLedger = schedule === undefined && (ofSpec !== undefined || ledger === undefined);
+  // The schedule of the spec, in which the recorded times take the place of its past ones.
   const times = {
-    ...(own ?? NO_TIMES),
+    ...(ofSpec ?? NO_TIMES),
     next,
     lastFire,
     lastDue,
@@ -97,20 +100,21 @@ export function resultsOf(
     // The jobs with these times get the same periods.
     previous: (tick: number): number | null => {
       if (ledger === undefined) return null;
-      const facts = { owner, ledger, schedule: own ?? NO_TIMES, past: recorded };
+      const facts = { owner, ledger, schedule: ofSpec ?? NO_TIMES, past: recorded };
       return previousTime(facts, tick) ?? null;
     },
     ...(ledger?.movedTimes && {
-      fixedMove: (tick: number): number => fixedMove(ledger, own ?? NO_TIMES, tick),
+      fixedMove: (tick: number): number => storedMovedTime(ledger, ofSpec ?? NO_TIMES, tick),
     }),
-    origin: timesFrom(owner.spec) === undefined ? own : own?.origin,
+    origin: timesFrom(owner.spec) === undefined ? ofSpec : ofSpec?.origin,
     intervalSeconds: null,
     // Times of different schedules may share a minute, and so would the names of their Jobs.
     subMinute: true,
+    // `inheritedOf` sets this to the schedule that also has the times of backfills.
     withRequested: undefined,
     ...(awaitsLedger && { isIncomplete: true }),
   };
-  const results = { owner, ledger, schedule, lines, scheduled, outcomes, known: listed, times };
+  const results = { owner, ledger, schedule, lines, scheduled, outcomes, known, times };
   let piecesOf: Results["coverageOf"] | undefined;
   return {
     ...results,
@@ -136,35 +140,12 @@ function lastValidSchedule(ledger: Ledger): Schedule {
  * 12:04 has that minute already.
  */
 function inheritedOf(job: Omit<Results, "inherited" | "coverageOf">, until: number): Schedule {
-  const { owner, ledger, schedule = NO_TIMES, scheduled, known, times } = job;
+  const { owner, ledger, schedule = NO_TIMES, known, times } = job;
   if (ledger === undefined || isManual(owner.spec)) return times;
-  const open = carriedOrClaimed(ledger);
-  const own: number[] = [];
-  // Times that were missed together have one line, at the last of them.
-  let isAmongMissed = false;
-  // The next line of the schedule itself gives the rhythm of `@every`.
-  let later: Pick<PastRun, "tick" | "previous" | "intervalSeconds"> = { tick: until };
-  const stepMs = 1000 * ((job.schedule ?? lastValidSchedule(ledger)).intervalSeconds ?? 0);
-  for (const tick of known.toReversed()) {
-    const line = scheduled.get(tick);
-    if (line !== undefined) isAmongMissed = line.count !== undefined && endsPeriod(line);
-    later = line ?? later;
-    // Before an edit, the job may have had another interval, or none.
-    const hasInterval = tick > ledger.anchor || later.previous === later.tick - stepMs;
-    const recordedStepMs = 1000 * (later.intervalSeconds ?? 0);
-    const presentStepMs = hasInterval ? stepMs : 0;
-    const rhythmMs = recordedStepMs || presentStepMs;
-    const isInRhythm = rhythmMs === 0 || (later.tick - tick) % rhythmMs === 0;
-    // A line from after an edit does not stand for the times that the new schedule would have had before it.
-    const wasMissedBeforeEdit = isAmongMissed && later.tick <= ledger.anchor;
-    const isOfSchedule =
-      (wasMissedBeforeEdit || tick > ledger.anchor) &&
-      isInRhythm &&
-      (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
-    if (line !== undefined || isOfSchedule || open.has(tick)) own.push(tick);
-  }
-  if (own.length === known.length && !schedule.withRequested) return times;
-  const { next, lastFire, lastDue, countFires } = withListed(own.toReversed(), until, schedule);
+  const scheduledTicks = timesOfSchedule({ ...job, ledger }, until);
+  if (scheduledTicks.length === known.length && !schedule.withRequested) return times;
+  const { next, lastFire, lastDue, countFires } = withListed(scheduledTicks, until, schedule);
+  // A backfill of the follower may ask for all known times.
   const all = withListed(known, until, schedule.withRequested ?? schedule);
   const withRequested = {
     ...times,
@@ -173,4 +154,50 @@ function inheritedOf(job: Omit<Results, "inherited" | "coverageOf">, until: numb
     countFires: all.countFires,
   };
   return { ...times, next, lastFire, lastDue, countFires, withRequested };
+}
+
+/**
+ * Those of the known times that the schedule itself has had, oldest first. A time without a line of the schedule counts if it fits the
+ * next such line. So the search goes from the newest time to the oldest.
+ */
+function timesOfSchedule(
+  job: Pick<Results, "owner" | "schedule" | "scheduled" | "known"> & { ledger: Ledger },
+  until: number,
+): number[] {
+  const { owner, ledger, schedule = NO_TIMES, scheduled, known } = job;
+  const open = carriedOrClaimed(ledger);
+  const stepMs = 1000 * ((job.schedule ?? lastValidSchedule(ledger)).intervalSeconds ?? 0);
+  const found: number[] = [];
+  // Times that were missed together have one line, at the last of them.
+  let isAmongMissed = false;
+  let nextLine: NextLine = { tick: until };
+  for (const tick of known.toReversed()) {
+    const line = scheduled.get(tick);
+    if (line !== undefined) {
+      isAmongMissed = line.count !== undefined && endsPeriod(line);
+      nextLine = line;
+    }
+    // A line from after an edit does not stand for the times that the new schedule would have had before it.
+    const wasMissedBeforeEdit = isAmongMissed && nextLine.tick <= ledger.anchor;
+    const fitsSchedule =
+      (wasMissedBeforeEdit || tick > ledger.anchor) &&
+      isInRhythm(tick, nextLine, stepMs, ledger.anchor) &&
+      (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
+    if (line !== undefined || fitsSchedule || open.has(tick)) found.push(tick);
+  }
+  return found.toReversed();
+}
+
+type NextLine = Pick<PastRun, "tick" | "previous" | "intervalSeconds">;
+
+/**
+ * With `@every 2m` and a line of 12:04, 12:02 is in the rhythm and 12:03 is not. Without a known interval, each time is.
+ * @param stepMs the present interval, or 0
+ */
+function isInRhythm(tick: number, line: NextLine, stepMs: number, anchor: number): boolean {
+  const recordedStepMs = 1000 * (line.intervalSeconds ?? 0);
+  // Before an edit, the job may have had another interval, or none.
+  const hasPresentStep = tick > anchor || line.previous === line.tick - stepMs;
+  const rhythmMs = recordedStepMs || (hasPresentStep ? stepMs : 0);
+  return rhythmMs === 0 || (line.tick - tick) % rhythmMs === 0;
 }

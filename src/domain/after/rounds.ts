@@ -1,12 +1,12 @@
 /**
- * Jobs that people trigger one by one share no times. Each success of the first job in spec.after is a round, and needs a run of each
+ * Jobs that people trigger one by one share no times. Each run of the first job in spec.after that has not failed is a round, and needs a run of each
  * other such job that no earlier round has used. The pairs follow from the two histories, so nothing is stored. Pure.
  */
 import { endOf } from "../ledger/lines.ts";
 import { isLeftOut } from "../history/outcome.ts";
 import type { Results } from "./results.ts";
 
-/** The other job's run of this time belongs to the round. Or it has none yet, and must have one by `until`, ms. */
+/** `time` is that of the other job's run in the round. Or that job has none yet, and must have one by `until`, ms. */
 export type Partner = { time: number } | { time?: undefined; until: number };
 
 interface TriggeredRun {
@@ -46,36 +46,40 @@ export function pairRounds(
   { since, waitMs }: { since: number; waitMs: number },
 ): Map<number, Partner> {
   const partners = new Map<number, Partner>();
-  const rounds = runsOf(first, since);
+  const firstRuns = runsOf(first, since);
   let unused = runsOf(other, since);
   // A trigger of the other job may wait behind the run of the round before. If the first job runs three times from 09:00 to 09:03,
   // and each run of the other job takes 50 minutes, the third round still gets its partner at 10:40, also if `waitMs` is an hour.
   let busyUntil = 0;
-  for (const [index, round] of rounds.entries()) {
+  for (const [index, round] of firstRuns.entries()) {
     if (round.hasFailed) continue;
-    const nextAt = rounds[index + 1]?.tick ?? Infinity;
+    const nextAt = firstRuns[index + 1]?.tick ?? Infinity;
     const freeAt = Math.max(round.endedAt, busyUntil);
     // A round that has not waited in a queue is a new beginning, and ends the wait of all earlier ones. The first job runs alone at
     // 09:00, and both run at 09:20. If the round of 09:00 took that partner, the pairs would stay one round off.
-    const restart = rounds.find(
+    // A run of the other job at 09:19:59 does count for 09:00, because it cannot be told from a late partner.
+    const restart = firstRuns.find(
       ({ tick }, later) =>
-        later > index && tick > Math.max(freeAt, rounds[later - 1]?.endedAt ?? 0) + QUEUED_MS,
+        later > index && tick > Math.max(freeAt, firstRuns[later - 1]?.endedAt ?? 0) + QUEUED_MS,
     );
     const restartAt = restart?.tick ?? Infinity;
     const isNextQueued = nextAt < restartAt;
     const until = Math.min(freeAt + waitMs, restartAt);
     // An unused success expires after `waitMs`, and a failure counts for no round that begins after its end.
     unused = unused.filter((run) => run.endedAt + (run.hasFailed ? 0 : waitMs) >= round.tick);
-    // A newer run repairs a failure before the next round. It replaces a success unless further rounds need it. It replaces no
+    const repairsFailure = (newer: TriggeredRun, failed: TriggeredRun): boolean =>
+      newer.endedAt <= nextAt && newer.tick <= failed.endedAt + waitMs;
+    // A newer run that was claimed by the end of the round replaces a success, unless a queued round needs both. It replaces no
     // active run: a round that is claimed a moment later would change the pairs, and one success would count twice.
+    const supersedes = (newer: TriggeredRun, run: TriggeredRun): boolean =>
+      run.endedAt < Infinity && !isNextQueued && newer.tick <= round.endedAt;
     const replaces = (newer: TriggeredRun, run: TriggeredRun): boolean =>
-      run.hasFailed
-        ? newer.endedAt <= nextAt && newer.tick <= run.endedAt + waitMs
-        : run.endedAt < Infinity && !isNextQueued && newer.tick <= round.endedAt;
+      run.hasFailed ? repairsFailure(newer, run) : supersedes(newer, run);
     const place = unused.findIndex((run, at) => {
       const newer = unused[at + 1];
       return newer === undefined || !replaces(newer, run);
     });
+    // The oldest run decides whether the partner is in time: a repair may begin after `until`, if the failed run began before.
     const oldest = unused[0];
     const partner = unused[place];
     if (oldest === undefined || partner === undefined || oldest.tick >= until) {

@@ -10,14 +10,16 @@ import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /**
- * At its time the claim becomes a run with an open attempt. Nothing else may start until then, which is ten seconds at most.
- * ORDER: not earlier. If the claim for 02:00 became a run at 01:59:52, its process would take it for due, and send the POST at once.
+ * At its time the claim becomes a run with an open attempt. Nothing else may start until then, which is ten seconds at most, plus the
+ * head start of earlier ranks.
+ * ORDER: not earlier. If the claim for 02:00 became a run at 01:59:52, the replica that made the claim would take it for due, and send the POST at once.
  */
 export function decideAhead(input: DecisionInput, ahead: Run): Decision {
   const message = `${ahead.attempts[0]?.by} has claimed run ${rfc3339(ahead.tick)}`;
   const nextRunAt = dueAtOf(input, ahead.tick);
   if (!isTime(input, nextRunAt + input.standByMs))
     return { ...nothing(Reason.NotDue, message), nextRunAt };
+  // That replica's POST may still come. So an unwanted claim is not dropped, but becomes a run that is being stopped.
   const stop = whyUnwanted(input, ahead);
   return { do: "adopt", run: { ...ahead, ...(stop && { stop }) }, reason: Reason.Due, message };
 }

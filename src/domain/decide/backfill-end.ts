@@ -7,7 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { exhaustedBackfill, outdatedBackfill } from "../requests/backfill-end.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { hasEnded, progressOf, wasDoneBefore } from "../requests/taken.ts";
+import { hasEnded, progressOf, hasDigest } from "../requests/taken.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import type { Decision } from "./steps.ts";
 import { hasWaited, isTime } from "./timing.ts";
@@ -33,7 +33,7 @@ export function decideBackfillEnd(
   const { id, from, to } = backfill;
   const progress = progressOf(ledger, id);
   // A copy of a request gets its event from decideRequests first.
-  if (!progress && wasDoneBefore(owner, ledger, { kind: "backfill", id })) return undefined;
+  if (!progress && hasDigest(owner, ledger, { kind: "backfill", id })) return undefined;
   const step = { do: "endBackfill", id, to, reason: Reason.RequestDone } as const;
   const restText = `${progress ? "after" : "from"} ${rfc3339(progress?.cursor ?? from)} up to ${rfc3339(to)}`;
   if (exhausted === undefined) {

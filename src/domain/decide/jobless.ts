@@ -7,7 +7,7 @@ import { backoffMs } from "../../base/backoff.ts";
 import type { Run } from "../formats/run.ts";
 import { isClockWrong } from "../replicas/clock.ts";
 import { whyJobless } from "../gates/texts.ts";
-import { endWithoutJob, leftToSuccessor, whileSuspended } from "./mutex-wait.ts";
+import { endWithoutJob, reopenForSuccessor, whileSuspended } from "./claim-end.ts";
 import { stopOf } from "./rescue.ts";
 import {
   ledgerOf,
@@ -28,7 +28,7 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
   const end = endWithoutJob(input, run);
   if (end !== undefined) {
     // The run gets no further attempt. Its open attempts only have to be settled.
-    const left = leftToSuccessor(input, run, end);
+    const left = reopenForSuccessor(input, run, end);
     if (noneInFlight) return left;
     const isAwaited = hasMutexes(run) || handOver.isAwaited;
     // A predecessor's POST for 02:00 may still arrive, and its Job would run beside the successor's run of 03:00. That is no reason
@@ -48,7 +48,7 @@ export function decideJobless(input: DecisionInput, run: Run): Decision | undefi
   // A wrong clock cannot tell whether the run is too late.
   if (isClockWrong(input)) return lookSoon(input);
   const answer = checkClaim(input, run);
-  if (answer.is === "wait" && answer.isRetried !== true) {
+  if (answer.is === "wait" && answer.needsAttempt !== true) {
     return SUSPENSIONS.includes(answer.reason)
       ? decideSuspended(input, run, noneInFlight)
       : lookSoon(input);

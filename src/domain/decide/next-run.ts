@@ -11,7 +11,7 @@ import { runText } from "../gates/texts.ts";
 import type { Answer, Candidate, Gate } from "../gates/types.ts";
 import { isSkipped } from "../ledger/lines.ts";
 import { backlogOf, type Due } from "../ledger/backlog.ts";
-import { wasPassed } from "../requests/order.ts";
+import { hasYielded } from "../requests/order.ts";
 import { withRequested } from "../requests/requested.ts";
 import { whyCancelled } from "../requests/cancel.ts";
 import { findRequest } from "../ledger/request-queue.ts";
@@ -57,8 +57,8 @@ export function decideNextRun(known: PolicyInput): Decision {
     // A try is older than the times that are due, and there are only so many.
     retry,
     // A trigger that has let 10:00 go first goes before 10:01. Else a job whose next time is always due would never start it.
-    wasPassed(ledger, "trigger") ? trigger : undefined,
-    wasPassed(ledger, "backfill") ? backfill : undefined,
+    hasYielded(ledger, "trigger") ? trigger : undefined,
+    hasYielded(ledger, "backfill") ? backfill : undefined,
     withPassedRequests(scheduled, manual),
   ];
   // While another replica starts the scheduled run, this one must not start a manual one in its place.

@@ -12,7 +12,7 @@ import { currentOf } from "../gates/lateness.ts";
 import { hasAllTimes, outdatedBackfill } from "../requests/backfill-end.ts";
 import { isPruned } from "../ledger/coordinated.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { cursorOf, isAnswered } from "../requests/taken.ts";
+import { backfillCursorOf, needsNoAcceptance } from "../requests/taken.ts";
 import type { Backfill, RunRequest } from "../formats/request.ts";
 import { replacedIn } from "../requests/replaced.ts";
 import { isBehind } from "../ledger/open-times.ts";
@@ -139,7 +139,7 @@ function scheduleToAccept(
   asked: AskedBackfill,
 ): { schedule: Schedule; scheduleText: string } | undefined {
   const { owner, ledger } = known;
-  const cursor = cursorOf(ledger, asked.id);
+  const cursor = backfillCursorOf(ledger, asked.id);
   const meansStoredSchedule =
     asked.retry === true || cursor !== undefined || asked.schedule === hash32(ledger.schedule);
   const scheduleText = meansStoredSchedule ? ledger.schedule : specText(owner.spec);
@@ -169,7 +169,7 @@ function accept(known: Known): Decision | undefined {
   const { owner, ledger } = known;
   // A backfill that another one has replaced in the annotation is accepted too. It is cancelled next, and so gets a record.
   const replaced = replacedIn(owner).flatMap(({ backfill }) =>
-    backfill && !isAnswered(owner, ledger, backfill) ? backfill : [],
+    backfill && !needsNoAcceptance(owner, ledger, backfill) ? backfill : [],
   );
   for (const asked of [
     ...replaced,

@@ -6,12 +6,12 @@ import { hasAllTimes } from "../requests/backfill-end.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import {
   askedTriggers,
-  hasRequest,
+  hasIdOrCursor,
   isDropped,
   isTaken,
   openTriggers,
   singleRequests,
-  wasDoneBefore,
+  hasDigest,
 } from "../requests/taken.ts";
 import { backfillOf, jobsToStop } from "../requests/annotations.ts";
 import { triggeredJob } from "../ledger/run-kind.ts";
@@ -82,8 +82,8 @@ function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefine
  */
 function passRepeated({ owner, ledger }: PolicyInput): Decision | undefined {
   for (const request of singleRequests(owner)) {
-    if (hasRequest(ledger, request) || isDropped(ledger, request)) continue;
-    if (!wasDoneBefore(owner, ledger, request)) continue;
+    if (hasIdOrCursor(ledger, request) || isDropped(ledger, request)) continue;
+    if (!hasDigest(owner, ledger, request)) continue;
     const backfill = request.kind === "backfill" ? backfillOf(owner) : undefined;
     const cursor = backfill?.ok === true ? backfill.value.to : 0;
     const message = `${request.kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${request.kind}`;

@@ -8,7 +8,7 @@ import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfDeletedJob, ledgerOf, type DecisionInput, type HandOver } from "../decide/types.ts";
-import { endsBySuspension } from "../decide/mutex-wait.ts";
+import { endsBySuspension } from "../decide/claim-end.ts";
 import { abandon, nothing, type Decision } from "../decide/steps.ts";
 import type { InSight } from "./sight.ts";
 import { hasWaited } from "../decide/timing.ts";

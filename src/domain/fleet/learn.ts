@@ -2,7 +2,7 @@
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
-import { laterCursor } from "../ledger/cursor.ts";
+import { mergedCursor } from "../ledger/cursor.ts";
 import { withOpenTimesOfFleet } from "./open-times.ts";
 import { cursorIn, withSpansOfFleet } from "./periods.ts";
 import { withRequests } from "./requests.ts";
@@ -39,7 +39,7 @@ export function learn(
     : hasLaterResult(ledger, shared, isSameTurn && known.is === "over");
   const { consecutiveFailures } = keepsCount ? ledger : shared;
   const told = cursorIn(state);
-  const cursor = told && laterCursor(told, ledger.cursor);
+  const cursor = told && mergedCursor(told, ledger.cursor);
   const next = {
     ...withRequests(leads ? ledger : withCalendar(ledger, shared.calendar, wanted), shared),
     ...latestOf(ledger, shared),

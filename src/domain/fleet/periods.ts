@@ -9,7 +9,7 @@ import { activeRuns } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { SHARED_SPANS } from "../formats/open-times-json.ts";
 import { withList } from "../ledger/open-times.ts";
-import { laterCursor } from "../ledger/cursor.ts";
+import { mergedCursor } from "../ledger/cursor.ts";
 import { type PeriodCursor, CURSOR } from "../formats/cursor.ts";
 import {
   hasUnnotedChange,
@@ -80,7 +80,7 @@ export function withCursorTold(state: FleetState, ledger: Ledger): FleetState {
   if (cursor.at === undefined) return state;
   // Only the cluster that has decided last knows which times still wait.
   const { waiting: _, ...told } = cursorIn(state) ?? cursor;
-  return withPeriods(state, { cursor: laterCursor(told, cursor) });
+  return withPeriods(state, { cursor: mergedCursor(told, cursor) });
 }
 
 /** @returns the state that it got when there is no news */

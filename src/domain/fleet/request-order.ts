@@ -2,7 +2,7 @@
 import { orNone, present } from "../../base/present.ts";
 import { backfilledRun, triggeredRun, type Sources } from "../gates/candidates.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { wasPassed, withPassed } from "../requests/order.ts";
+import { hasYielded, withYielded } from "../requests/order.ts";
 import { GOES_FIRST, nameOf, type Cluster, type FleetState } from "./state.ts";
 
 /** @param ledger the ledger of `before`, after it has followed the register */
@@ -29,8 +29,8 @@ export function withPassedElsewhere(
   const unserved = kinds.filter((kind) => isReleased || old.includes(kind));
   const passed = kinds.filter(
     (kind) =>
-      wasPassed(ledger, kind) ||
+      hasYielded(ledger, kind) ||
       (hasLaunched && (own?.lastUntil === GOES_FIRST || old.includes(kind))),
   );
-  return withPassed({ ...rest, ...present({ unserved: orNone(unserved) }) }, passed);
+  return withYielded({ ...rest, ...present({ unserved: orNone(unserved) }) }, passed);
 }

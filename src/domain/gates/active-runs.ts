@@ -4,7 +4,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import type { ExternalJob, Run } from "../formats/run.ts";
 import { activeRuns as activeIn, isUnlimited, MAX_RUNS } from "../ledger/ledger.ts";
-import { wasPassed, wentFirst } from "../requests/order.ts";
+import { hasYielded, wentFirst } from "../requests/order.ts";
 import type { JobView } from "../job/job.ts";
 import { activeJobsOfProvider, providerOf } from "../job/provider.ts";
 import { dueAtOf, holdsBack } from "./lateness.ts";
@@ -45,7 +45,7 @@ export function activeRuns(run: Candidate, input: GateInput): Answer {
 /** With Allow, runs may overlap for ever. So a backfill that was passed waits only for other backfills, and for a run of its time. */
 function countedFor({ source, tick }: Candidate, { owner: { spec }, ledger }: GateInput): Run[] {
   const active = activeIn(ledger);
-  const isItsTurn = source === "Backfill" && wasPassed(ledger, "backfill");
+  const isItsTurn = source === "Backfill" && hasYielded(ledger, "backfill");
   return isItsTurn && isUnlimited(spec) && active.length < MAX_RUNS
     ? active.filter((run) => run.manual?.kind === "backfill" || run.tick === tick)
     : active;

@@ -34,7 +34,7 @@ export function mutexesFree({ claim }: Candidate, { owner, mutexQueues, now }: G
     ...(holders.length > 0 && { holders }),
     until: until + 1,
     endsWhen,
-    isRetried: true,
+    needsAttempt: true,
   };
 }
 
@@ -52,6 +52,6 @@ export function refusedJob({ claim }: Candidate): Answer {
     message,
     on: { kind: "Job", name: claim.jobName },
     endsWhen: "UserActs",
-    isRetried: true,
+    needsAttempt: true,
   };
 }

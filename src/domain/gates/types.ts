@@ -65,8 +65,8 @@ export type Answer =
   | { is: "open"; until?: number }
   | (Wait & {
       is: "wait";
-      /** Only another try shows whether the wait is over. */
-      isRetried?: true;
+      /** No cache shows the end of this wait. Only another attempt at the mutex or the POST does. */
+      needsAttempt?: true;
       /** Replace makes room by stopping this Job. A Job of the provider has no run. */
       replaces?: { job: JobView; run?: Run | undefined };
     })

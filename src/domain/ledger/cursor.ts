@@ -11,7 +11,7 @@ export const movedTo = (cursor: PeriodCursor, at = 0): PeriodCursor =>
 export const knownUpTo = (cursor: PeriodCursor, lastTick: number): PeriodCursor =>
   lastTick > cursor.lastTick ? { ...cursor, lastTick } : cursor;
 
-/** The cursor after a person's skip. If Saturday 02:00 is skipped, it stays at Friday 02:00, so Sunday's run covers both days. */
+/** The cursor after a person's skip. If Saturday 02:00 is skipped, it moves no further than Friday 02:00, so Sunday's run covers both days. */
 export const withSkip = (cursor: PeriodCursor, { tick, previous }: RunPeriod): PeriodCursor => ({
   ...knownUpTo(movedTo(cursor, previous), tick),
   skipped: Math.max(tick, cursor.skipped ?? 0),
@@ -31,12 +31,12 @@ export const waitingPeriod = ({ waiting }: PeriodCursor, tick: number): RunPerio
 /** The newest time that has got its period, or was skipped; 0 if there is none. */
 export const newestTime = ({ at = 0, skipped = 0 }: PeriodCursor): number => Math.max(at, skipped);
 
-/** The periods with one entry for each time, of which the later one counts; undefined when there are none. */
+/** The periods with one entry for each time, of which the last one in the list counts; undefined when there are none. */
 export const onePerTime = (periods: readonly RunPeriod[]): RunPeriod[] | undefined =>
   orNone([...new Map(periods.map(({ tick, previous }) => [tick, { tick, previous }])).values()]);
 
 /** What two versions of a cursor know together. */
-export function laterCursor(own: PeriodCursor, other: PeriodCursor | undefined): PeriodCursor {
+export function mergedCursor(own: PeriodCursor, other: PeriodCursor | undefined): PeriodCursor {
   if (other === undefined) return own;
   return present({
     ...movedTo(knownUpTo(own, other.lastTick), other.at),

@@ -17,7 +17,7 @@ import { specText } from "../schedule/spec.ts";
 import { afterLine } from "../history/cursor-lines.ts";
 import {
   knownUpTo,
-  laterCursor,
+  mergedCursor,
   movedTo,
   newestTime,
   onePerTime,
@@ -156,7 +156,7 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
       : cursor;
   }
   const learned = ledger.cursor === before.cursor ? undefined : ledger.cursor;
-  const known = withLearnedSkip(laterCursor(storedCursor(before), learned), ledger, before);
+  const known = withLearnedSkip(mergedCursor(storedCursor(before), learned), ledger, before);
   const lines = runsOfLines(newIn(before.past, ledger.past));
   const isDropped = ({ reason }: PastRun): boolean => reason === Reason.ScheduleChanged;
 

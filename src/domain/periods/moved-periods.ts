@@ -28,9 +28,9 @@ export function hasMovedPeriods({ movedTimes }: Ledger, schedule: Schedule): boo
 /**
  * The stored moved time of a tick, or else that of the schedule. The latter is kept between the stored times before and after it,
  * so that no period ends before it begins.
- * @param latest the time of the claim, after which no period may end
+ * @param latest the present, for a time that is about to be stored. No period may end in the future
  */
-export function fixedMove(
+export function storedMovedTime(
   { movedTimes = [] }: Pick<Ledger, "movedTimes">,
   schedule: Schedule,
   tick: number,
@@ -44,7 +44,7 @@ export function fixedMove(
   return Math.max(earlierMoved, Math.min(move(tick), nextMoved, latest));
 }
 
-/** The scheduled times at which the next period begins, and at which the periods of unfinished work begin and end. */
+/** The scheduled times at which the next period begins, and at which unfinished work begins and ends. Of an open range, only its two outer ends count. */
 function boundsInUse(ledger: Ledger): Set<number> {
   const { lastLaunched, openTimes } = ledger;
   const { at, skipped } = cursorOfPeriods(ledger);
@@ -62,7 +62,7 @@ function boundsInUse(ledger: Ledger): Set<number> {
  * Stores the moved time of each bound in use, and drops the oldest of the others. The write of a claim or a restore calls this,
  * and so does that of an edit, with the old schedule.
  */
-export function withFixedMoves(ledger: Ledger, schedule: Schedule, now: number): Ledger {
+export function withMovedTimesStored(ledger: Ledger, schedule: Schedule, now: number): Ledger {
   const bounds = boundsInUse(ledger);
   const movedTimes: MovedTime[] = [...(ledger.movedTimes ?? [])];
   for (const tick of bounds) {
@@ -70,12 +70,12 @@ export function withFixedMoves(ledger: Ledger, schedule: Schedule, now: number):
     if (movedTimes[index]?.[0] !== tick)
       movedTimes.splice(index, 0, [
         tick,
-        fixedMove({ movedTimes }, schedule, tick, now - (now % 1000)),
+        storedMovedTime({ movedTimes }, schedule, tick, now - (now % 1000)),
       ]);
   }
-  const oldest = movedTimes.length - NEWEST_KEPT;
+  const firstKeptIndex = movedTimes.length - NEWEST_KEPT;
   return {
     ...ledger,
-    movedTimes: movedTimes.filter(([tick], index) => index >= oldest || bounds.has(tick)),
+    movedTimes: movedTimes.filter(([tick], index) => index >= firstKeptIndex || bounds.has(tick)),
   };
 }

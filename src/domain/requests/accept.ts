@@ -12,13 +12,13 @@ import { withDroppedTime } from "../periods/edit-warning.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { toRanges, type RunPeriod } from "../formats/period-ranges.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
-import { cursorOf, scheduleFor } from "./taken.ts";
+import { backfillCursorOf } from "./taken.ts";
+import { scheduleFor, namedBackfill, timesOfAsked, type AskedBackfill } from "./open.ts";
 import type { Annotated } from "../objects/annotations.ts";
 import { withCheckedList } from "../periods/open-times/covered.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { withEndIfDone, withRequestEnded } from "./end.ts";
 import { periodsToRetry } from "./open-times.ts";
-import { namedBackfill, timesOfAsked, type AskedBackfill } from "./open.ts";
 import {
   isOpenRequest,
   MAX_FIXED_TIMES,
@@ -120,7 +120,7 @@ export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): 
 function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
   const { id, from, to, uid, retry, downstream, token } = asked;
   const isBackfillOfCommand = uid !== undefined && !retry && !asked.onlyOpen;
-  if (!isBackfillOfCommand || cursorOf(ledger, id) !== undefined) return token;
+  if (!isBackfillOfCommand || backfillCursorOf(ledger, id) !== undefined) return token;
   // Monday's scheduled run is claimed and waits for a mutex when a person asks for Monday with `--downstream`. That run takes the
   // place of the request, so its token has to count as new, or the followers would not accept its result.
   const claims = ledger.runs.filter(
@@ -173,7 +173,7 @@ function withAcceptedOrRefused(
   const edited = { ...ledger, anchor };
   // During a rollout, a replica of a release up to 0.2.0 may have started Monday from the annotation `backfill`. With `--downstream`
   // the request has Monday all the same, or the followers would not repeat it.
-  const cursor = asked.downstream ? undefined : cursorOf(ledger, asked.id);
+  const cursor = asked.downstream ? undefined : backfillCursorOf(ledger, asked.id);
   const periods = periodsOfAsked({ ...facts, ledger: edited }, asked, cursor);
   const token = tokenBefore(ledger, asked);
   const request: RunRequest = {
@@ -217,7 +217,7 @@ function whyRefused(
   if (uid !== owner.metadata.uid)
     return "it was copied or restored from another LockedCronJob, where it may have run";
   if (request.total > MAX_FIXED_TIMES && asked.downstream) return TOO_MANY_TIMES;
-  const hasBegun = cursorOf(ledger, id) !== undefined;
+  const hasBegun = backfillCursorOf(ledger, id) !== undefined;
   if (hasBegun) return undefined;
   if (request.total === 0 && !isOfList(asked)) {
     const source = timesFrom(owner.spec);
@@ -249,7 +249,7 @@ export function whyFull(
 export function withLaterTimes(facts: PeriodFacts, request: RunRequest): Ledger {
   const { later = { schedule: "", count: 0 }, ...rest } = request;
   const { downstream: _, ...asked } = rest;
-  const periods = periodsOfAsked(facts, asked, cursorOf(facts.ledger, request.id));
+  const periods = periodsOfAsked(facts, asked, backfillCursorOf(facts.ledger, request.id));
   const next = fixedTimes(periods, request.to, scheduleFor(asked, facts.schedule), later.schedule);
   const total = request.total - later.count + next.total;
   return withEndIfDone(withStoredRequest(facts.ledger, { ...rest, ...next, total }), request.id);

@@ -1,6 +1,6 @@
 /**
  * This file parses the annotations that ask for manual runs: a trigger runs now, and a backfill runs a range of past times.
- * queued-request.ts parses the annotations `request.*`. Pure.
+ * It also reads `stop`. queued-request.ts parses the annotations `request.*`. Pure.
  */
 import { parseJson } from "../../base/json.ts";
 import {
@@ -59,8 +59,9 @@ export function parseTrigger(
   fallback: Trigger["policy"] = "Obey",
 ): Parsed<Trigger> {
   const fields = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
+  // bound-request.ts reads `user`.
   const { id, policy = fallback, user: _, ...changes } = fields;
-  // The message does not quote the text, because the values of variables may be secret.
+  // This message does not quote the JSON, because the values of variables may be secret.
   if (typeof id !== "string" || id === "" || !isPolicy(policy) || !areChanges(changes)) {
     return invalid(annotation, "{…}", TRIGGER_FORM);
   }
@@ -122,6 +123,7 @@ export function triggersOf(
 /** The Jobs that people have asked to stop. Some may be over. */
 export const jobsToStop = (owner: Annotated): string[] => jobsNamedIn(owner, STOP_ANNOTATION);
 
+/** Only the fields that people write. The commands add others: see `Backfill`. */
 const BACKFILL_FORM =
   '{"id": …, "from": RFC 3339, "to": RFC 3339, "policy": "Forbid" (default) or "Allow"}';
 

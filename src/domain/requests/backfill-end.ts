@@ -6,17 +6,16 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import type { Backfill } from "../formats/request.ts";
-import { askedBackfills, namedBackfill, pendingOfAsked } from "./open.ts";
+import { askedBackfills, namedBackfill, pendingOfAsked, scheduleFor } from "./open.ts";
 import { findRequest } from "../ledger/request-queue.ts";
 import { specOfText, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import {
-  cursorOf,
+  backfillCursorOf,
   hasEnded,
   isFinal,
   progressOf,
-  scheduleFor,
   withEnd,
   withRequestTaken,
 } from "./taken.ts";
@@ -35,7 +34,7 @@ export function exhaustedBackfill(
   if (hasEnded(owner, ledger, asked)) return asked;
   const times = schedule();
   if (times === undefined || !hasAllTimes(ledger, times)) return undefined;
-  return pendingOfAsked(asked, cursorOf(ledger, asked.id), times) ? undefined : asked;
+  return pendingOfAsked(asked, backfillCursorOf(ledger, asked.id), times) ? undefined : asked;
 }
 
 const backfillOutsideQueue = (owner: LockedCronJob, ledger: Ledger): Backfill | undefined =>

@@ -2,7 +2,7 @@
 import { clipped } from "../../base/text.ts";
 import { MAX_REQUESTS } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { cursorOf, withDropped, withEnd, withRequestTaken } from "./taken.ts";
+import { backfillCursorOf, withDropped, withEnd, withRequestTaken } from "./taken.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
 import {
   asManual,
@@ -33,7 +33,7 @@ export function withRequestEnded(before: Ledger, request: RunRequest, end: Reque
   // Another cluster, or a lost version of the ledger, may have begun the request.
   const mayHaveBegunElsewhere =
     end.reason === Reason.MayHaveRun || end.reason === Reason.RequestDone;
-  const hasBegun = mayHaveBegunElsewhere || cursorOf(before, request.id) !== undefined;
+  const hasBegun = mayHaveBegunElsewhere || backfillCursorOf(before, request.id) !== undefined;
   const ledger = hasBegun ? withEnd(before, request) : withDropped(before, asManual(request));
   const others = (ledger.requests ?? []).filter(({ id }) => id !== request.id);
   return withoutOldRequests({ ...ledger, requests: [...others, ended] });

@@ -7,19 +7,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { withListed } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
-import {
-  cursorOf,
-  hasEnded,
-  isAnswered,
-  nextTrigger,
-  scheduleFor,
-  wasDoneBefore,
-} from "./taken.ts";
+import { backfillCursorOf, hasEnded, needsNoAcceptance, nextTrigger, hasDigest } from "./taken.ts";
 import { backfillOf, type Trigger } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
 import type { Backfill, Downstream, RunRequest } from "../formats/request.ts";
 import { queuedBackfills, queuedRequests, type QueuedBackfill } from "./queued-request.ts";
-import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
+import { NO_TIMES } from "../schedule/schedule.ts";
+import type { Schedule } from "../schedule/index.ts";
 import { asManual, isOpenRequest, MAX_FIXED_TIMES } from "../ledger/request-queue.ts";
 
 /** What an annotation asks for. Only the annotation of a command has a `uid`. */
@@ -44,7 +38,7 @@ export function askedBackfills(owner: Annotated): AskedBackfill[] {
 }
 
 export const unacceptedBackfills = (owner: LockedCronJob, ledger: Ledger): AskedBackfill[] =>
-  askedBackfills(owner).filter((asked) => !isAnswered(owner, ledger, asked));
+  askedBackfills(owner).filter((asked) => !needsNoAcceptance(owner, ledger, asked));
 
 /** Where the times of a request come from until it is accepted. */
 export function timesOfAsked(asked: AskedBackfill, schedule: Schedule): Schedule {
@@ -69,18 +63,18 @@ export interface PendingBackfill extends Pick<Backfill, "id" | "policy" | "to" |
 
 /** The first fixed period after the request's cursor; undefined when none is left. The times in `later` may still follow. */
 export const nextPeriod = (ledger: Ledger, { id, periods }: RunRequest): RunPeriod | undefined =>
-  periodAfter(periods, cursorOf(ledger, id) ?? -Infinity);
+  periodAfter(periods, backfillCursorOf(ledger, id) ?? -Infinity);
 
 /** The fixed periods after the request's cursor. */
 export function periodsLeft(ledger: Ledger, { id, periods }: RunRequest): RunPeriod[] {
-  const cursor = cursorOf(ledger, id) ?? -Infinity;
+  const cursor = backfillCursorOf(ledger, id) ?? -Infinity;
   return periodsIn(periods).filter(({ tick }) => tick > cursor);
 }
 
 /** How many times the request has still to start, or had not reached at its end. */
 export const remainingOf = (ledger: Ledger, request: RunRequest): number =>
   request.remaining ??
-  countAfter(request.periods, cursorOf(ledger, request.id) ?? -Infinity) +
+  countAfter(request.periods, backfillCursorOf(ledger, request.id) ?? -Infinity) +
     (request.later?.count ?? 0);
 
 /** Another cluster, or a version of the ledger that is lost, has ended the request. */
@@ -90,7 +84,8 @@ export const hasEndedElsewhere = (
   request: RunRequest,
 ): boolean =>
   hasEnded(owner, ledger, request) ||
-  (cursorOf(ledger, request.id) === undefined && wasDoneBefore(owner, ledger, asManual(request)));
+  (backfillCursorOf(ledger, request.id) === undefined &&
+    hasDigest(owner, ledger, asManual(request)));
 
 function pendingOfAccepted(ledger: Ledger, request: RunRequest): PendingBackfill | [] {
   const { periods, later, to } = request;
@@ -144,7 +139,7 @@ export function pendingBackfills(
     .flatMap((request) => pendingOfAccepted(ledger, request));
   const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
     if (schedule === undefined) return [];
-    return pendingOfAsked(one, cursorOf(ledger, one.id), schedule) ?? [];
+    return pendingOfAsked(one, backfillCursorOf(ledger, one.id), schedule) ?? [];
   });
   return [...accepted, ...asked];
 }
@@ -179,3 +174,19 @@ export const repeatOf = (
 ): RunRequest | undefined =>
   pendingBackfills(owner, ledger, undefined).find(({ upstream, has }) => upstream && has(tick))
     ?.request;
+
+/**
+ * The schedule that a backfill follows. With `--downstream`, a job with inherited times follows their origin, and not its records. So
+ * it has the same periods, and records each time of a backfill that is cancelled there.
+ */
+export function scheduleFor(
+  { from, upstream, recorded }: Pick<Backfill, "from" | "upstream" | "recorded">,
+  times: Schedule,
+): Schedule {
+  const own = times.withRequested ?? times;
+  const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
+  // The times of `@every` depend on where their chain begins, so the chain of the origin has to begin at `from`.
+  const followsOriginsInterval = schedule !== own && schedule.intervalSeconds !== null;
+  const beginsAtFrom = recorded === true || followsOriginsInterval;
+  return beginsAtFrom ? withListed([from], from, schedule) : schedule;
+}

@@ -1,5 +1,6 @@
 /**
- * This file orders requests and scheduled runs. A waiting request lets one scheduled run go first, and then goes before the next one.
+ * This file orders requests and scheduled runs. If a scheduled time is due beside them, the triggers let one scheduled run go first, and then one of them goes before
+ * the next. So do the backfills.
  * Otherwise an hourly job whose runs take 70 minutes would always have a time due, and its trigger would never start. Pure.
  */
 import { orNone, present } from "../../base/present.ts";
@@ -7,18 +8,18 @@ import type { Manual, Run } from "../formats/run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 
 /** Whether a request of this kind has let the newest scheduled run go first. */
-export const wasPassed = ({ passed = [] }: Ledger, kind: Manual["kind"]): boolean =>
+export const hasYielded = ({ passed = [] }: Ledger, kind: Manual["kind"]): boolean =>
   passed.includes(kind);
 
 /** The ledger in which just these kinds of request have let a scheduled run go first. */
-export function withPassed(ledger: Ledger, kinds: readonly string[] = []): Ledger {
+export function withYielded(ledger: Ledger, kinds: readonly string[] = []): Ledger {
   const { passed: _, ...rest } = ledger;
   return { ...rest, ...present({ passed: orNone([...kinds]) }) };
 }
 
-/** The ledger after the claim of a run of this kind, whose next request lets a scheduled run go first again. */
-export const withTurnTaken = (ledger: Ledger, kind: Manual["kind"]): Ledger =>
-  withPassed(
+/** After the claim of one of its runs, this kind yields to one scheduled run again. */
+export const withYieldCleared = (ledger: Ledger, kind: Manual["kind"]): Ledger =>
+  withYielded(
     ledger,
     ledger.passed?.filter((other) => other !== kind),
   );

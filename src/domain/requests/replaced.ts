@@ -1,7 +1,8 @@
 /**
  * The annotations `trigger` and `backfill` hold one request each. If a person writes trigger A at 09:00 and trigger B at 09:01 while A
  * still waits, A is gone from the object. Only a replica that has seen both versions of the LockedCronJob knows of A. So its copy of the
- * object keeps such requests until the ledger has recorded them. Pure.
+ * object keeps the newest of such requests. decide/ records a trigger among them as Superseded and a backfill as cancelled, unless the
+ * ledger has it already. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
 import { requestsOf } from "./taken.ts";
@@ -19,7 +20,7 @@ export interface Replaced {
 
 type CopyWithReplaced = LockedCronJob & { replaced?: readonly Replaced[] };
 
-/** The ledger remembers several times as many requests, so none is recorded twice. */
+/** The ledger has room for the two digests of each, so none is recorded twice. */
 const MAX_REPLACED = 100;
 
 /** The replaced requests that this replica's copy of the object keeps. */
@@ -37,19 +38,20 @@ export function withReplaced(
   const trigger = triggerOf(known);
   const backfill = backfillOf(known);
   // After an edit of the schedule, a backfill that was complete would seem to have times left.
-  const before = replacedIn(known).filter(
+  const candidates = replacedIn(known).filter(
     (one) => !one.backfill || specText(known.spec) === specText(object.spec),
   );
   // To remove the annotation cancels a trigger, and a person who does so needs no record.
   if (trigger?.ok === true && triggerOf(object) && trigger.value.id !== known.status?.lastTrigger) {
-    before.push({ request: { kind: "trigger", id: trigger.value.id } });
+    candidates.push({ request: { kind: "trigger", id: trigger.value.id } });
   }
+  // A backfill may have begun, so it also gets a record if its annotation is removed.
   if (backfill?.ok === true && mayHaveRunsLeft(backfill.value, object, known)) {
-    before.push({ request: asManual(backfill.value), backfill: backfill.value });
+    candidates.push({ request: asManual(backfill.value), backfill: backfill.value });
   }
-  if (before.length === 0) return object;
+  if (candidates.length === 0) return object;
   const asked = requestsOf(object);
-  const replaced = before.filter(
+  const replaced = candidates.filter(
     ({ request }) => !asked.some(({ kind, id }) => kind === request.kind && id === request.id),
   );
   return replaced.length === 0 ? object : { ...object, replaced: replaced.slice(-MAX_REPLACED) };

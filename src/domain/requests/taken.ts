@@ -35,8 +35,6 @@ import {
 import type { Annotated } from "../objects/annotations.ts";
 import type { Backfill } from "../formats/request.ts";
 import type { Manual } from "../formats/run.ts";
-import type { Schedule } from "../schedule/index.ts";
-import { withListed } from "../ledger/backlog.ts";
 
 /** So many digests are kept. Each run writes the ledger, so it has to stay small. */
 export const MAX_DONE = 500;
@@ -82,8 +80,8 @@ export const progressOf = (
   id: string,
 ): BackfillProgress | undefined => [backfill, ...backfills].find((b) => b?.id === id);
 
-/** Up to where the runs of this backfill were started again, ms; undefined when none was. */
-export const cursorOf = (ledger: Ledger, id: string): number | undefined =>
+/** No time up to this one starts for the backfill any more, ms; undefined if the ledger has no progress of it. */
+export const backfillCursorOf = (ledger: Ledger, id: string): number | undefined =>
   progressOf(ledger, id)?.cursor;
 
 /** Whether the state is an end. An unknown state, which a future release may write, is an end too. */
@@ -110,8 +108,10 @@ export function hasEnded(
 }
 
 /** Whether the ledger has the id of the trigger, or a cursor of the backfill. Digests do not count. */
-export const hasRequest = (ledger: Ledger, { kind, id }: Manual): boolean =>
-  kind === "trigger" ? ledger.triggers?.includes(id) === true : cursorOf(ledger, id) !== undefined;
+export const hasIdOrCursor = (ledger: Ledger, { kind, id }: Manual): boolean =>
+  kind === "trigger"
+    ? ledger.triggers?.includes(id) === true
+    : backfillCursorOf(ledger, id) !== undefined;
 
 /** The ledger in which the trigger is carried out, or the backfill has come up to `cursor`. */
 export function withRequestTaken(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
@@ -179,15 +179,15 @@ export function requestsOf(owner: Annotated): Manual[] {
 const takenIn = ({ metadata }: LockedCronJob): string[] =>
   metadata.annotations?.[TAKEN_ANNOTATION]?.split(",") ?? [];
 
-/** Whether the ledger or the object has the digest of the request. This answers for a request whose id the ledger does not have. */
-export function wasDoneBefore(owner: LockedCronJob, ledger: Ledger, request: Manual): boolean {
+/** Whether the ledger or the object has the digest of the request. Then it has run or was dropped, and the ledger may lack its id. */
+export function hasDigest(owner: LockedCronJob, ledger: Ledger, request: Manual): boolean {
   const digest = digestOf(request);
   return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
 }
 
 /** Whether the request has begun or is over, by its id or by its digest. */
 export const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
-  hasRequest(ledger, request) || wasDoneBefore(owner, ledger, request);
+  hasIdOrCursor(ledger, request) || hasDigest(owner, ledger, request);
 
 const asDropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
 
@@ -212,24 +212,8 @@ export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | und
   return open.find(({ policy }) => policy === "Override") ?? open[0];
 }
 
-/**
- * The schedule that a backfill follows. With `--downstream`, a job with inherited times follows their origin, and not its records. So
- * it has the same periods, and records each time of a backfill that is cancelled there.
- */
-export function scheduleFor(
-  { from, upstream, recorded }: Pick<Backfill, "from" | "upstream" | "recorded">,
-  times: Schedule,
-): Schedule {
-  const own = times.withRequested ?? times;
-  const schedule = (upstream && own.listed === undefined ? own.origin : undefined) ?? own;
-  // The times of `@every` depend on where their chain begins, so the chain of the origin has to begin at `from`.
-  const followsOriginsInterval = schedule !== own && schedule.intervalSeconds !== null;
-  const beginsAtFrom = recorded === true || followsOriginsInterval;
-  return beginsAtFrom ? withListed([from], from, schedule) : schedule;
-}
-
 /** Whether the backfill needs no acceptance: the ledger has it, or knows that it has ended. */
-export function isAnswered(
+export function needsNoAcceptance(
   owner: LockedCronJob,
   ledger: Ledger,
   asked: Backfill & { downstream?: true },
@@ -239,12 +223,12 @@ export function isAnswered(
   // A replica of a release up to 0.2.0 may have run all its times. With `--downstream` the followers have still to adopt the request,
   // so a cursor at the end of the range is no end.
   if (hasEnded(owner, ledger, { id, to: downstream ? Infinity : to })) return true;
-  return cursorOf(ledger, id) === undefined && wasDoneBefore(owner, ledger, asManual(asked));
+  return backfillCursorOf(ledger, id) === undefined && hasDigest(owner, ledger, asManual(asked));
 }
 
-/** Whether the ledger has recorded this word of a person. In a copy of the LockedCronJob, the word counts as recorded and does nothing. */
+/** Whether the ledger has recorded this request of `confirm` or `skip`. In a copy of the LockedCronJob, it counts as recorded and does nothing. */
 export const isResolved = (owner: LockedCronJob, ledger: Ledger, asked: Resolution): boolean =>
-  asked.uid !== owner.metadata.uid || wasDoneBefore(owner, ledger, asManual(asked));
+  asked.uid !== owner.metadata.uid || hasDigest(owner, ledger, asManual(asked));
 
 /**
  * Whether each stopped run has its line, so that the name of the person is no longer needed. A ledger with a lower token than the person
@@ -269,20 +253,20 @@ function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: 
 function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): boolean {
   if ("action" in asked) return isResolved(owner, ledger, asked);
   if ("stop" in asked) return hasStopped(owner, ledger, asked);
-  if ("id" in asked) return isAnswered(owner, ledger, asked);
+  if ("id" in asked) return needsNoAcceptance(owner, ledger, asked);
   // The rest is about a cancellation.
   const request = findRequest(ledger, asked.cancel);
   if (request !== undefined) return !isCancellable(request);
   return (
     asked.uid !== owner.metadata.uid ||
     isFinal(progressOf(ledger, asked.cancel)) ||
-    wasDoneBefore(owner, ledger, asManual({ id: asked.cancel }))
+    hasDigest(owner, ledger, asManual({ id: asked.cancel }))
   );
 }
 
 /**
  * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays, and the
- * end of the backfill. A queued request is removed, and so is the option of a trigger, which must not apply to the next one.
+ * end of the backfill. A queued request is removed, and so is the annotation `trigger-policy`, which must not apply to the next one.
  */
 export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
   const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
@@ -302,7 +286,7 @@ export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string,
     if (parsed.ok && isCarriedOut(owner, ledger, parsed.value)) changes[annotation] = null;
   const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
     owner.metadata.annotations ?? {};
-  // The command of release 3fed74e7 has left the option of a trigger in place, beside the name of its user.
+  // The command of release 3fed74e7 has left `trigger-policy` in place, beside the name of its user.
   const isSpent = (request: Manual): boolean =>
     request.kind === "trigger" && (newlyTaken.includes(request) || fieldsOf(by)?.id === request.id);
   if (policy !== undefined && taken.some(isSpent)) changes[TRIGGER_POLICY_ANNOTATION] = null;

@@ -9,7 +9,7 @@
 import { leastAnchor } from "../ledger/backlog.ts";
 import { ticksFrom, restoredAt } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { withFixedMoves } from "../periods/moved-periods.ts";
+import { withMovedTimesStored } from "../periods/moved-periods.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { holdDue, type RestoreFacts } from "./restore.ts";
 import type { Results } from "../after/results.ts";
@@ -70,5 +70,5 @@ export function withMoves(before: Ledger, scene: RestoreFacts, anchor: number): 
   if (unknownUntil === undefined) return ledger;
   const held = holdDue(ledger, unknownUntil, scene);
   // The restored calendar is the nearest to the one that the lost runs have had.
-  return scene.schedule?.isMoved ? withFixedMoves(held, scene.schedule, scene.now) : held;
+  return scene.schedule?.isMoved ? withMovedTimesStored(held, scene.schedule, scene.now) : held;
 }

@@ -6,7 +6,7 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { cursorOf, digestOf, withDigests } from "../requests/taken.ts";
+import { backfillCursorOf, digestOf, withDigests } from "../requests/taken.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import type { RestoreFacts } from "./restore.ts";
 import { withRequestEnded } from "../requests/end.ts";
@@ -54,7 +54,7 @@ export function withKnownRequests(
   }
   // These annotations would be accepted as new, and would repeat the times that their Jobs have run.
   const begunWithoutCursor = unacceptedBackfills(owner, ledger).filter(
-    ({ id }) => begun.includes(id) && cursorOf(ledger, id) === undefined,
+    ({ id }) => begun.includes(id) && backfillCursorOf(ledger, id) === undefined,
   );
   return withDigests(ledger, begunWithoutCursor.map(asManual).map(digestOf));
 }

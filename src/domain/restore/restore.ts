@@ -45,10 +45,10 @@ import type { Mark } from "../formats/mark.ts";
 import { addPast, missedRun } from "../ledger/lines.ts";
 import type { TimeRange } from "../formats/past-run.ts";
 import {
-  cursorOf,
+  backfillCursorOf,
   digestOf,
   hasEnded,
-  hasRequest,
+  hasIdOrCursor,
   isTaken,
   requestsOf,
   withDigests,
@@ -57,7 +57,7 @@ import {
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
-import { laterCursor } from "../ledger/cursor.ts";
+import { mergedCursor } from "../ledger/cursor.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
 export interface RestoreFacts {
@@ -310,7 +310,7 @@ function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
     ...withDigests(before, mark.done),
-    ...present({ cursor: mark.cursor && laterCursor(mark.cursor, before.cursor) }),
+    ...present({ cursor: mark.cursor && mergedCursor(mark.cursor, before.cursor) }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
     // The restored schedule may lack the time that was tried, or may be invalid. That time must be decided all the same.
@@ -337,12 +337,12 @@ function withBackfills(
   for (const [digest, one] of known) {
     if (digest === backfill?.digest || !done.includes(digest)) continue;
     if (open.includes(digest)) ledger = holdBackfill(ledger, one, scene);
-    else if (hasRequest(ledger, asManual(one)))
+    else if (hasIdOrCursor(ledger, asManual(one)))
       ledger = withRequestTaken(ledger, asManual(one), one.to);
   }
   const newest = backfill && known.get(backfill.digest);
   if (backfill && newest === undefined) ledger = withDigests(ledger, [backfill.digest]);
-  if (backfill && newest && backfill.cursor > (cursorOf(ledger, newest.id) ?? -Infinity))
+  if (backfill && newest && backfill.cursor > (backfillCursorOf(ledger, newest.id) ?? -Infinity))
     ledger = withRequestTaken(ledger, asManual(newest), backfill.cursor);
   const lost = open.filter((digest) => !known.has(digest));
   const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}. To see what has run: ${commandFor(scene.owner.metadata, "history")}`;
@@ -366,7 +366,7 @@ function holdBackfill(
       : timesOfAsked(asked, schedule);
   const held = rangeOf(
     times,
-    cursorOf(ledger, id) ?? from - 1,
+    backfillCursorOf(ledger, id) ?? from - 1,
     Math.min(to, Math.max(now, ticksFrom(ledger))),
   );
   // The annotation may ask for times of the future.

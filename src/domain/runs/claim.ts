@@ -7,8 +7,8 @@ import { addMissed, MAX_REQUESTS } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
-import { withPassed, withTurnTaken } from "../requests/order.ts";
-import { cursorOf, withRequestTaken } from "../requests/taken.ts";
+import { withYielded, withYieldCleared } from "../requests/order.ts";
+import { backfillCursorOf, withRequestTaken } from "../requests/taken.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
 
 type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
@@ -50,8 +50,8 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   if (superseded) next = addMissed(next, superseded.entry, superseded.count);
   return {
     ...(manual
-      ? carriedOut(withTurnTaken(next, manual.kind), manual, names.tick)
-      : { ...withPassed(next, passed), ...decided(next, names.tick) }),
+      ? carriedOut(withYieldCleared(next, manual.kind), manual, names.tick)
+      : { ...withYielded(next, passed), ...decided(next, names.tick) }),
     token,
     runs: outdated ? inPlaceOf(ledger, outdated.runId, run) : [...ledger.runs, run],
   };
@@ -98,7 +98,7 @@ function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   if (kind === "trigger" && ledger.triggers?.includes(id) === true) {
     throw new Error(`trigger ${id} is carried out already`);
   }
-  if (kind === "backfill" && tick <= (cursorOf(ledger, id) ?? -Infinity)) {
+  if (kind === "backfill" && tick <= (backfillCursorOf(ledger, id) ?? -Infinity)) {
     throw new Error(`run ${tick} of backfill ${id} was started already`);
   }
   const next = withRequestTaken(ledger, manual, tick);

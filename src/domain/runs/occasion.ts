@@ -3,7 +3,7 @@ import type { Run } from "../formats/run.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
 import { type Occasion, occasionOf } from "../job/build.ts";
 import { periodStart } from "../periods/period.ts";
-import { hasMovedPeriods, fixedMove } from "../periods/moved-periods.ts";
+import { hasMovedPeriods, storedMovedTime } from "../periods/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { lastSuccessBefore } from "../history/last-success.ts";
 import { pendingBackfills } from "../requests/open.ts";
@@ -17,8 +17,8 @@ export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
   return {
     ...occasionOf(run, schedule),
     ...(isMoved && {
-      moved: fixedMove(ledger, schedule, run.tick),
-      previousMoved: previous && fixedMove(ledger, schedule, previous),
+      moved: storedMovedTime(ledger, schedule, run.tick),
+      previousMoved: previous && storedMovedTime(ledger, schedule, previous),
     }),
     previous,
     lastSuccess: lastSuccessBefore(facts, run),

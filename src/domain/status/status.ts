@@ -1,7 +1,7 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
-import { fixedMove } from "../periods/moved-periods.ts";
+import { storedMovedTime } from "../periods/moved-periods.ts";
 import { openTimesStatus, skipsStatus } from "../requests/open-times-status.ts";
 import { requestsStatus } from "../requests/status.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
@@ -95,14 +95,14 @@ function nextTicks(
 
 /** With its jitter. No later edit of a calendar changes it. */
 function wasDueAt(schedule: Schedule, ledger: Ledger, tick: number): number {
-  return fixedMove(ledger, schedule, tick) + schedule.dueAt(tick) - schedule.movedAt(tick);
+  return storedMovedTime(ledger, schedule, tick) + schedule.dueAt(tick) - schedule.movedAt(tick);
 }
 
 /** kubectl prints a time of the future as `<invalid>`, so its column takes this one first. */
 function lastEarlyTime({ schedule }: StatusFacts, ledger: Ledger): string | undefined {
   const { lastLaunched: tick, moved } = ledger;
   if (tick === undefined || !moved) return undefined;
-  const time = fixedMove(ledger, schedule.ok ? schedule.schedule : NO_TIMES, tick);
+  const time = storedMovedTime(ledger, schedule.ok ? schedule.schedule : NO_TIMES, tick);
   return time < tick ? rfc3339(time) : undefined;
 }
 

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { adopt, newestToken, withEarlyClaimIfStarted } from "../../../src/domain/legacy/ahead.ts";
 import { claim, remember } from "../../../src/domain/runs/claim.ts";
-import { cursorOf } from "../../../src/domain/requests/taken.ts";
+import { backfillCursorOf } from "../../../src/domain/requests/taken.ts";
 import { endRun, nameTaken, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   grant,
@@ -120,7 +120,7 @@ describe("a claim", () => {
       undefined,
     ]);
     expect(() => claimed(after, backfill("b1"))).toThrow("started already");
-    expect(cursorOf(claimed(aLedger(), backfill("b1"), 0), "b1")).toBe(0);
+    expect(backfillCursorOf(claimed(aLedger(), backfill("b1"), 0), "b1")).toBe(0);
   });
 
   it("of an earlier backfill makes it the newest one again", () => {

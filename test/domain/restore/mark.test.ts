@@ -9,7 +9,7 @@ import {
   digestOf,
   MAX_DONE,
   afterTaken,
-  wasDoneBefore,
+  hasDigest,
   withDigests,
   withRequestTaken,
 } from "../../../src/domain/requests/taken.ts";
@@ -153,8 +153,8 @@ describe("a request", () => {
       for (let n = 0; n < 3 * MAX_DONE; n++)
         ledger = withRequestTaken(ledger, { kind, id: random(n) }, 0);
       const stored = parseLedger(serializeLedger(ledger));
-      expect(stored.ok && wasDoneBefore(owner, stored.ledger, { kind, id: "from-git" })).toBe(true);
-      expect(wasDoneBefore(owner, ledger, { kind, id: "new" })).toBe(false);
+      expect(stored.ok && hasDigest(owner, stored.ledger, { kind, id: "from-git" })).toBe(true);
+      expect(hasDigest(owner, ledger, { kind, id: "new" })).toBe(false);
       expect(ledger.done).toHaveLength(MAX_DONE);
     },
   );
@@ -163,7 +163,7 @@ describe("a request", () => {
     let ledger = aLedger();
     for (let n = 0; n < 2 * MAX_DONE; n++)
       ledger = withRequestTaken(ledger, { kind: "trigger", id: `release-${n}` }, 0);
-    const isDone = (id: string) => wasDoneBefore(owner, ledger, { kind: "trigger", id });
+    const isDone = (id: string) => hasDigest(owner, ledger, { kind: "trigger", id });
     const named = ledger.done;
     for (let n = 0; n < MAX_DONE; n++) {
       ledger = withDigests(ledger, [digestOf({ kind: "trigger", id: random(n) })]);
@@ -180,7 +180,7 @@ describe("a request", () => {
     const taken = afterTaken(asked, aLedger({ triggers: ["t1"] }))[TAKEN_ANNOTATION]!;
     const copy = aLockedCronJob({}, { annotations: { ...annotations, [TAKEN_ANNOTATION]: taken } });
     expect(afterTaken(copy, aLedger({ triggers: ["t1"] }))).toEqual({});
-    expect(["t1", "t2"].map((id) => wasDoneBefore(copy, aLedger(), trigger(id)))).toEqual([
+    expect(["t1", "t2"].map((id) => hasDigest(copy, aLedger(), trigger(id)))).toEqual([
       true,
       false,
     ]);

@@ -15,7 +15,7 @@ import { activeRuns } from "../../../src/domain/ledger/ledger.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { activeTraces, markOf } from "../../../src/domain/restore/mark.ts";
 import type { Mark } from "../../../src/domain/formats/mark.ts";
-import { wasDoneBefore } from "../../../src/domain/requests/taken.ts";
+import { hasDigest } from "../../../src/domain/requests/taken.ts";
 import { asRestored, holdRequests, moveForward } from "../../../src/domain/restore/restore.ts";
 import { inherit, isToInherit } from "../../../src/domain/restore/succession.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
@@ -115,7 +115,7 @@ describe("a ledger that is behind its mark", () => {
     const mark = markAt(0, { triggers: ["t1"], backfill: { id: "b1", cursor: hour(-7) } });
     const ledger = moved(begun, mark, aScene(owner));
     expect(ledger.backfill).toEqual({ id: "b1", cursor: hour(-7), state: "Open" });
-    expect(wasDoneBefore(owner, ledger, { kind: "trigger", id: "t1" })).toBe(true);
+    expect(hasDigest(owner, ledger, { kind: "trigger", id: "t1" })).toBe(true);
     const replaced = markAt(0, { backfills: [begun.backfill!], backfill: { id: "b2", cursor: 0 } });
     expect(moved(begun, replaced, aScene(owner)).backfill).toEqual({
       id: "b1",
