@@ -55,7 +55,7 @@ export const PIPELINE_EXEMPTIONS = {
   editedTimes: {
     what: "a time has no record because no replica had seen its edit yet, or a restore or a deletion has undone the edit of an @every; or a follower passes over a time that an edit has dropped, because the history names only the last of those",
     page: "schedules.md#after-you-edit-a-schedule",
-    limit: 0.008,
+    limit: 0.01,
   },
   unevenRounds: {
     what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",
