@@ -59,6 +59,9 @@ const coversSkippedTime = (run: RunPeriod, skipped: number): boolean =>
 const tokenOf = (request: RunRequest | undefined): number =>
   request?.token ?? request?.acceptedToken ?? Infinity;
 
+const hasBegunAfter = (request: RunRequest, { job = "", token = 0 }: Partial<PastRun>): boolean =>
+  token > tokenOf(request) && request.claimed?.includes(job) !== true;
+
 const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
   spanOf(periodAt(periods, tick) ?? { tick });
 
@@ -83,17 +86,16 @@ function requestedTime(
   request: RunRequest,
   tick: number,
 ): RequestedTime {
-  const { claimed = [], from } = request;
-  const since = tokenOf(request);
-  // A backfill by kubectl has no token, and repeats newer runs too. The exception is the run that it has waited for: Saturday was
+  const { from } = request;
+  // A backfill by kubectl has no token, and repeats newer manual runs too. The exception is the run that it has waited for: Saturday was
   // skipped, and a try of Sunday has both days. If that try succeeds, a backfill of the weekend repeats neither day.
   const mayTakeItsPlace = (run: Pick<PastRun, "tick" | "previous">): boolean =>
     request.token !== undefined ||
     past.some(
       (line) => line.tick >= from && passesPeriodOn(line) && coversSkippedTime(run, line.tick),
     );
-  const isNew = ({ job = "", token = 0, ...run }: Partial<PastRun>): boolean =>
-    token > since && !claimed.includes(job) && mayTakeItsPlace({ ...run, tick });
+  const isNew = (run: Partial<PastRun>): boolean =>
+    hasBegunAfter(request, run) && mayTakeItsPlace({ ...run, tick });
   const lines = linesOfTimes(
     owner,
     past.filter((run) => run.tick === tick),
@@ -189,18 +191,16 @@ function whyServedByOtherTime(time: RequestedTime): string | undefined {
 
 /**
  * A backfill of this month has tomorrow in its range, and the schedule starts tomorrow first. That run takes the place of the
- * backfill, whatever its result is. This is no rule for a retry, whose scheduled run is the one that it repeats.
+ * backfill, whatever its result is. That also holds for a backfill by kubectl, because the Job names only one of the backfills that
+ * have waited for it. This is no rule for a retry, whose scheduled run is the one that it repeats.
  */
 function whyServedBySchedule(time: RequestedTime): string | undefined {
   const { owner, ledger, request, tick, lines } = time;
-  // Also for a backfill by kubectl, because the Job names only one of the backfills that have waited for it.
-  const isNew = ({ job = "", token = 0 }: Partial<PastRun>): boolean =>
-    token > tokenOf(request) && request.claimed?.includes(job) !== true;
   const active = ledger.runs
     .filter((run) => run.tick === tick && run.jobUID !== undefined && !run.ended)
     .map(({ jobName: job, token }) => ({ job, token }));
   const scheduled = [...lines, ...active].find(
-    (run) => isNew(run) && kindOfRun(run, owner.metadata.name) === undefined,
+    (run) => hasBegunAfter(request, run) && kindOfRun(run, owner.metadata.name) === undefined,
   );
   return scheduled && startedText(tick, scheduled.job);
 }
