@@ -10,7 +10,8 @@ import type { Ledger } from "../formats/ledger.ts";
 import { SHARED_SPANS } from "../formats/open-times-json.ts";
 import { withList } from "../ledger/open-times.ts";
 import { mergedCursor } from "../ledger/cursor.ts";
-import { type PeriodCursor, CURSOR } from "../formats/cursor.ts";
+import type { PeriodCursor } from "../formats/cursor.ts";
+import { CURSOR } from "../formats/cursor-json.ts";
 import {
   hasUnnotedChange,
   lacksSpans,

@@ -2,9 +2,7 @@
  * The cursor says where the next period of a job begins (docs/design/scheduling.md#periods). A ledger, a checkpoint and a fleet store it
  * in this form, and ledger/cursor.ts changes it.
  */
-import * as v from "valibot";
 import type { RunPeriod } from "./period-ranges.ts";
-import { number, openObject } from "./schema.ts";
 
 export interface PeriodCursor {
   /** The end of the newest period that has started or was missed, ms. Absent before the first one. */
@@ -16,12 +14,3 @@ export interface PeriodCursor {
   /** The newest decided time that the cursor knows of. If the ledger has a later one, that was decided elsewhere, or its record is lost. */
   lastTick: number;
 }
-
-export const CURSOR = openObject<PeriodCursor>()({
-  at: v.optional(number),
-  skipped: v.optional(number),
-  waiting: v.optional(
-    v.array(openObject<RunPeriod>()({ tick: number, previous: v.optional(number) })),
-  ),
-  lastTick: number,
-});

@@ -6,7 +6,7 @@ import type { Reason } from "../../api/reasons.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { OPEN_TIMES, REQUESTED } from "./open-times-json.ts";
 import { MAX_LISTED_TIMES } from "./open-times.ts";
-import { CURSOR } from "./cursor.ts";
+import { CURSOR } from "./cursor-json.ts";
 import type { Downstream, RunRequest, Rerun } from "./request.ts";
 import type { ExternalJob, Manual, Attempt, Run, LockTerms, Waiting, Semaphore } from "./run.ts";
 import type { Turn } from "./turn.ts";
@@ -30,7 +30,7 @@ import {
   type Ledger,
   type Retry,
 } from "./ledger.ts";
-import { OLD_LEDGER_FIELDS } from "./legacy-fields.ts";
+import { OLD_LEDGER_FIELDS } from "./legacy-fields-json.ts";
 
 export type ParsedLedger =
   | { ok: true; ledger: Ledger }

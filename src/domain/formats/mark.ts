@@ -4,7 +4,8 @@
  */
 import type { MovedTime } from "./ledger.ts";
 import type { OpenTimes } from "./open-times.ts";
-import { type PeriodCursor, CURSOR } from "./cursor.ts";
+import type { PeriodCursor } from "./cursor.ts";
+import { CURSOR } from "./cursor-json.ts";
 import { type Past, type PastRun, runOfLine } from "./past-run.ts";
 import type { Manual } from "./run.ts";
 import { integer, openObject, number, texts, text, fits } from "./schema.ts";

@@ -19,7 +19,7 @@ import type {
 import type { TimeSpan } from "./span.ts";
 import { anyName, flag, instant, integer, number, openObject, text, texts } from "./schema.ts";
 import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./open-times.ts";
-import { OLD_LIST_FIELDS } from "./legacy-fields.ts";
+import { OLD_LIST_FIELDS } from "./legacy-fields-json.ts";
 
 export const REQUESTED = openObject<Requested>()({
   unverifiedUser: v.optional(text),

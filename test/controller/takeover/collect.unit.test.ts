@@ -18,7 +18,7 @@ function mayCollect(...states: [hold: typeof HELD, takeovers: object[]][]) {
   const gone = { cached: () => undefined, read: async () => undefined };
   const parts = { references: { objectsOf: () => undefined, unresolved: gone }, ledgers: gone };
   const step = { do: "collect", by: "bill", jobs: [{ ownerUid: HELD.uid }] };
-  return isUpToDate({ client } as never, parts as never, "team/bill" as never, step as never);
+  return isUpToDate({ client } as never, parts as never, "team/bill", step as never);
 }
 
 it("the Jobs go with a reference whose Takeover the garbage collector has deleted", async () => {
