@@ -91,7 +91,8 @@ itInAll(
       { namespace, lockedcronjob: "billing", severity: "warning" },
     ]);
 
-    await command("retry", "billing", "--all", "--wait");
+    // The trigger may have done the work of that time, so a plain retry leaves it out.
+    await command("retry", "billing", "--run=2026-01-01T00:00:00Z", "--unfinished", "--wait");
     await alerts.endOf("LockedCronJobOpenTimes");
   },
 );
