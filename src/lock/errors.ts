@@ -1,5 +1,11 @@
 import { isClosed, MISCONFIGURED, OUT_OF_REACH } from "./node/reasons.ts";
-import type { Holder, LockLostReason, NodeVerdict, NotAcquiredReason } from "./types.ts";
+import type {
+  Holder,
+  LockLostReason,
+  NodeVerdict,
+  NotAcquiredReason,
+  UndecidedReason,
+} from "./types.ts";
 
 /**
  * A wrong configuration or a wrong argument. The message has the field, the value (never a password) and what to do.
@@ -20,7 +26,9 @@ export class LockConfigError extends Error {
 }
 
 const hasWayOut = (reason: string): boolean =>
-  MISCONFIGURED.test(reason) || OUT_OF_REACH.test(reason) || reason === "SENTINEL";
+  MISCONFIGURED.test(reason) ||
+  OUT_OF_REACH.test(reason) ||
+  ["SENTINEL", "FORGOTTEN", "CLOCK"].includes(reason);
 
 function describeNodes(perNode: readonly NodeVerdict[]): string {
   const nodes = perNode.map((verdict) => `${verdict.node} ${describe(verdict)}`).join(", ");
@@ -60,7 +68,7 @@ export class NotAcquiredError extends Error implements FailedWait {
 
   constructor(
     reason: NotAcquiredReason,
-    wait: FailedWait & ErrorOptions,
+    wait: FailedWait & { cause?: unknown },
     cause: unknown = wait.cause,
   ) {
     const { holder, perNode } = wait;
@@ -115,6 +123,36 @@ export class LockLostError extends Error {
     this.name = "LockLostError";
     this.reason = reason;
     this.keys = keys;
+    this.perNode = perNode;
+  }
+}
+
+interface UndecidedTime {
+  /** The name of the task, which is the key of its lock. */
+  readonly key: string;
+  readonly scheduledTime: Date;
+  /** Of the last try. */
+  readonly perNode: readonly NodeVerdict[];
+}
+
+/** A scheduled time has not started here, and no node says that it has started elsewhere. Check whether its work was done. */
+export class UndecidedError extends Error implements UndecidedTime {
+  readonly reason: UndecidedReason;
+  readonly key: string;
+  readonly scheduledTime: Date;
+  readonly perNode: readonly NodeVerdict[];
+
+  constructor(reason: UndecidedReason, time: UndecidedTime, why: string) {
+    const { key, scheduledTime, perNode } = time;
+    const nodes = perNode.length === 0 ? "" : ` (${describeNodes(perNode)})`;
+    super(
+      `"${key}" of ${scheduledTime.toISOString()} has not run here, and may have run nowhere: ${why}${nodes}. ` +
+        "Check whether its work was done",
+    );
+    this.name = "UndecidedError";
+    this.reason = reason;
+    this.key = key;
+    this.scheduledTime = scheduledTime;
     this.perNode = perNode;
   }
 }

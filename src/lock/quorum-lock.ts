@@ -1,9 +1,11 @@
-import { type Clock, systemClock } from "../base/clock.ts";
+import { type Clock, systemClock, systemTimers } from "../base/clock.ts";
+import { type CloseOptions, type Closing, createClosing, refusedAsClosed } from "./closing.ts";
 import { refuseMisconfigured } from "./health.ts";
 import { type Alarms, createAlarms } from "./hold/alarms.ts";
 import { createCounter } from "./hold/fencing.ts";
 import { createLocker, type Locker } from "./hold/locker.ts";
 import { connectNodes, type LockNodes, waitForQuorum } from "./nodes.ts";
+import { createOnce, type Once } from "./once/once.ts";
 import { acquireOnce } from "./ops/acquire.ts";
 import { extendOnce, type Renewals, stopHealing } from "./ops/extend.ts";
 import { forceReleaseOnce, inspectOnce, releaseOnce } from "./ops/release.ts";
@@ -44,7 +46,7 @@ export interface LockOperations {
  * https://redis.io/docs/latest/develop/clients/patterns/distributed-locks/). docs/lock.md says what it guarantees. Call `close`
  * after your work has ended. Without it, the process does not exit.
  */
-export interface QuorumLock extends Locker, LockOperations, AsyncDisposable {
+export interface QuorumLock extends Locker, Once, LockOperations, AsyncDisposable {
   /** Names of the nodes, in the order of the configuration and of every `perNode`. */
   readonly nodes: readonly string[];
   readonly quorum: number;
@@ -62,6 +64,12 @@ export interface QuorumLock extends Locker, LockOperations, AsyncDisposable {
    * Takes at most a few seconds. @throws LockConfigError
    */
   check(): Promise<LockHealth>;
+  /**
+   * For a shutdown: takes no new locks, renews the held ones until they are released, and closes then. After `waitMs` it aborts
+   * their signals. A lock that is not released within a further second stays until its lease ends.
+   */
+  close(options: CloseOptions): Promise<void>;
+  /** Closes at once. Locks that are still held stay until their lease ends. */
   close(): Promise<void>;
 }
 
@@ -93,29 +101,25 @@ export function createLockAndNodes(options: QuorumLockOptions): {
 
 /** The lock owns the nodes and the alarms, and closes them. */
 export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Alarms): QuorumLock {
-  const { clock = systemClock, random = Math.random, observer = {} } = options;
+  const {
+    clock = systemClock,
+    timers = systemTimers,
+    random = Math.random,
+    observer = {},
+  } = options;
   const { nodes, health, onHealth } = group;
-  const port = createOperations(group, clock, observer);
+  const closing = createClosing(group, alarms, timers);
+  const port = createOperations(group, clock, observer, closing);
+  const parts = { port, defaultLeaseMs: group.defaultLeaseMs, clock, alarms, random, observer };
 
   const allTried = (): Promise<unknown> => Promise.all([group.tried, group.fullContact()]);
-
-  async function close(): Promise<void> {
-    alarms.close();
-    await group.close();
-  }
 
   return {
     nodes: nodes.map(({ name }) => name),
     quorum: quorumOf(nodes.length),
     ...port,
-    ...createLocker({
-      port,
-      defaultLeaseMs: group.defaultLeaseMs,
-      clock,
-      alarms,
-      random,
-      observer,
-    }),
+    ...createLocker(parts),
+    ...createOnce({ ...parts, nodes, closing }),
     async inspect(key) {
       checkKey(key);
       await allTried();
@@ -134,12 +138,17 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
       refuseMisconfigured(health());
       return health();
     },
-    close,
-    [Symbol.asyncDispose]: close,
+    close: closing.close,
+    [Symbol.asyncDispose]: () => closing.close(),
   };
 }
 
-function createOperations(group: LockNodes, clock: Clock, observer: LockObserver): LockOperations {
+function createOperations(
+  group: LockNodes,
+  clock: Clock,
+  observer: LockObserver,
+  closing: Closing,
+): LockOperations {
   const { nodes } = group;
   const renewals: Renewals = new Map();
 
@@ -160,6 +169,7 @@ function createOperations(group: LockNodes, clock: Clock, observer: LockObserver
       const contact = group.contact();
       if (contact !== undefined) await contact;
       const since = clock.monotonic();
+      if (closing.hasBegun()) return report("acquire", since, refusedAsClosed(nodes));
       return report("acquire", since, await acquireOnce(nodes, clock, { key, value, leaseMs }));
     },
     async extend(key, value, leaseMs) {
@@ -183,7 +193,9 @@ function createOperations(group: LockNodes, clock: Clock, observer: LockObserver
       if (contact !== undefined) await contact;
       const since = clock.monotonic();
       stopHealing(renewals, key, value);
-      return report("release", since, await releaseOnce(nodes, { key, value, leaseMs }));
+      const releasing = releaseOnce(nodes, { key, value, leaseMs });
+      if (closing.hasBegun()) void closing.waitFor(releasing);
+      return report("release", since, await releasing);
     },
   };
 }

@@ -3,7 +3,7 @@ import { createHash } from "node:crypto";
 /**
  * Runs one step for each lock key. Its arguments for `release` and `inspect`:
  *   KEYS[i], ARGV[i]   lock key, value of the attempt
- * For `acquire` and `extend`, which are votes:
+ * For `acquire`, `extend` and `mark`, which are votes:
  *   KEYS[1]            key of the seat (see `takeSeat`)
  *   ARGV[1]            the seat that the client knows
  *   ARGV[2]            the number of evicted keys when the seat was taken; '' when the script need not or cannot look.
@@ -11,7 +11,7 @@ import { createHash } from "node:crypto";
  *                      For a marker (compat/markers.ts): '=', and the replication ID if scripts can read it
  *   ARGV[3]            the longest lease of all clients, milliseconds; 0 when it is not limited
  *   KEYS[i+1]          lock key
- *   ARGV[2i+2], [2i+3] value of the attempt, lease in milliseconds
+ *   ARGV[2i+2], [2i+3] value of the attempt, lease in milliseconds; for `mark`, the scheduled time in place of the lease
  * The answer has one element for each lock key. For one key it is that element alone:
  *   1                  done
  *   2                  `acquire`: the value was there already
@@ -101,6 +101,57 @@ const TOKEN_KEPT_MS = 60_000;
 /** A token that is further ahead of the clock stays no longer, or one wrong clock would fill the memory, ms. */
 const TOKEN_AHEAD_MS = 86_400_000;
 
+/**
+ * A node votes on a scheduled time for so long after it, ms. A later release must not raise it, because the marks of this one would
+ * expire while its callers still get votes.
+ */
+export const MOST_LATE_MS = 3_600_000;
+/** A mark outlives the last vote on its time by a minute, in case the clock of the server is set back. */
+export const MARK_MS = MOST_LATE_MS + 60_000;
+/** A caller waits for a scheduled time that is so far ahead, ms. */
+export const MOST_EARLY_MS = 60_000;
+
+/**
+ * Sets the mark of a scheduled time, from that time on and until `MOST_LATE_MS` after it, both by the clock of the server.
+ *
+ * The first bound is for a caller whose clock is fast. If it got its vote on 03:00:00 at 02:59:50, a server that restarted at
+ * 02:59:55 would seem to know all about that time, and vote again.
+ */
+const MARK = `local age = now - tonumber(ARGV[2 * i + 1])
+  if age < -${MOST_EARLY_MS} then
+    answer = {'', 'CLOCK by its clock, the scheduled time is over a minute ahead; run NTP on both machines'}
+  elseif age < 0 then
+    answer = {'', 'EARLY by its clock, the scheduled time has not come'}
+  elseif age >= ${MOST_LATE_MS} then
+    answer = {'', 'CLOCK by its clock, the scheduled time is over an hour ago; run NTP on both machines'}
+  else
+    local set = redis.pcall('SET', key, value, 'NX', 'PX', ${MARK_MS})
+    if set then answer = set.err and {'', set.err} or 1 end
+  end`;
+
+const NOW_MS = `
+local time = redis.call('TIME')
+local now = time[1] * 1000 + time[2] / 1000`;
+
+/**
+ * Since when the server has lost no data: its time at the first look at this seat while the list was in force. A client of 0.3.0
+ * or earlier does not store it, so a later look does. A new fingerprint counts as a new seat, because the data may have been
+ * loaded. `since` is '' if the time is not known.
+ */
+const SINCE = `
+local since, wait = '', redis.call('PTTL', KEYS[2])
+if wait ~= -1 then
+  local current = seat .. ' ' .. (redis.call('GET', KEYS[4]) or '')
+  local stored, of = string.match(redis.call('GET', KEYS[5]) or '', '^(%S+) (.*)$')
+  local time = of ~= current and redis.pcall('TIME')
+  if not time then
+    since = stored
+  elseif not time.err then
+    since = string.format('%.3f', time[1] * 1000 + time[2] / 1000)
+    redis.pcall('SET', KEYS[5], since .. ' ' .. current)
+  end
+end`;
+
 const sources = {
   acquire:
     CHECK_SEAT +
@@ -115,6 +166,7 @@ const sources = {
       true,
     ),
   extend: CHECK_SEAT + forEachKey({ mine: RENEW }, true),
+  mark: CHECK_SEAT + NOW_MS + forEachKey({ first: MARK, mine: "answer = 1" }, true),
   release: forEachKey({ mine: "answer = redis.pcall('DEL', key)" }),
   inspect: forEachKey({ mine: "answer = 1" }),
   /**
@@ -129,6 +181,7 @@ const sources = {
    *   KEYS[2]   exists while the seat waits, and says for how long, milliseconds
    *   KEYS[3]   what the seat is for: the list of nodes, the epoch of the master, and the number of evicted keys
    *   KEYS[4]   a seat and its fingerprint; only clients without OBJECT use it
+   *   KEYS[5]   since when the server has had its seat, and that seat
    *   ARGV[1]   name of our list of nodes
    *   ARGV[2]   name of the list that it replaces; '' for none
    *   ARGV[3]   epoch of the master, from Sentinel; '-' without Sentinel
@@ -137,7 +190,8 @@ const sources = {
    *   ARGV[6]   0: only a server of our list may get a seat; 1: any server but those of unknown lists; 2: and our list is in force
    *   ARGV[7]   a seat that still waits, and began with fewer milliseconds, is replaced: its client did not know of longer leases
    * Returns the seat ('' for none), its list, its number of evicted keys ('' when scripts cannot read it), its wait (-2: none,
-   * -1: until our list is in force), its fingerprint ('' with OBJECT), and why the server refuses new keys, if it does.
+   * -1: until our list is in force), its fingerprint ('' with OBJECT), since when it has lost no data, and why the server refuses
+   * new keys, if it does.
    */
   takeSeat: `${FINGERPRINT}
 local seat = redis.call('GET', KEYS[1]) or ''
@@ -159,7 +213,7 @@ if type(encoding) == 'table' and not process then
 end
 local ms, stage = tonumber(ARGV[5]), tonumber(ARGV[6])
 local isUnknown = list and not mine and list ~= ARGV[2]
-if isUnknown or not mine and stage == 0 then return {seat, list or '', counted or '', -2, ''} end
+if isUnknown or not mine and stage == 0 then return {seat, list or '', counted or '', -2, '', ''} end
 local left = mine and redis.call('PTTL', KEYS[2]) or -1
 local kept = mine and epoch == ARGV[3] and evicted == now
 local size, isAdopted = '', false
@@ -193,7 +247,8 @@ if process and (not kept or isAdopted) then
   redis.call('SET', KEYS[4], seat .. ' ' .. process .. '/' .. size)
 end
 local written = redis.pcall('SET', KEYS[3], redis.call('GET', KEYS[3]))
-return {seat, ARGV[1], counted or '', redis.call('PTTL', KEYS[2]), process and process .. '/' .. size or '', written.err}`,
+${SINCE}
+return {seat, ARGV[1], counted or '', wait, process and process .. '/' .. size or '', since, written.err}`,
   /**
    * Gives a number that is larger than all before on this server, and than its clock (docs/design/lock.md#fencing-tokens).
    *   KEYS[1]   the last token of one lock. Releases up to 3fed74e7 know only this key, so it stays until the clock has passed it
@@ -220,7 +275,7 @@ return text`,
 };
 
 /** The scripts that work on lock keys. */
-export type LockScript = "acquire" | "extend" | "release" | "inspect";
+export type LockScript = "acquire" | "extend" | "mark" | "release" | "inspect";
 
 export interface Script {
   readonly source: string;

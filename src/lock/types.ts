@@ -114,6 +114,14 @@ export type NotAcquiredReason = "held" | "noQuorum" | "unsafe" | "aborted";
  */
 export type LockLostReason = "deadline" | "taken" | "released";
 
+/**
+ * - `noQuorum`: no majority of the nodes voted for this caller for 15 seconds.
+ * - `forgotten`: too many nodes were first used, lost their data or failed over after the scheduled time.
+ * - `late`: the scheduled time is over an hour ago, or node-cron does not wait any longer.
+ * - `closed`: `close` was called.
+ */
+export type UndecidedReason = "noQuorum" | "forgotten" | "late" | "closed";
+
 /** What INFO and TIME of a node said at the last look (`factsMs`). */
 export interface NodeFacts {
   readonly version: string;
@@ -167,7 +175,7 @@ export interface LockAttempt extends PerNode {
 export interface LockObserver {
   attempt?(attempt: LockAttempt): void;
   nodeReply?(reply: { readonly node: string; readonly rttMs: number }): void;
-  /** The wait of `acquire`, `tryLock` or `using` has ended, with the lock or without it. */
+  /** The wait of `acquire`, `tryLock`, `using` or `once` has ended, with the lock or without it. */
   waited?(wait: {
     readonly outcome: "acquired" | NotAcquiredReason;
     readonly waitMs: number;

@@ -21,6 +21,7 @@ describe("one timer for many holds", () => {
   const alarm = (name: string, inMs: number, ring = () => undefined as void): Alarm => ({
     dueAt: performance.now() + inMs,
     place: -1,
+    interrupt: () => undefined,
     ring() {
       rung.push(name);
       ring();

@@ -20,6 +20,7 @@ const DEFAULTS: readonly { of: string; files: string; code: Record<string, strin
       reconnectMaxMs: "reconnectMaxMs ??",
       heartbeatMs: "heartbeatMs ??",
       factsMs: "factsMs ??",
+      "how late once may be called": "MOST_LATE_MS =",
     },
   },
   { of: "lockedcron/lock", files: "src/lock/compat/*.ts", code: { waitMs: "waitMs =" } },

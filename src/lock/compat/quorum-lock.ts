@@ -36,7 +36,13 @@ function open(given: QuorumLockOptions): QuorumLock {
   const markers = createMarkers(given);
   const group = connectNodes(options, clock, { seating: markers, anyLease: true });
   const alarms = createAlarms();
-  const { nextToken, ...lock } = lockOn(group, options, alarms);
+  // A marker does not say since when a node has had its data, which `once` needs.
+  const {
+    nextToken,
+    once: _once,
+    runCoordinator: _coordinator,
+    ...lock
+  } = lockOn(group, options, alarms);
   // The lock always has the facts that its own types leave open.
   const { health, onHealth, check } = lock as unknown as QuorumLock;
   const warnings = warningsOf(lock.nodes.length);

@@ -110,7 +110,8 @@ export interface Locker {
   ): Promise<T>;
 }
 
-export interface QuorumLock extends Locker, Omit<Lock.QuorumLock, keyof Locker | "nextToken"> {
+export interface QuorumLock
+  extends Locker, Omit<Lock.QuorumLock, keyof Locker | "nextToken" | "once" | "runCoordinator"> {
   readonly warnings: readonly LockWarning[];
   /** @deprecated Call `extend` for each entry. Calls of one turn of the event loop travel together. */
   extendMany(entries: readonly Lock.LockEntry[]): Promise<Lock.ExtendResult[]>;

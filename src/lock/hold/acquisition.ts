@@ -63,14 +63,14 @@ export interface AcquireParts {
   readonly maxHoldMs?: number | undefined;
 }
 
-const DEFAULT_WAIT_MS = 15_000;
-const DEFAULT_RETRY_MS = 100;
+export const DEFAULT_WAIT_MS = 15_000;
+export const DEFAULT_RETRY_MS = 100;
 /** When clients share the votes, each tries again after a random part of this time. So one of them is first. */
 const SPLIT_RETRY_MS = 20;
 const SPLIT_RETRIES = 10;
 
 /** Shows which process has a lock. */
-const OWNER = `${hostname()}:${process.pid}`;
+export const OWNER = `${hostname()}:${process.pid}`;
 
 /** An acquisition that has not succeeded yet. */
 interface Wait {
@@ -197,7 +197,7 @@ function notAcquired(
 }
 
 /** @throws LockConfigError when a majority has another type of value under the key, so that waiting cannot help */
-function refuseOtherType({ key, result: { perNode } }: Failure): void {
+export function refuseOtherType({ key, result: { perNode } }: Failure): void {
   const wrong = perNode.filter((verdict) => "reason" in verdict && verdict.reason === "WRONGTYPE");
   if (perNode.length - wrong.length >= quorumOf(perNode.length)) return;
   const text = `"${key}" is not a lock but another type of value on ${wrong.length} nodes; use a separate prefix for locks`;

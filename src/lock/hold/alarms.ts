@@ -6,6 +6,8 @@ export interface Alarm {
   /** Index in the list of waiting alarms; -1 when it is not set. */
   place: number;
   ring(): void;
+  /** Asks the work under the hold to stop. */
+  interrupt(reason: Error): void;
 }
 
 /**
@@ -21,6 +23,7 @@ export function createAlarms() {
   let timer: NodeJS.Timeout | undefined;
   let armedFor = Infinity;
   let isClosed = false;
+  let onIdle: (() => void) | undefined;
 
   function arm(dueAt: number): void {
     if (dueAt >= armedFor) return;
@@ -52,6 +55,7 @@ export function createAlarms() {
       last.place = place;
     }
     alarm.place = -1;
+    if (waiting.length === 0) onIdle?.();
     return true;
   }
 
@@ -64,6 +68,12 @@ export function createAlarms() {
     },
     cancel(alarm: Alarm): void {
       if (take(alarm) && waiting.length === 0) timer?.unref();
+    },
+    /** A hold has its alarm set from its start to its end, so these are all open holds. */
+    waiting: waiting as readonly Alarm[],
+    /** The listener is called whenever the last alarm is taken, also if it is set again in the same turn. */
+    whenIdle(listener: () => void): void {
+      onIdle = listener;
     },
     close(): void {
       isClosed = true;

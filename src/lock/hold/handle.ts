@@ -7,7 +7,10 @@ export interface LockHandle extends AsyncDisposable {
   readonly keys: readonly string[];
   /** The value that the nodes store. Any process that knows it can renew and release the lock. */
   readonly value: string;
-  /** Aborts with a LockLostError when the lock is lost, at the local deadline. Each read checks the deadline. Does not abort at a release. */
+  /**
+   * Aborts with a LockLostError when the lock is lost, at the local deadline. Each read checks the deadline. Does not abort at a
+   * release. Aborts with an Error when the wait of `close({ waitMs })` is over.
+   */
   readonly signal: AbortSignal;
   /** Milliseconds; 0 when the lock is not held. Check it before each effect, and again after each pause. */
   remainingMs(): number;

@@ -52,7 +52,12 @@ export class Hold {
   readonly value: string;
   readonly #options: HoldOptions;
   readonly #began: Stamp;
-  readonly #alarm: Alarm = { dueAt: 0, place: -1, ring: () => this.#watch() };
+  readonly #alarm: Alarm = {
+    dueAt: 0,
+    place: -1,
+    ring: () => this.#watch(),
+    interrupt: (reason) => this.#abortable().abort(reason),
+  };
   #state: "held" | LockLostReason = "held";
   #grants: readonly Grant[];
   #leaseMs: number;
@@ -81,6 +86,10 @@ export class Hold {
   }
 
   get signal(): AbortSignal {
+    return this.#abortable().signal;
+  }
+
+  #abortable(): AbortController {
     if (this.#aborter === undefined) {
       this.#aborter = new AbortController();
       checkBeforeReads(this.#aborter.signal, () => this.#checkDeadline());
@@ -88,7 +97,7 @@ export class Hold {
         this.#aborter.abort(this.#lostError(this.#state));
       }
     }
-    return this.#aborter.signal;
+    return this.#aborter;
   }
 
   remainingMs(): number {

@@ -2,7 +2,7 @@ import { NotAcquiredError } from "../errors.ts";
 import { acquireAll, type AcquireOptions, type AcquireParts, type Keys } from "./acquisition.ts";
 import type { LockHandle } from "./handle.ts";
 
-type Work<T> = (signal: AbortSignal, lock: LockHandle) => Promise<T>;
+export type Work<T> = (signal: AbortSignal, lock: LockHandle) => Promise<T>;
 
 export interface Locker {
   /** @throws NotAcquiredError, LockConfigError */

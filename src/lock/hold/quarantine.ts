@@ -23,7 +23,7 @@ export function watchQuarantine() {
 }
 
 /** 0 when no node is quarantined, or when too many others have failed for a majority. */
-function quarantineLeftMs(perNode: readonly NodeVerdict[]): number {
+export function quarantineLeftMs(perNode: readonly NodeVerdict[]): number {
   const working = perNode.filter((one) => !("reason" in one) || one.reason === "PENDING");
   if (working.length < quorumOf(perNode.length)) return 0;
   const times = working.map((one) => (one.outcome === "quarantined" ? one.remainingMs : 0));

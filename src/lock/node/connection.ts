@@ -159,7 +159,7 @@ export class Connection {
     const unsent = this.#batcher.drain();
     const orphans: NodeOp[] = [];
     for (const call of this.#inflight.splice(0)) {
-      if (call.script === "acquire") orphans.push(...call.ops);
+      if (call.script === "acquire" || call.script === "mark") orphans.push(...call.ops);
       settleAll(call, this.#verdicts.unknown(failure));
     }
     for (const op of unsent) op.settle(this.#verdicts.unavailable(failure));

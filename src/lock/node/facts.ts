@@ -37,7 +37,7 @@ export function parseInfo(info: string): NodeFacts {
 }
 
 /** With a larger difference (ms) NTP does not work on one side, and that clock will jump when it is corrected. */
-const CLOCKS_APART_MS = 1_000;
+export const CLOCKS_APART_MS = 1_000;
 
 const SET_POLICY = "set it to noeviction, in redis.conf or in the settings of your provider";
 

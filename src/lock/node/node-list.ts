@@ -13,6 +13,8 @@ export interface Seat {
   readonly evicted: string;
   /** Until it votes, milliseconds. Infinity while its list is not in force. */
   readonly waitMs: number;
+  /** It has all votes on the scheduled times after this one, ms since the epoch. Undefined when that is not known. */
+  readonly knowsAfter?: number;
   /** Why it refuses new keys. It can still renew and release locks. */
   readonly full?: NodeFailure;
   /** What a vote checks instead of the encoding, where scripts may not call OBJECT. */

@@ -9,7 +9,7 @@ import { createNodeState, type NodeState } from "./state.ts";
 
 /** One configured Redis node. */
 export interface LockNode
-  extends Pick<NodeState, "exclusion" | "health">, Pick<Link, "tried" | "refresh"> {
+  extends Pick<NodeState, "exclusion" | "forgot" | "health">, Pick<Link, "tried" | "refresh"> {
   readonly name: string;
   /** The verdict of a node that has not answered yet. */
   readonly pending: NodeVerdict;
@@ -56,6 +56,7 @@ export function createNode(config: NodeConfig, context: NodeContext): LockNode {
     pending,
     explain: (verdict) => (verdict === pending && link.connection === undefined ? down() : verdict),
     exclusion: state.exclusion,
+    forgot: state.forgot,
     submit(op) {
       if (op.request.script === "acquire") deletes.cancel(op.request.pair);
       send(op);

@@ -37,9 +37,15 @@ export function requestOf(script: LockScript, { key, value, leaseMs }: LockEntry
   };
 }
 
+/** @param at the scheduled time, ms since the epoch */
+export function markRequestOf(entry: LockEntry, at: number): Request {
+  const argsOnWire = bulkString(entry.value) + bulkString(String(at));
+  return { ...requestOf("mark", entry), argsOnWire };
+}
+
 /** Whether a yes is a vote. The script of a vote checks the seat of the server. */
 export function isVote(script: LockScript): boolean {
-  return script === "acquire" || script === "extend";
+  return script === "acquire" || script === "extend" || script === "mark";
 }
 
 /** https://redis.io/docs/latest/develop/reference/protocol-spec/#bulk-strings */

@@ -2,16 +2,17 @@ import { randomInt } from "node:crypto";
 import { splitName } from "../options/list.ts";
 import { scripts } from "../scripts.ts";
 import type { Look, Seating } from "./context.ts";
+import { CLOCKS_APART_MS } from "./facts.ts";
 import { PROBE_KEY } from "./keys.ts";
 import { changeList, isFounder, MARKER_LEASE_MS, readMarker } from "./marker.ts";
 import type { Seat } from "./node-list.ts";
 import { TRUST_MS } from "./sentinel.ts";
 
 const SEAT_KEY = `${PROBE_KEY}:seat`;
-const KEYS = [SEAT_KEY, `${PROBE_KEY}:wait`, `${PROBE_KEY}:list`, `${PROBE_KEY}:fingerprint`];
+const KEYS = ["seat", "wait", "list", "fingerprint", "since"].map((key) => `${PROBE_KEY}:${key}`);
 
 /** As `takeSeat` in scripts.ts documents it. */
-type Answer = [string, string, string, number, string, string?];
+type Answer = [string, string, string, number, string, string, string?];
 
 /** @param knowsLongestLease the user gave `maxLeaseMs` */
 export function createSeating(knowsLongestLease: boolean): Seating {
@@ -87,8 +88,24 @@ async function takeSeat(look: Look, othersMs: number, leastMs: number): Promise<
     if (!(error as Error).message.startsWith("NOSCRIPT")) throw error;
     return run("EVAL", source);
   });
-  const [id, list, evicted, left, fingerprint, error] = answer as Answer;
+  const [id, list, evicted, left, fingerprint, since, error] = answer as Answer;
   const leftMs = left === -1 ? Infinity : Math.max(0, left);
-  const seat = { name: id, list, evicted, waitMs: leftMs, ...(fingerprint && { fingerprint }) };
+  const seat = {
+    name: id,
+    list,
+    evicted,
+    waitMs: leftMs,
+    ...(fingerprint && { fingerprint }),
+    ...(since && { knowsAfter: Number(since) + oldMasterVotesMs(master.epoch) }),
+  };
   return error === undefined ? seat : { ...seat, full: explain(new Error(error)) };
+}
+
+/**
+ * For how long another server may go on voting for this node after this one got its seat. If Sentinel promotes a replica at
+ * 02:59:58, a client that has not heard of it gets its vote on 03:00:00 from the old master, by that machine's clock. A group
+ * that never failed over has the epoch 0.
+ */
+function oldMasterVotesMs(epoch: string): number {
+  return Number(epoch) > 0 ? TRUST_MS + CLOCKS_APART_MS : 0;
 }

@@ -28,6 +28,8 @@ export interface NodeState {
   onRtt(rttMs: number): void;
   /** The verdict of a node that must not vote; null when it may. */
   exclusion(): NodeVerdict | null;
+  /** The verdict of a node that may have lost its vote on this scheduled time; null for any other node. */
+  forgot(at: number): NodeVerdict | null;
   /** Why there is no connection. */
   failure(): NodeFailure;
   health(): NodeHealth;
@@ -46,6 +48,8 @@ interface Known {
   full?: NodeFailure | undefined;
   /** With its fingerprint. */
   seat: string;
+  /** As the seat says. */
+  knowsAfter?: number | undefined;
   /** Scripts can read the number of evicted keys. */
   seesEvictions: boolean;
   /** On the monotonic clock; 0 when there was no quarantine, Infinity while the list is not in force. */
@@ -120,6 +124,17 @@ function doubtOf({ sought, doubt = DOUBTFUL }: Known, clock: Clock): NodeFailure
   return sought !== undefined && elapsedSince(sought, clock) > TRUST_MS ? doubt : undefined;
 }
 
+function forgot(node: string, { link, unsafe, knowsAfter }: Known, at: number): NodeVerdict | null {
+  // A node that is away or unsafe does not vote anyway, and may have another seat when it returns.
+  if (link !== "up" || unsafe !== null) return null;
+  if (knowsAfter !== undefined && knowsAfter < at) return null;
+  const message =
+    knowsAfter === undefined
+      ? `${node} does not let scripts call TIME; allow +time`
+      : `${node} knows only the times after ${new Date(knowsAfter).toISOString()}`;
+  return { node, outcome: "unavailable", reason: "FORGOTTEN", message };
+}
+
 export function createNodeState(config: NodeConfig, context: NodeContext): NodeState {
   const { name: node } = config;
   const { clock, timers, onChange } = context;
@@ -155,7 +170,7 @@ export function createNodeState(config: NodeConfig, context: NodeContext): NodeS
       const change = { link: "up", silent: false, facts } as const;
       update(config.sentinel === undefined ? change : { ...change, sought, doubt: undefined });
     },
-    seated({ name, fingerprint = "", evicted, waitMs, full }, notBefore) {
+    seated({ name, fingerprint = "", evicted, waitMs, full, knowsAfter }, notBefore) {
       const now = clock.monotonic();
       const ends = now + waitMs;
       // The same seat can only wait for a shorter time than we knew.
@@ -166,7 +181,7 @@ export function createNodeState(config: NodeConfig, context: NodeContext): NodeS
       stopTimer?.();
       const leftMs = known.quarantineEnds - now;
       if (leftMs > 0 && leftMs < Infinity) stopTimer = timers.after(leftMs + 1, () => update({}));
-      update({ full, seesEvictions: evicted !== "" });
+      update({ full, knowsAfter, seesEvictions: evicted !== "" });
     },
     confirmed: (sought) => update({ sought, doubt: undefined }),
     unconfirmed: (doubt) => update({ doubt }),
@@ -188,6 +203,7 @@ export function createNodeState(config: NodeConfig, context: NodeContext): NodeS
       const remainingMs = known.quarantineEnds - clock.monotonic();
       return remainingMs > 0 ? { node, outcome: "quarantined", remainingMs } : null;
     },
+    forgot: (at) => forgot(node, known, at),
     failure: () => known.failure,
     health,
     close() {

@@ -61,6 +61,6 @@ export function acquireOnce(
  * Whether this try may have set the value. The delete follows the set on the same connection, so it also undoes a set that
  * is still on its way.
  */
-function isNewVote(verdict: NodeVerdict | undefined): boolean {
+export function isNewVote(verdict: NodeVerdict | undefined): boolean {
   return verdict?.outcome === "yes" || verdict?.outcome === "unknown";
 }

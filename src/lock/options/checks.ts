@@ -61,10 +61,10 @@ export function checkLease(leaseMs: number): void {
   }
 }
 
-export function checkKey(key: string): void {
+export function checkKey(key: string, field = "key"): void {
   if (typeof key === "string" && key !== "") return;
   throw new LockConfigError(
-    "key",
+    field,
     key === "" ? "is empty" : `has the type ${typeof key}, not string`,
   );
 }
