@@ -101,7 +101,7 @@ describe.skipIf(ON_KIND)("what the pages tell a reader to do works", () => {
 
   it("docs/lock.md installs the library into another project", async () => {
     const use = `import("lockedcron-lock").then((lock) => console.log(typeof lock.createQuorumLock))`;
-    const [first, ...others] = blocksOf("docs/lock.md")[0]!.text.split("\n");
+    const [first, ...others] = blockWith("docs/lock.md", "make package").split("\n");
     // docs/install.md has run it in this clone.
     expect(first).toBe("make package");
     await shell(others.join("\n"));
