@@ -24,7 +24,9 @@ const released = await first.release();
 const third = await lock.tryLock("report");
 console.log(second, released, third?.isHeld());
 await third?.release();
-await lock.close();
+// Programs pass it as a listener.
+process.on("SIGTERM", lock.close);
+await lock.close({ waitMs: 1_000 });
 // @ts-expect-error The types are not \`any\`.
 first.unknown;
 `;
@@ -97,7 +99,7 @@ it("has complete types", async () => {
   expect(await run(tsc, ...how, ...types, "--module", "nodenext", "use.mts")).toBe("");
 });
 
-it("compiles and works in a CommonJS project, also on a Node.js that cannot require a module", async () => {
+it("compiles and works in a CommonJS project for ES2021, also on a Node.js that cannot require a module", async () => {
   const [imports, ...lines] = PROGRAM.trim().split("\n");
   writeFileSync(
     path.join(dir, "old.cts"),
@@ -105,7 +107,7 @@ it("compiles and works in a CommonJS project, also on a Node.js that cannot requ
   );
   const modules = path.join(ROOT, "node_modules");
   const types = ["--typeRoots", path.join(modules, "@types"), "--types", "node"];
-  const how = ["--strict", "--target", "es2022", "--module", "node16", "old.cts"];
+  const how = ["--strict", "--target", "es2021", "--module", "node16", "old.cts"];
   expect(await run(path.join(modules, ".bin/tsc"), ...how, ...types)).toBe("");
   for (const flag of ["--no-experimental-require-module", "--experimental-require-module"]) {
     expect(await run(process.execPath, flag, "old.cjs", ...urls())).toBe("null released true\n");

@@ -4,6 +4,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { createQuorumLock, type QuorumLock } from "../../src/lock/index.ts";
 import { type RedisServer, startRedis } from "../../tools/redis/server.ts";
 import { freshKey, LEASE_MS, PATIENT } from "./fixture.ts";
+import { nextTime } from "./once/instances.ts";
 
 const page = readFileSync(new URL("../../docs/lock.md", import.meta.url), "utf8");
 const RIGHTS = /Rights: `([^`]+)`/.exec(page)![1]!.split(" ");
@@ -41,6 +42,11 @@ it.each([
   expect(await held.release()).toBe("released");
   await lock.tryAcquire(key, "somebody", LEASE_MS);
   expect(await lock.forceRelease(key)).toMatchObject({ outcome: "released" });
+  const at = await nextTime();
+  expect([await lock.once(key, at, () => 1), await lock.once(key, at, () => 1)]).toEqual([
+    true,
+    false,
+  ]);
   expect(lock.health().nodes[0]).toMatchObject({ state: "up", facts: { role: "master" } });
   expect(await server.command("CLIENT", "LIST")).toMatch(/user=app/);
 });

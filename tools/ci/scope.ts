@@ -88,6 +88,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/fleet/join.test.ts": "test/simulation/simulation.sim.test.ts",
   "test/house/prerequisites.test.ts": "test/house/needs.test.ts",
   "test/kube/reflector-faults.test.ts": "test/kube/reflector.test.ts",
+  "test/lock/once/nestjs.test.ts": "test/lock/once/replicas.test.ts",
   "test/lock/package.test.ts": "test/release/package.unit.test.ts",
   "test/release/bundle.unit.test.ts": "test/release/package.unit.test.ts",
   "test/release/publish.test.ts": "test/house/workflows.test.ts",

@@ -167,6 +167,19 @@ async function startReplicated(replicas: number, within: string): Promise<RedisS
   return [first, ...others];
 }
 
+/** The replicas get nothing more from their master, and may still take its place. @returns what ends this */
+export async function lagBehind(group: SentinelGroup): Promise<() => Promise<unknown>> {
+  const master = await group.master();
+  const replicas = group.servers.filter((server) => server !== master);
+  const logIn = (server: RedisServer, user: string, password: string) =>
+    server.command("CONFIG", "SET", "masteruser", user, "masterauth", password);
+  for (const replica of replicas) {
+    await logIn(replica, "unknown", "wrong");
+    await replica.command("CLIENT", "KILL", "TYPE", "master");
+  }
+  return () => Promise.all(replicas.map((replica) => logIn(replica, "", "")));
+}
+
 const fieldsOf = (words: readonly string[]): Record<string, string> =>
   Object.fromEntries(words.flatMap((word, i) => (i % 2 === 0 ? [[word, words[i + 1] ?? ""]] : [])));
 

@@ -1,6 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import type { SentinelGroup } from "../../../tools/redis/sentinel.ts";
-import type { RedisServer } from "../../../tools/redis/server.ts";
+import { lagBehind, type SentinelGroup } from "../../../tools/redis/sentinel.ts";
 import type { Paths } from "./paths.ts";
 import type { Dice } from "./seeded.ts";
 
@@ -19,19 +18,6 @@ interface Context {
 }
 
 export type FailoverFault = (context: Context) => Promise<void>;
-
-/** A replica that gets nothing more from its master, and may still take its place. @returns what ends this */
-async function lagBehind(group: SentinelGroup): Promise<() => Promise<unknown>> {
-  const master = await group.master();
-  const replicas = group.servers.filter((server) => server !== master);
-  const logIn = (server: RedisServer, user: string, password: string) =>
-    server.command("CONFIG", "SET", "masteruser", user, "masterauth", password);
-  for (const replica of replicas) {
-    await logIn(replica, "unknown", "wrong");
-    await replica.command("CLIENT", "KILL", "TYPE", "master");
-  }
-  return () => Promise.all(replicas.map((replica) => logIn(replica, "", "")));
-}
 
 /** The client reaches the last sentinel and the old master, and nothing else of the group. */
 async function leaveBehind({ group, paths, d, later }: Context): Promise<void> {

@@ -1,0 +1,233 @@
+/** `once` while the servers keep their data. */
+import { describe, expect, it, vi } from "vitest";
+import { LockConfigError, LockLostError } from "../../../src/lock/index.ts";
+import { until } from "../../../tools/until.ts";
+import { redisBed } from "../fixture.ts";
+import { instancesOn, nextTime, openWork, outcomeOf, triesOn, voting } from "./instances.ts";
+
+const bed = redisBed(3);
+const connect = instancesOn(bed);
+const three = () => Promise.all([voting(connect()), voting(connect()), voting(connect())]);
+const HOUR_MS = 3_600_000;
+const SINCE = "lockedcron:probe:since";
+
+const markOf = (name: string, at: number) =>
+  `lockedcron:probe:once:${name}:${new Date(at).toISOString()}`;
+
+/** As if the servers had had their data for two hours. */
+async function ageServers(): Promise<void> {
+  await connect();
+  for (const server of bed.servers) {
+    const since = String(await server.command("GET", SINCE));
+    await server.command("SET", SINCE, since.replace(/^\S+/, String(Date.now() - 2 * HOUR_MS)));
+  }
+}
+
+describe("of several callers", () => {
+  it("that come together, one starts each time", async () => {
+    const [all, at] = [await three(), await nextTime()];
+    for (let task = 0; task < 30; task += 1) {
+      const work = vi.fn<() => void>();
+      const ran = await Promise.all(all.map((one) => one.once(`task-${task}`, at, work)));
+      expect([ran.filter(Boolean).length, work.mock.calls.length]).toEqual([1, 1]);
+    }
+  });
+
+  it("that each get the votes of one node, one starts the time", async () => {
+    await connect();
+    const ways = await Promise.all([0, 1, 2].map(() => Promise.all([0, 1, 2].map(bed.proxy))));
+    const all = await Promise.all(
+      ways.map((way) => voting(connect({ nodes: way.map(({ url }) => url) }))),
+    );
+    const [at, split] = [await nextTime(), Promise.withResolvers<void>()];
+    for (const [i, way] of ways.entries()) {
+      for (const proxy of way.toSpliced(i, 1)) proxy.faults.holdRequests = split.promise;
+    }
+    const calls = all.map((one) => one.once("report", at, () => undefined));
+    await until(
+      "each node has another claim",
+      () => bed.values(markOf("report", at)),
+      (claims) => new Set(claims.filter(Boolean)).size === 3,
+    );
+    split.resolve();
+    expect((await Promise.all(calls)).filter(Boolean)).toEqual([true]);
+  });
+
+  it("the others hear of the start while the work still runs", async () => {
+    const [[a, b], at, { work, begun, end }] = [await three(), await nextTime(), openWork()];
+    const running = a.once("report", at, work);
+    await begun;
+    expect([await b.once("report", new Date(at), work), await a.once("report", at, work)]).toEqual([
+      false,
+      false,
+    ]);
+    end();
+    expect(await running).toBe(true);
+  });
+
+  it("none repeats work that has thrown, and the next time runs", async () => {
+    const [[a, b], at] = [await three(), await nextTime()];
+    await expect(a.once("report", at, () => Promise.reject(new Error("no mail")))).rejects.toThrow(
+      "no mail",
+    );
+    expect(await b.once("report", at, () => undefined)).toBe(false);
+    expect(await b.once("report", await nextTime(), () => undefined)).toBe(true);
+  });
+
+  it("another one takes over from one whose answers were lost", async () => {
+    const b = await voting(connect());
+    const way = await Promise.all([0, 1, 2].map(bed.proxy));
+    const a = await voting(connect({ nodes: way.map(({ url }) => url) }));
+    const [at, work] = [await nextTime(), vi.fn<() => void>()];
+    for (const { faults } of way) faults.dropReplies = true;
+    const deaf = outcomeOf(a.once("report", at, work));
+    await until("all nodes have its claim", async () =>
+      (await bed.values(markOf("report", at))).every(Boolean),
+    );
+    const other = b.once("report", at, work);
+    await triesOn(b);
+    await a.close();
+    expect([await deaf, await other, work.mock.calls.length]).toEqual(["closed", true, 1]);
+  });
+
+  it("all fail if one has died with its claim", async () => {
+    const [a, at] = [await voting(connect()), await nextTime()];
+    await bed.all("SET", markOf("report", at), "claimed by web-1:7/id");
+    await expect(a.hurry().once("report", at, () => undefined)).rejects.toMatchObject({
+      reason: "noQuorum",
+      message: expect.stringContaining("it was claimed by web-1:7/id, and no start was recorded"),
+    });
+  });
+});
+
+describe("the lock of the name", () => {
+  it("lets later times wait for longer than acquire would, and start in their order", async () => {
+    const [[a, b], { work, begun, end }] = [await three(), openWork()];
+    const running = a.once("report", await nextTime(), work);
+    await begun;
+    const times = [await nextTime(), await nextTime(), await nextTime()];
+    const started: number[] = [];
+    const waiting = times.map((at) => b.hurry().once("report", at, () => started.push(at)));
+    await triesOn(b, 10);
+    expect(started).toEqual([]);
+    end();
+    expect(await Promise.all([running, ...waiting])).toEqual([true, true, true, true]);
+    expect(started).toEqual(times);
+  });
+
+  it("is waited for until an hour after the time", async () => {
+    const [a, b] = await three();
+    await using held = await a.acquire("report");
+    const waiting = b.once("report", await nextTime(), () => undefined);
+    await triesOn(b);
+    b.shift(HOUR_MS);
+    await expect(waiting).rejects.toMatchObject({
+      reason: "late",
+      message: expect.stringContaining(`it waited for the lock, which ${held.value} has`),
+    });
+  });
+
+  it("is renewed during the work, which hears of its loss", async () => {
+    const [[a, b], { work, begun, end }] = [await three(), openWork()];
+    const running = a.once("report", await nextTime(), work);
+    const signal = await begun;
+    await b.forceRelease("report");
+    await bed.everywhere("report", null);
+    a.pass(4_000);
+    await until("the signal aborts", () => signal.aborted);
+    end();
+    await expect(running).rejects.toThrow(LockLostError);
+    expect(signal.reason).toMatchObject({ reason: "taken" });
+  });
+
+  it("is reported to the observer, as is a time that has started elsewhere", async () => {
+    const seen: string[] = [];
+    const observer = {
+      waited: ({ outcome }: { outcome: string }) => void seen.push(outcome),
+      held: ({ end }: { end: string }) => void seen.push(end),
+    };
+    const [a, at] = [await voting(connect({ observer })), await nextTime()];
+    await a.once("report", at, () => undefined);
+    await using _ = await (await voting(connect())).acquire("report");
+    await a.once("report", at, () => undefined);
+    expect(seen).toEqual(["acquired", "released", "held"]);
+  });
+});
+
+describe("a time", () => {
+  it("starts on new servers when their wait is over, however long that is", async () => {
+    const a = await connect({ maxLeaseMs: 20_000 });
+    expect(a.health().up).toBe(0);
+    expect(await a.hurry().once("report", await nextTime(), () => undefined)).toBe(true);
+  });
+
+  it("starts while a node is down, and fails while two are", async () => {
+    const [a, b] = await three();
+    await bed.servers[0]!.kill();
+    const at = await nextTime();
+    expect([
+      await a.once("report", at, () => undefined),
+      await b.once("report", at, () => undefined),
+    ]).toEqual([true, false]);
+    await bed.servers[1]!.kill();
+    expect(await b.once("report", at, () => undefined)).toBe(false);
+    expect(await outcomeOf(b.hurry().once("report", await nextTime(), () => undefined))).toBe(
+      "noQuorum",
+    );
+  });
+
+  it("does not start before the clocks of the servers have reached it", async () => {
+    const a = await voting(connect());
+    const at = Date.now() + 300;
+    a.shift(300);
+    let startedAt = 0;
+    await a.once("report", at, () => (startedAt = Date.now()));
+    expect(startedAt).toBeGreaterThanOrEqual(at);
+  });
+
+  it("fails for a caller whose clock is minutes ahead, and names the clocks", async () => {
+    const a = await voting(connect());
+    a.shift(300_000);
+    await expect(a.hurry().once("report", Date.now() + 300_000, () => undefined)).rejects.toThrow(
+      /CLOCK.*over a minute ahead; run NTP/,
+    );
+  });
+
+  it("starts within an hour, and its mark then outlives that hour and expires", async () => {
+    await ageServers();
+    const [a, at] = [await voting(connect()), Date.now() - HOUR_MS + 600_000];
+    expect(await a.once("report", at, () => undefined)).toBe(true);
+    await until("all have the start", async () =>
+      (await bed.values(markOf("report", at))).every((value) =>
+        String(value).startsWith("started"),
+      ),
+    );
+    for (const ends of await bed.all("PEXPIRETIME", markOf("report", at))) {
+      expect(ends).toBeGreaterThan(at + HOUR_MS);
+      expect(ends).toBeLessThanOrEqual(Date.now() + HOUR_MS + 60_000);
+    }
+  });
+
+  it("whose mark may have expired is refused, also to a caller whose clock is behind", async () => {
+    await ageServers();
+    const [[a, b], at, work] = [await three(), Date.now() - HOUR_MS, vi.fn<() => void>()];
+    expect(await outcomeOf(a.once("report", at, work))).toBe("late");
+    b.shift(-HOUR_MS);
+    await expect(b.hurry().once("report", at, work)).rejects.toThrow(/CLOCK.*over an hour ago/);
+    expect(work).not.toHaveBeenCalled();
+  });
+});
+
+it.each<[string, unknown[], RegExp]>([
+  ["no name", ["", Date.now(), () => 1], /^name: is empty/],
+  ["a text as time", ["a", "2027-01-03", () => 1], /^scheduledTime: '2027-01-03' is not a Date/],
+  ["an invalid date", ["a", new Date("x"), () => 1], /^scheduledTime: Invalid Date is not/],
+  ["seconds", ["a", 1_800_000_000, () => 1], /^scheduledTime: 1800000000 is not .* milliseconds/],
+  ["a time far ahead", ["a", Date.now() + 24 * HOUR_MS, () => 1], /is over a minute ahead/],
+  ["no time", ["a", () => 1], /^work: .*write once\(name, scheduledTime/],
+])("%s is refused with the way out", async (_, args, message) => {
+  const a = await connect();
+  const call = a.once(...(args as Parameters<typeof a.once>));
+  await expect(call).rejects.toThrow(LockConfigError);
+  await expect(call).rejects.toThrow(message);
+});

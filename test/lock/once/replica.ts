@@ -1,0 +1,52 @@
+/**
+ * A replica of a program with the node-cron example of docs/lock.md, on a schedule of each second. It prints a line of JSON for
+ * each event. If it finds KILL_FILE in its work, it removes the file and is killed.
+ *   node replica.ts NODES_AS_JSON KILL_FILE
+ */
+import { existsSync, rmSync, writeSync } from "node:fs";
+import { setTimeout as sleep } from "node:timers/promises";
+import { compileFunction } from "node:vm";
+import cron, { getTasks, setLogger, type TaskContext } from "node-cron";
+import { createQuorumLock, type QuorumLock } from "../../../src/lock/index.ts";
+import { blockWith } from "../../../tools/docs/blocks.ts";
+import { PATIENT } from "../options.ts";
+
+const [nodes = "", killFile = ""] = process.argv.slice(2);
+
+function say(event: string, { date }: TaskContext): void {
+  // All processes of a machine share this clock.
+  const line = { event, at: date.getTime(), when: Number(process.hrtime.bigint()) };
+  writeSync(1, `${JSON.stringify(line)}\n`);
+}
+
+async function sendReport(context: TaskContext): Promise<void> {
+  say("begin", context);
+  if (existsSync(killFile)) {
+    rmSync(killFile);
+    process.kill(process.pid, "SIGKILL");
+  }
+  await sleep(20);
+  say("end", context);
+}
+
+const lock: QuorumLock = createQuorumLock({
+  nodes: JSON.parse(nodes),
+  nodeTimeoutMs: PATIENT.nodeTimeoutMs,
+});
+await lock.check();
+
+const example = blockWith("docs/lock.md", "setRunCoordinator")
+  .replaceAll(/^import .*$/gm, "")
+  .replace("0 3 * * *", "* * * * * *");
+const names = { cron, sendReport, createQuorumLock: () => lock };
+compileFunction(example, Object.keys(names))(...Object.values(names));
+
+const [task] = getTasks().values();
+task!.on("execution:skipped", (context) => say(context.reason!, context));
+setLogger({ info: () => {}, warn: () => {}, error: () => {}, debug: () => {} });
+
+// The input ends when the test stops this replica, or is killed itself.
+process.stdin.resume().on("end", () => {
+  void task!.stop();
+  void lock.close({ waitMs: 25_000 });
+});
