@@ -81,7 +81,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-open-times bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-ui bench-lock ## all but bench-compare, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-open-times bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-ui bench-lock bench-once ## all but bench-compare, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -151,6 +151,10 @@ bench-run-locks: setup ## what 1,000 live run locks cost: CPU, Redis calls (benc
 bench-lock: setup ## acquire and release beside raw commands and other Redlock libraries (bench/out/lock.json)
 	@node bench/lock/main.ts $(BENCH)
 	@node bench/lock/own.ts
+
+.PHONY: bench-once
+bench-once: setup ## once() beside SET NX PX: duplicates and losses under faults, and latency (two minutes; bench/out/once.json)
+	@node bench/lock/once.ts
 
 .PHONY: soak
 soak: setup ## 100,000 scheduled runs under random faults; goes on after an interruption (hours): [SOAK_RUNS=2000] [SOAK_SEED=n] [SOAK_LOAD=0] [SOAK_FAULTS=16]
