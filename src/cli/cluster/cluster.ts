@@ -1,7 +1,7 @@
 /** What the commands for a cluster share: the client, lists, writes that may meet others, and tables. */
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import type { Scopes } from "../../api/names.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { systemClock } from "../../base/clock.ts";
@@ -126,7 +126,7 @@ export function table(texts: readonly (readonly string[])[]): string {
 
 /** All schedules in one cell. */
 export function scheduleText({ spec }: LockedCronJob): string {
-  if (timesFrom(spec) !== undefined) return `after ${upstreamNames(spec).join()}`;
+  if (hasInheritedTimes(spec)) return `after ${upstreamNames(spec).join()}`;
   const text = spec.schedule ?? (spec.schedules ?? []).map((one) => one.schedule).join("; ");
   return spec.businessDays === undefined ? text : `${text}, moved`;
 }

@@ -20,7 +20,7 @@ import type { JobFacts, Statement } from "../../client/view/statement.ts";
 import { troublesOf } from "../../client/facts/troubles.ts";
 import { skipsText, spansText } from "../../client/view/wait-text.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { isLostInRestore } from "../../domain/ledger/lines.ts";
@@ -114,7 +114,7 @@ function planRows(facts: JobFacts): (readonly [label: string, text: string])[] {
 function scheduleWords(object: LockedCronJob): string {
   const { spec, status } = object;
   const parsed = parseWritten(object);
-  if (!parsed.ok || (timesFrom(spec) && !status?.resolvedSchedules?.length))
+  if (!parsed.ok || (hasInheritedTimes(spec) && !status?.resolvedSchedules?.length))
     return scheduleText(object);
   const times = parsed.schedule.resolved.map(
     ({ schedule, timeZone }) => `${inWords(schedule, timeZone)} (${timeZone})`,

@@ -11,7 +11,7 @@ import { recentRuns } from "../../client/facts/recent.ts";
 import { openBackfills } from "../../client/facts/requests.ts";
 import { endSentence } from "../../client/view/run-text.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
@@ -236,7 +236,8 @@ function actionsOf(object: LockedCronJob, state: State, doubt?: Action[]): Actio
 function wordRows(object: LockedCronJob): string[][] {
   const { spec } = object;
   const parsed = parseWritten(object);
-  if (!parsed.ok || (timesFrom(spec) && !object.status?.resolvedSchedules?.length)) return [];
+  if (!parsed.ok || (hasInheritedTimes(spec) && !object.status?.resolvedSchedules?.length))
+    return [];
   const words = parsed.schedule.resolved.map(({ schedule, timeZone }) =>
     inWords(schedule, timeZone),
   );
@@ -256,7 +257,7 @@ function factRows(facts: JobFacts, presence: Presence): string[][] {
     (one) => `${one.name === undefined ? "" : `${one.name}: `}${one.schedule} (${one.timeZone})`,
   );
   const semaphores = lock?.semaphores?.map(({ name, slots }) => `${name} (slots: ${slots})`);
-  const zone = timesFrom(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`;
+  const zone = hasInheritedTimes(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`;
   return [
     ["Name:", `${metadata.namespace}/${metadata.name}`],
     ["State:", state.clauses.join("; ")],

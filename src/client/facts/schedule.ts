@@ -7,7 +7,7 @@ import {
   specText,
   specOfText,
 } from "../../domain/schedule/index.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { keyOf } from "../../api/names.ts";
 import type { Seen } from "./records.ts";
@@ -37,7 +37,7 @@ export function beginFor({ intervalSeconds }: Schedule, first: number): number {
 
 /** `from` of the annotation. A job that has its times from another one knows their rhythm. */
 export const fromFor = (object: LockedCronJob, first: number): number =>
-  timesFrom(object.spec) === undefined ? beginFor(scheduleOf(object), first) : first;
+  hasInheritedTimes(object.spec) ? first : beginFor(scheduleOf(object), first);
 
 /** Also with the times that a calendar excludes: only administrators can read calendars. */
 export function scheduleOf(object: LockedCronJob): Schedule {
@@ -48,7 +48,7 @@ export function scheduleOf(object: LockedCronJob): Schedule {
 
 /** The fields that give its times. Of a job that has them from spec.after, only the status tells, and only the expressions. */
 export function scheduleSpecOf({ spec, status }: LockedCronJob): ScheduleSpec {
-  if (timesFrom(spec) === undefined) return spec;
+  if (!hasInheritedTimes(spec)) return spec;
   const all = status?.resolvedSchedules ?? [];
   return all.length > 1 ? { schedules: all } : (all[0] ?? { schedule: "@manual" });
 }
@@ -75,4 +75,4 @@ export const hasCalendar = ({ spec: { excludes = [], businessDays } }: LockedCro
 
 /** Only the operator knows each of its times. */
 export const hasHiddenTimes = (object: LockedCronJob): boolean =>
-  hasCalendar(object) || timesFrom(object.spec) !== undefined;
+  hasCalendar(object) || hasInheritedTimes(object.spec);

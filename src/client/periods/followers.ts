@@ -2,7 +2,7 @@
  * What the proof can tell of the times of a follower. An edit of its origin does not move its anchor, and its records do not have
  * the origin's old schedule or calendar. So only times that do not fit the present schedule, and its wait, show what it may lack.
  */
-import { timesFrom, isManual } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, isManual } from "../../domain/schedule/spec.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../domain/ledger/lines.ts";
@@ -14,13 +14,10 @@ import { scheduleSpecOf, writtenTimes } from "../facts/schedule.ts";
 import type { PeriodRow } from "./row.ts";
 import { timesWithin } from "./spans.ts";
 
-export const hasInheritedTimes = ({ object }: Records): boolean =>
-  timesFrom(object.spec) !== undefined;
-
 /** Up to this time, the job has had another schedule, ms. Of a follower, that is its last time that the present schedule lacks. */
 export function oldScheduleUntil(records: Records): number {
   const { object, ledger, past } = records;
-  if (!hasInheritedTimes(records) || isManual(scheduleSpecOf(object))) return ledger.anchor;
+  if (!hasInheritedTimes(object.spec) || isManual(scheduleSpecOf(object))) return ledger.anchor;
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const old = past.findLast((line) => isScheduled(line) && !hasTime(schedule, line.tick));
   return Math.max(ledger.anchor, old?.tick ?? 0);
@@ -28,7 +25,7 @@ export function oldScheduleUntil(records: Records): number {
 
 /** A follower learns of the times that an edit has dropped only when it gets to them. Until then, only its last period shows the edit. */
 export function showsEditOfOrigin(records: Records, { tick, previous }: PeriodRow): boolean {
-  if (!hasInheritedTimes(records)) return false;
+  if (!hasInheritedTimes(records.object.spec)) return false;
   const schedule = writtenTimes(records.object) ?? NO_TIMES;
   return !hasTime(schedule, tick) || schedule.previous(tick) !== previous;
 }
@@ -43,7 +40,7 @@ export function waitsForTimeOfSpan(
   unnamedFrom: number,
   span: Span,
 ): boolean {
-  if (row.state !== "Waiting" || !hasInheritedTimes(records)) return false;
+  if (row.state !== "Waiting" || !hasInheritedTimes(records.object.spec)) return false;
   const schedule = writtenTimes(records.object) ?? NO_TIMES;
   return timesWithin({ from: unnamedFrom, to: row.tick }, schedule, span, 1).length > 0;
 }
@@ -53,7 +50,7 @@ export function waitsForTimeOfSpan(
  * that it has to start after Monday. undefined unless it waits for a time before the span.
  */
 export function rowOfEarlierWait(records: Records, span: Span): PeriodRow | undefined {
-  if (!hasInheritedTimes(records)) return undefined;
+  if (!hasInheritedTimes(records.object.spec)) return undefined;
   const { object, ledger } = records;
   const tick = toldTime(object);
   if (tick <= ticksFrom(ledger) || tick >= span.from) return undefined;

@@ -1,13 +1,9 @@
 /** The rows after a span that answer for times of it. */
 import { endsPeriod, isResolution, passesPeriodOn } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
-import {
-  hasInheritedTimes,
-  oldScheduleUntil,
-  showsEditOfOrigin,
-  waitsForTimeOfSpan,
-} from "./followers.ts";
+import { oldScheduleUntil, showsEditOfOrigin, waitsForTimeOfSpan } from "./followers.ts";
 import { recordsFrom } from "./gaps.ts";
 import type { PeriodRow } from "./row.ts";
 import { partIn } from "./spans.ts";
@@ -64,7 +60,7 @@ function ruleFor(
     if (waitsForTimeOfSpan(records, row, Math.max(previous, last?.tick ?? 0), span)) return true;
     const hasSeveralTimes = row.line?.count !== undefined;
     // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
-    if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records))) return true;
+    if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records.object.spec))) return true;
     const hasRoomForTime =
       next === 0 ||
       hasSeveralTimes ||

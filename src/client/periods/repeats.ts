@@ -1,6 +1,6 @@
 /** What a backfill would do twice, in its own job and in those after it. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Results } from "../../domain/after/results.ts";
 import { passesPeriodOn } from "../../domain/ledger/lines.ts";
 import { backlogOf, carryOver, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
@@ -101,7 +101,7 @@ function withInheritedTimes(
   { from, to }: AskedBackfill,
 ): RunPeriod[] {
   const { owner, ledger, past } = records;
-  if (timesFrom(owner.spec) === undefined) return written;
+  if (!hasInheritedTimes(owner.spec)) return written;
   const had = [...linesOfTimes(owner, past), ...(ledger ? runsAtWork(ledger) : [])].filter(
     (run) => from <= run.tick && run.tick <= to && run.previous !== undefined,
   );
@@ -125,7 +125,7 @@ export const countOfNextRun = ({ begin, leave }: ComingRuns, times: readonly num
 
 /** The origin was moved from 02:00 to 08:00 after today's run. Only the status shows that its follower has no time at 08:00 today. */
 function isAnnounced(owner: LockedCronJob, tick: number): boolean {
-  if (timesFrom(owner.spec) === undefined) return true;
+  if (!hasInheritedTimes(owner.spec)) return true;
   const first = toldTime(owner);
   return first > 0 && tick >= first;
 }

@@ -1,7 +1,7 @@
 /** Typed and shown times in the zone of a job. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { quote, rfc3339 } from "../../base/text.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
@@ -15,7 +15,7 @@ const zones = new WeakMap<LockedCronJob, string | undefined>();
 /** That of its first schedule; undefined while the status lacks the schedule that it has from another object. */
 export function timeZoneOf(object: LockedCronJob): string | undefined {
   const { spec, status } = object;
-  if (timesFrom(spec) !== undefined) return status?.resolvedSchedules?.[0]?.timeZone;
+  if (hasInheritedTimes(spec)) return status?.resolvedSchedules?.[0]?.timeZone;
   if (!zones.has(object)) {
     const provided = withReference(object);
     const written = provided.spec.timeZone ?? (spec.cronJobRef === undefined ? "UTC" : undefined);

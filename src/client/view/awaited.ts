@@ -15,7 +15,7 @@ import { hasHiddenTimes, writtenTimes } from "../facts/schedule.ts";
 import { openRuns, waitingTries, type OpenRun } from "../facts/runs.ts";
 import type { Seen } from "../facts/records.ts";
 import { waitingTriggers, waitOf } from "./waiting.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 
 export interface Observed extends Seen {
   /** Empty for people who may not read the history. */
@@ -88,7 +88,7 @@ function endOfJob({ jobs }: Observed, job: string): End | undefined {
 /** Of a job with inherited times, only the operator can tell that a request waits. */
 const isSureToWait = ({ object: { spec, status } }: Seen, { id, request }: OpenBackfill): boolean =>
   request !== undefined ||
-  timesFrom(spec) === undefined ||
+  !hasInheritedTimes(spec) ||
   status?.waiting?.some((wait) => wait.request === id) === true;
 
 /** The triggers that wait, and the next run of each backfill. */

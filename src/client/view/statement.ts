@@ -5,7 +5,7 @@ import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { countOf, isRepeatable } from "../../domain/ledger/open-times.ts";
@@ -143,9 +143,9 @@ function factsText(object: LockedCronJob, reason: string): string | undefined {
         `A restore has left times that may have run: ${spansText(object, restore.mayHaveRun)}.`
       );
     case Reason.OnRequest:
-      return timesFrom(object.spec) === undefined
-        ? "It runs only on request."
-        : `It runs only after a run of ${upstreamNames(object.spec).join(" and ")}.`;
+      return hasInheritedTimes(object.spec)
+        ? `It runs only after a run of ${upstreamNames(object.spec).join(" and ")}.`
+        : "It runs only on request.";
     case Reason.RunsOnce: {
       const [time] = writtenTimes(object)?.listed ?? [];
       return `Its only scheduled time ${time === undefined ? "has passed" : `was ${shownJobTime(object, time)}`}.`;

@@ -1,7 +1,7 @@
 import { hash } from "node:crypto";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { providerOf } from "../../domain/job/provider.ts";
 import {
   parseSpec,
@@ -70,7 +70,7 @@ export function createScheduleCache(
       const trouble = providerOf(owner)?.trouble;
       if (trouble !== undefined) return trouble;
       const { spec } = owner;
-      const followed = timesFrom(spec) === undefined ? undefined : timesFor?.(key);
+      const followed = hasInheritedTimes(spec) ? timesFor?.(key) : undefined;
       if (followed !== undefined) return { ok: true, schedule: followed };
       const last = known.get(key);
       const current = last !== undefined && isCurrent(last.parsed) ? last : undefined;

@@ -2,7 +2,7 @@
 import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom, type TimesSpec } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, timesFrom, type TimesSpec } from "../../domain/schedule/spec.ts";
 import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import { skipBehind } from "../../domain/gates/skips.ts";
 import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
@@ -162,7 +162,7 @@ function withoutMissingCalendars(
   context: Needs<Schedules>,
   key: Key,
   spec: Parameters<typeof parseSpec>[0],
-  followed = timesFrom(spec) === undefined ? undefined : context.relations?.timesFor(key),
+  followed = hasInheritedTimes(spec) ? context.relations?.timesFor(key) : undefined,
 ): { parsed: ParseScheduleResult; isKnown: boolean } {
   if (followed !== undefined) return { parsed: { ok: true, schedule: followed }, isKnown: true };
   let isKnown = true;

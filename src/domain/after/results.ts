@@ -22,7 +22,7 @@ import { previousTime } from "../periods/period.ts";
 import type { Piece } from "../periods/coverage.ts";
 import { piecesByPeriod } from "../periods/repeats.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 
 export interface Results {
   owner: LockedCronJob;
@@ -106,7 +106,7 @@ export function resultsOf(
     ...(ledger?.movedTimes && {
       fixedMove: (tick: number): number => storedMovedTime(ledger, ofSpec ?? NO_TIMES, tick),
     }),
-    origin: timesFrom(owner.spec) === undefined ? ofSpec : ofSpec?.origin,
+    origin: hasInheritedTimes(owner.spec) ? ofSpec?.origin : ofSpec,
     intervalSeconds: null,
     // Times of different schedules may share a minute, and so would the names of their Jobs.
     subMinute: true,
@@ -182,7 +182,7 @@ function timesOfSchedule(
     const fitsSchedule =
       (wasMissedBeforeEdit || tick > ledger.anchor) &&
       isInRhythm(tick, nextLine, stepMs, ledger.anchor) &&
-      (timesFrom(owner.spec) === undefined || hasTime(schedule, tick));
+      (!hasInheritedTimes(owner.spec) || hasTime(schedule, tick));
     if (line !== undefined || fitsSchedule || open.has(tick)) found.push(tick);
   }
   return found.toReversed();

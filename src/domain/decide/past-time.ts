@@ -5,7 +5,7 @@
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import type { PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
@@ -14,7 +14,7 @@ import type { Decision } from "./steps.ts";
 export function decidePastTime(known: PolicyInput): Decision | undefined {
   const { input, owner, ledger, schedule, standsBack } = known;
   const [tick] = schedule.listed ?? [];
-  if (tick === undefined || timesFrom(owner.spec) !== undefined) return undefined;
+  if (tick === undefined || hasInheritedTimes(owner.spec)) return undefined;
   const { lastTick, lastSuccess = 0, restore, suspended } = ledger;
   const isPassedOver =
     Math.max(lastTick, lastSuccess) < tick && tick <= backlogOf(ledger, schedule).from;

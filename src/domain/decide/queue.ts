@@ -5,7 +5,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { hash32 } from "../../base/hash.ts";
-import { timesFrom, specText } from "../schedule/spec.ts";
+import { hasInheritedTimes, specText } from "../schedule/spec.ts";
 import type { Results } from "../after/results.ts";
 import { jobsBefore } from "../after/upstream.ts";
 import { currentOf } from "../gates/lateness.ts";
@@ -110,7 +110,7 @@ function scheduleOf({ input, owner }: Known, text: string): Schedule | undefined
   const current = parsed?.ok === true ? parsed.schedule : undefined;
   const schedule = text === specText(owner.spec) ? current : input.scheduleOf?.(text);
   if (schedule === undefined || !hasAllTimes({ schedule: text }, schedule)) return undefined;
-  if (timesFrom(owner.spec) === undefined || upstream?.ok !== true) return schedule;
+  if (!hasInheritedTimes(owner.spec) || upstream?.ok !== true) return schedule;
   const hasUnacceptedBackfill = (job: Results): boolean =>
     job.ledger !== undefined &&
     pendingBackfills(job.owner, job.ledger, job.schedule).some(({ request }) => !request);

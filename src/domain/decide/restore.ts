@@ -8,7 +8,7 @@ import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./t
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;
@@ -55,7 +55,7 @@ export function decideInherit(input: DecisionInput, ledger: Ledger): Decision | 
 /** The step `noteMoves`, if moved times need another anchor, or a restore has still to hold some back: see restore/moved.ts. */
 export function decideMoves({ input, owner, ledger, schedule }: PolicyInput): Decision | undefined {
   const [source] =
-    timesFrom(owner.spec) !== undefined && input.upstream?.ok === true ? input.upstream.jobs : [];
+    hasInheritedTimes(owner.spec) && input.upstream?.ok === true ? input.upstream.jobs : [];
   // A follower has no times until the ledger of its source is known.
   if (source !== undefined && source.ledger === undefined) return undefined;
   const anchor = lacksMoves(ledger, schedule)

@@ -10,7 +10,7 @@ import { waitFor } from "./active-runs.ts";
 import { catchUpOf, ONLY_LATEST } from "./lateness.ts";
 import { whileStopped } from "./pauses.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 
 /** A backfill starts only times that the schedule has started or skipped, or will never have. */
 export function backfillAfterSchedule(
@@ -74,8 +74,7 @@ export function scheduleAfterBackfill(run: Candidate, input: GateInput): Answer 
 
 /** An edit may still take an inherited time away. Until it is decided there, the run waits for spec.after. */
 function isOpenInOrigin({ tick, claim }: Candidate, { owner, upstream }: GateInput): boolean {
-  if (claim !== undefined || timesFrom(owner.spec) === undefined || upstream?.ok !== true)
-    return false;
+  if (claim !== undefined || !hasInheritedTimes(owner.spec) || upstream?.ok !== true) return false;
   const { ledger, schedule } = upstream.jobs[0] ?? {};
   return (
     ledger === undefined || (schedule !== undefined && tick > backlogOf(ledger, schedule).from)

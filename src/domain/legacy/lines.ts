@@ -6,7 +6,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { parseTime } from "../../base/text.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import { hasStarted, isResolution, isScheduled, isLostInRestore } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { hasTime } from "../ledger/backlog.ts";
@@ -95,7 +95,7 @@ function beginsByNeighbors(
   const placeOf = (token: number): number => bisect(tokens, (one) => one >= token);
   const editedAt = ledger?.anchor ?? Infinity;
   // Calendars and the job whose times this one has can change the times without an edit of this job.
-  const mayLackTimes = owner.spec.excludes !== undefined || timesFrom(owner.spec) !== undefined;
+  const mayLackTimes = owner.spec.excludes !== undefined || hasInheritedTimes(owner.spec);
 
   /** Whether each token since the scheduled run before this line has a line of its own. */
   function followsWithoutLostRun({ tick, token }: PastRun): boolean {

@@ -4,7 +4,7 @@
  * it, a daily backfill of January that is over would go on when the job becomes hourly in March. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import type { Backfill } from "../formats/request.ts";
 import { askedBackfills, namedBackfill, pendingOfAsked, scheduleFor } from "./open.ts";
 import { findRequest } from "../ledger/request-queue.ts";
@@ -52,7 +52,7 @@ export const hasAllTimes = (
   ledger: Pick<Ledger, "schedule">,
   { origin, isIncomplete }: Schedule,
 ): boolean =>
-  timesFrom(specOfText(ledger.schedule) ?? {}) === undefined ||
+  !hasInheritedTimes(specOfText(ledger.schedule) ?? {}) ||
   (origin !== undefined && isIncomplete !== true);
 
 /**

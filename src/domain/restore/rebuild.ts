@@ -6,7 +6,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import type { JobView } from "../job/job.ts";
 import type { Mark } from "../formats/mark.ts";
 import { withUndecided } from "../ledger/backlog.ts";
@@ -65,7 +65,8 @@ export function rebuildLedger(remains: Remains): Ledger {
       schedule: specText(owner.spec),
       // A follower is created at 10:00:00, and the job whose times it has is triggered in that second. Only times after the anchor
       // count, so the follower needs an anchor before 10:00:00.
-      anchor: Date.parse(owner.metadata.creationTimestamp) - (timesFrom(owner.spec) ? 1 : 0),
+      anchor:
+        Date.parse(owner.metadata.creationTimestamp) - (hasInheritedTimes(owner.spec) ? 1 : 0),
       ...present({
         lastSuccess: parseTime(status?.lastSuccessfulTime) || undefined,
         lastFailure: parseTime(status?.lastFailureTime) || undefined,

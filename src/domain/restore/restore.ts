@@ -28,7 +28,7 @@ import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { periodsIn } from "../formats/period-ranges.ts";
 import { cancelRetry, manualOfTry, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
-import { timesFrom } from "../schedule/spec.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import {
@@ -151,8 +151,9 @@ const passOverDue = (ledger: Ledger, until: number, scene: RestoreFacts): Ledger
 export function holdDue(ledger: Ledger, until: number, scene: RestoreFacts): Ledger {
   const held = passOverDue(ledger, until, scene);
   // The job from which a follower has its times may be restored later, and bring further times. The anchor keeps those decided too.
-  const anchor =
-    timesFrom(scene.owner.spec) === undefined ? 0 : (scene.schedule?.unmovedAt(until) ?? until);
+  const anchor = hasInheritedTimes(scene.owner.spec)
+    ? (scene.schedule?.unmovedAt(until) ?? until)
+    : 0;
   return { ...held, anchor: Math.max(held.anchor, anchor) };
 }
 

@@ -117,7 +117,7 @@ function withMoves(
 
 /** Its times may be moved, by its own spec.businessDays or by that of the job which it has them from. */
 export const mayBeMoved = (spec: ScheduleSpec): boolean =>
-  (spec.businessDays ?? timesFrom(spec)) !== undefined;
+  spec.businessDays !== undefined || hasInheritedTimes(spec);
 
 export const isManual = ({ schedule }: ScheduleSpec): boolean => schedule === MANUAL;
 
@@ -171,3 +171,5 @@ export const timesFrom = (spec: TimesSpec): string | undefined =>
   (spec.schedule ?? spec.schedules ?? spec.cronJobRef) === undefined
     ? spec.after?.[0]?.name
     : undefined;
+
+export const hasInheritedTimes = (spec: TimesSpec): boolean => timesFrom(spec) !== undefined;

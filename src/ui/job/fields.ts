@@ -1,6 +1,6 @@
 /** The fields of a spec that decide what happens, with the defaults that apply. */
 import type { FieldPath, LockedCronJobSpec } from "../../api/types.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isRecord, valueAt } from "../../base/is-record.ts";
 import { duration } from "../../base/text.ts";
@@ -46,7 +46,7 @@ function hasMoves({ businessDays }: LockedCronJobSpec): boolean {
 }
 
 function hasSchedule(spec: LockedCronJobSpec): boolean {
-  return timesFrom(spec) === undefined;
+  return !hasInheritedTimes(spec);
 }
 
 function hasMutexes({ lock }: LockedCronJobSpec): boolean {

@@ -1,7 +1,7 @@
 /** When a LockedCronJob runs, in words. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { parseSchedule, type Schedule } from "../../domain/schedule/index.ts";
 import { scheduleSpecOf } from "../../client/facts/schedule.ts";
 import { inWords } from "../../client/text/schedule.ts";
@@ -73,7 +73,7 @@ function offsetOf(schedule: Schedule | undefined, ms: number): number {
 /** Such as `At 02:00 each day, Berlin`, or `After load`. */
 export function scheduleText(object: LockedCronJob): string {
   const earlier = upstreamNames(object.spec).join(", ");
-  if (timesFrom(object.spec) !== undefined) return `After ${earlier}`;
+  if (hasInheritedTimes(object.spec)) return `After ${earlier}`;
   const parts = partsOf(object).map(({ words, expression, timeZone }) =>
     /^(Only on request|Every [^,]*(second|minute)s?)$/.test(words)
       ? words

@@ -6,7 +6,7 @@ import { whyNoRetry } from "../../client/requests/retry.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
 import { isLeftToLaterRun, type PeriodRow } from "../../client/periods/row.ts";
 import { timesWithin } from "../../client/periods/spans.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import type { JobPeriod } from "./periods.ts";
@@ -43,7 +43,7 @@ export function rangeOf(
 
 /** A time that an edit has removed can run again only alone, and only if it has kept its period. */
 export function offersBackfill({ object, past }: Records, { from, to }: Span): boolean {
-  if (timesFrom(object.spec) !== undefined || timesIn(object, from, to) !== undefined) return true;
+  if (hasInheritedTimes(object.spec) || timesIn(object, from, to) !== undefined) return true;
   return (
     from === to &&
     keepsTime(

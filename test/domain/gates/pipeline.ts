@@ -1,6 +1,6 @@
 /** Jobs with their results, and one that comes after them. */
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { timesFrom } from "../../../src/domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../../src/domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { upstreamFor } from "../../../src/domain/after/upstream.ts";
 import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
@@ -87,7 +87,7 @@ export function follower(
     },
     upstream: { ok: true, jobs: parents },
     now,
-    ...(timesFrom(spec) !== undefined && { schedule: { ok: true, schedule: parents[0]!.times } }),
+    ...(hasInheritedTimes(spec) && { schedule: { ok: true, schedule: parents[0]!.times } }),
   };
 }
 

@@ -1,5 +1,5 @@
 /** A CronJob as a LockedCronJob, and the other way round. */
-import { timesFrom } from "../../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../../domain/schedule/spec.ts";
 import {
   API_VERSION,
   BACKFILL_ANNOTATION,
@@ -159,7 +159,7 @@ interface Part {
 
 function scheduleOver({ metadata }: Fields, spec: LockedCronJobSpec): Part {
   const { namespace = "default", name = "" } = isRecord(metadata) ? metadata : {};
-  if (timesFrom(spec) !== undefined) {
+  if (hasInheritedTimes(spec)) {
     const why = "a CronJob needs one. Add that of the first job in spec.after";
     return { fields: {}, lost: [lossOf("schedule", why)] };
   }
