@@ -6,7 +6,7 @@ import { orNone, present } from "../../base/present.ts";
 import { upstreamNames, originOf } from "./graph.ts";
 import type { Upstream } from "./progress.ts";
 import { resultsOf, type Results } from "./results.ts";
-import { earlierJobs, type Upstreams } from "./upstream.ts";
+import { earlierJobs, jobsBeforeByName, type Upstreams } from "./upstream.ts";
 import { lineOf, type PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { periodsIn, toRanges } from "../formats/period-ranges.ts";
@@ -59,7 +59,7 @@ export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRe
 
 /** An earlier job that has still to accept or to adopt a request with `--downstream`, which then comes to this job. */
 export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
-  const earlier = earlierJobs(upstream.ok ? upstream.jobs : []);
+  const earlier = jobsBeforeByName(upstream);
   return [...earlier.values()].find((job) => {
     const { owner, ledger } = job;
     const asked = ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner);

@@ -6,7 +6,7 @@ import { present } from "../../base/present.ts";
 import { upstreamNames } from "./graph.ts";
 import { neededUpTo } from "./needs.ts";
 import { backfillsWith, type Upstream } from "./progress.ts";
-import { earlierJobs, pairOf, type Upstreams } from "./upstream.ts";
+import { jobsBeforeByName, pairOf, type Upstreams } from "./upstream.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
@@ -87,7 +87,7 @@ const dependsOn =
 
 /** Whether a job before this one has still to record the cancellation. Until then, it is not known which results the request replaces. */
 export function awaitsCancellation({ id }: RunRequest, upstream: Upstreams | undefined): boolean {
-  const jobs = earlierJobs(upstream?.ok === true ? upstream.jobs : []);
+  const jobs = jobsBeforeByName(upstream);
   const isCancelledIn = (name: string): boolean =>
     findRequest(jobs.get(name)?.ledger, id)?.downstream?.isCancelled === true;
   return [...jobs.values()].some(({ owner, ledger }) => {

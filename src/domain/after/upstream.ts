@@ -83,9 +83,13 @@ export function earlierJobs(jobs: readonly Upstream[]): Map<string, Results> {
   return all;
 }
 
-/** All jobs before the follower, as a list. It is empty without spec.after, or while that has a mistake. */
-export const jobsBefore = (upstream: Upstreams | undefined): Results[] =>
-  upstream?.ok === true ? [...earlierJobs(upstream.jobs).values()] : [];
+/** All jobs before the follower, by name. There is none without spec.after, or while that has a mistake. */
+export const jobsBeforeByName = (upstream: Upstreams | undefined): Map<string, Results> =>
+  earlierJobs(upstream?.ok === true ? upstream.jobs : []);
+
+export const jobsBefore = (upstream: Upstreams | undefined): Results[] => [
+  ...jobsBeforeByName(upstream).values(),
+];
 
 /** As far as a schedule looks ahead, ms. */
 const HORIZON_MS = 5 * 366 * 86_400_000;
