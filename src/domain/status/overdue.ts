@@ -221,12 +221,14 @@ const isJobless = ({ jobs, now }: RunFacts, { runId, jobUID, waiting }: Run): bo
   (waiting?.on === undefined || now > waiting.until + OVERDUE_MS) &&
   jobOf(jobs, runId) === undefined;
 
+const goesOn = ({ outcome, deleting }: JobView): boolean => outcome === undefined && !deleting;
+
+const isPlaceholder = ({ placeholder }: JobView): boolean => placeholder !== undefined;
+
 /** Only the Jobs tell which runs are active, and only the status which times are decided. */
 function firstWithoutLedger({ owner, jobs }: RunFacts, schedule: Schedule): number | null {
   const { metadata, spec, status } = owner;
-  const running = jobs.filter(
-    ({ outcome, deleting, placeholder }) => (outcome ?? placeholder) === undefined && !deleting,
-  );
+  const running = jobs.filter((job) => goesOn(job) && !isPlaceholder(job));
   if (spec.concurrencyPolicy !== "Replace" && running.length >= activeLimit(spec)) return null;
   const missed = status?.decisions?.findLast(
     ({ decision, job }) => decision === "Missed" && job === undefined,
@@ -273,8 +275,7 @@ function isHeldBack(
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;
     const job = jobOf(jobs, runId);
-    const goesOn = job !== undefined && job.outcome === undefined && !job.deleting;
-    return goesOn ? policy !== "Replace" : hasPods === true;
+    return job !== undefined && goesOn(job) ? policy !== "Replace" : hasPods === true;
   });
   const ofProvider = policy === "Replace" ? 0 : activeJobsOfProvider(owner).length;
   // With Replace, one run that is being stopped makes the room.

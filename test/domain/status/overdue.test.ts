@@ -78,6 +78,7 @@ describe("a run is overdue after 30 seconds", () => {
     ["when nothing has decided it", {}],
     ["without a ledger", { ledger: null }],
     ["without one behind a Job that has ended", behind({ outcome: "Failed" }, { ledger: null })],
+    ["without one behind a placeholder", behind({ placeholder: "TooLate" }, { ledger: null })],
     ["without one behind a Job that Replace has to stop", behind({}, { ...replace, ledger: null })],
     ["when it is claimed", claimed()],
     [
