@@ -36,7 +36,7 @@
     src/domain/after/outdated.ts:
       - ["0", "1", "lastFire(0"]
     src/domain/status/overdue.ts:
-      - ["0", "1", "isBeside ? 0"]
+      - ["0", "1", "(isBeside) return 0"]
       - ["0", "1", "(at) => at ?? 0"]
       - ["0", "1", "sharing?.lastTick ?? 0"]
     src/domain/takeover/follow.ts:

@@ -288,7 +288,13 @@ export function standsStillAt(facts: StatusFacts): number {
   );
 }
 
-/** Runs that were due during a suspension or a pause of the cluster get their time after it. */
+/**
+ * Runs that were due during a suspension or a pause of the cluster get their time after it.
+ *
+ * Neither of the two times can stand for the other. `resumedAt` is exact, and knows no pause of the cluster. `exemptUntil` also moves
+ * when an older run succeeds, so it counts only for a run that was overdue by then, and not yet reported. Otherwise a success at 12:00:29
+ * would hide for 29 seconds that the run of 12:00 has no Job.
+ */
 function overdueAt(facts: StatusFacts): number {
   const { at = Infinity, isClaimed = false } = awaitedRun(facts) ?? {};
   const isTold = conditionOf(facts.owner, ConditionType.Ready)?.reason === Reason.RunOverdue;

@@ -157,7 +157,7 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
 
 /** @param isOff the job is suspended or paused */
 function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
-  const { owner, ledger, jobs } = facts;
+  const { owner, ledger } = facts;
   const active = ledger === undefined ? [] : activeRuns(ledger);
   const claimed = active.find(
     (run) => isJobless(facts, run) && isTimed(facts, run) && (!isOff || isAwaitedInSuspension(run)),
@@ -171,15 +171,7 @@ function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Await
     facts.sharing?.elsewhere === undefined;
   const tick = claimed?.tick ?? (mayStart ? firstOpen(facts, schedule) : null);
   if (tick === null) return undefined;
-  // It may have waited for long behind the run before it.
-  const kind = isUnlimited(owner.spec, policy) ? "Launched" : "Finished";
-  const before = ledger?.decisions.findLast(({ decision }) => decision === kind);
-  const isBeside = claimed !== undefined && claimed.manual === undefined && kind === "Launched";
-  // The ledger has the end of a Job a moment later.
-  const ends = kind === "Finished" ? active.map((run) => jobOf(jobs, run.runId)?.finishedAt) : [];
-  const freeAt = Math.max(...[before?.at, ...ends].map((at) => at ?? 0));
-  const wantedAt = Math.max(wantedSince(ledger, schedule, tick), turnOfBackfill(ledger, claimed));
-  const since = Math.max(wantedAt, isBeside ? 0 : freeAt);
+  const since = Math.max(wantedSince(ledger, schedule, tick), freeSince(facts, active, claimed));
   const isClaimed = claimed !== undefined;
   const from = isClaimed ? since : (facts.sharing?.patience(since) ?? since);
   return { tick, at: from + OVERDUE_MS, isClaimed };
@@ -199,13 +191,22 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
   return isReplaced ? Math.min(dueAt, schedule.dueAt(refused.tick)) : dueAt;
 }
 
-/** A backfill has old times. Each is wanted from the request, or from the start or the end of the run before it. 0 for other runs. */
-function turnOfBackfill(ledger: Ledger | undefined, run: Run | undefined): number {
-  if (run?.manual?.kind !== "backfill") return 0;
-  const before = ledger?.decisions.findLast(
-    ({ decision }) => decision === "Launched" || decision === "Finished",
-  );
-  return Math.max(findRequest(ledger, run.manual.id)?.at ?? 0, before?.at ?? 0);
+/**
+ * Since when it is the run's turn, ms: from the end of the run before it, or from its start if runs may overlap. A backfill has old times
+ * and its own policy, so both count for it, and so does its request.
+ */
+function freeSince(facts: RunFacts, active: readonly Run[], claimed: Run | undefined): number {
+  const { owner, ledger, jobs } = facts;
+  const mayOverlap = isUnlimited(owner.spec, policyHere(facts));
+  const isBeside = mayOverlap && claimed !== undefined && claimed.manual === undefined;
+  if (isBeside) return 0;
+  const backfill = claimed?.manual?.kind === "backfill" ? claimed.manual : undefined;
+  const kinds = backfill ? ["Launched", "Finished"] : [mayOverlap ? "Launched" : "Finished"];
+  const before = ledger?.decisions.findLast(({ decision }) => kinds.includes(decision));
+  // The ledger has the end of a Job a moment later.
+  const ends = mayOverlap ? [] : active.map((run) => jobOf(jobs, run.runId)?.finishedAt);
+  const askedAt = backfill && findRequest(ledger, backfill.id)?.at;
+  return Math.max(...[before?.at, askedAt, ...ends].map((at) => at ?? 0));
 }
 
 /** Its scheduled time tells since when it is late. A try, and a run that waits for other jobs or a slot, start much later. */
