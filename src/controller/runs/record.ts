@@ -22,7 +22,7 @@ import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   context,
   input,
-  { run, jobUID, n, names, backfill },
+  { run, jobUID, n, names, backfills = [] },
 ) => {
   const made = run.attempts.find((a) => a.n === n);
   // Only the answer was lost.
@@ -37,13 +37,9 @@ export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   });
   entry.replica = made?.by.split("/")[0] ?? context.replica;
   if (entry.replica !== context.replica) entry.recordedBy = context.replica;
-  const passed =
-    backfill === undefined
-      ? input.ledger
-      : withTimeSkipped(input.ledger, backfill, run.tick, {
-          reason: Reason.RequestDone,
-          message: startedText(run.tick, run.jobName),
-        });
+  const why = { reason: Reason.RequestDone, message: startedText(run.tick, run.jobName) };
+  let passed = input.ledger;
+  for (const id of backfills) passed = withTimeSkipped(passed, id, run.tick, why);
   const started = recordStarted(passed, run.runId, jobUID, n, entry);
   const { lost } = await writeLedger(context, input, settle(started, run.runId, over));
   if (lost !== undefined) return lost;

@@ -7,6 +7,7 @@ import { occasionOf } from "../job/build.ts";
 import { reasonOfPlaceholder, type JobView } from "../job/job.ts";
 import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
+import type { RunRequest } from "../formats/request.ts";
 import { pendingBackfills } from "../requests/open.ts";
 import { isClockWrong } from "../replicas/clock.ts";
 import { decideJobless } from "./jobless.ts";
@@ -57,19 +58,10 @@ function nameIsTaken(input: DecisionInput, run: Run, why: string): Decision {
 /** The Job of a claim exists, and the ledger does not have its uid yet. */
 function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision | undefined {
   if (!isTime(input, input.oursAt(run))) return undefined;
-  const { owner, schedule } = input;
-  const ledger = ledgerOf(input);
-  const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
-  const backfill = isScheduled
-    ? pendingBackfills(owner, ledger, schedule.schedule).find(
-        ({ id }) => id === job.pendingBackfill,
-      )
-    : undefined;
-  // The schedule has started Monday, which is also the next time of a backfill. Its cursor moves too, or Monday would run twice.
-  const servesBackfill = backfill?.next === run.tick;
+  const backfills = servedBackfills(input, run, job);
   return {
     do: "recordStarted",
-    ...(servesBackfill && { backfill: backfill.id }),
+    ...(backfills.length > 0 && { backfills }),
     run,
     jobUID: job.uid,
     n: job.attempt ?? 0,
@@ -77,6 +69,26 @@ function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision 
     reason: Reason.JobObserved,
     message: `Job ${job.name} exists: the run has started`,
   };
+}
+
+/**
+ * The schedule has started Monday, which is also the next time of these backfills. Their cursors move too, or Monday would run twice.
+ *
+ * The Job names only one of them. A replica claims Monday at 02:00 and dies, two people ask for Monday at 02:05, and the Job is created at
+ * 02:10. Its token is older than both requests, so only the time of its acceptance shows that the second one has waited for the Job too.
+ */
+function servedBackfills(input: DecisionInput, run: Run, job: JobView): string[] {
+  const { owner, schedule } = input;
+  const ledger = ledgerOf(input);
+  const isScheduled = owner && ledger && schedule?.ok === true && run.manual === undefined;
+  if (!isScheduled || job.pendingBackfill === undefined) return [];
+  // A creationTimestamp has whole seconds. Within that second, the request counts as the earlier one.
+  const hasWaited = ({ kind, source, at }: RunRequest): boolean =>
+    kind === "Backfill" && source !== "Upstream" && at < job.createdAt + 1000;
+  return pendingBackfills(owner, ledger, schedule.schedule)
+    .filter(({ next }) => next === run.tick)
+    .filter(({ id, request }) => id === job.pendingBackfill || (request && hasWaited(request)))
+    .map(({ id }) => id);
 }
 
 /** The ledger has the uid of the run's Job. `job` is undefined when the cache does not have that Job. */

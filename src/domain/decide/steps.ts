@@ -78,14 +78,14 @@ export type Action =
   | { do: "takeOver"; run: Run; probes?: true }
   /** Take all mutexes of a waiting run, then send its first attempt. `queue`: it is not its turn, so it takes none. */
   | { do: "lockMutexes"; run: Run; queue?: Busy }
-  /** `backfill`: the id of a backfill whose next time this scheduled run has. */
+  /** `backfills`: the ids of the backfills whose next time this scheduled run has. */
   | {
       do: "recordStarted";
       run: Run;
       jobUID: string;
       n: number;
       names: readonly string[];
-      backfill?: string;
+      backfills?: readonly string[];
     }
   /** Records that no POST of the attempts with these numbers can arrive any more. */
   | { do: "settle"; run: Run; ns: number[] }

@@ -1,5 +1,7 @@
 /** A run whose Job was created: its record, its time limits, and the deletion of the Job. */
 import { describe, expect, it } from "vitest";
+import type { RunRequest } from "../../../src/domain/formats/request.ts";
+import { aRequest } from "../../builders/queue.ts";
 import { decide } from "../../../src/domain/wiring/decide.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { aJobView, aRun, aStartedRun, HOUR, NOON } from "../../../tools/samples/objects.ts";
@@ -26,6 +28,11 @@ describe("the start of a run is recorded", () => {
     n: 1,
     names: [],
   };
+  const onlyNamed = { ...started, backfills: ["b1"] };
+  const beside = (second: Partial<RunRequest>): Given => {
+    const requests = [{ id: "b1" }, { id: "b2", ...second }];
+    return { ...seen, stored: { requests: requests.map((one) => aRequest({ at: NOON, ...one })) } };
+  };
   checkWhole([
     ["without a valid schedule", { ...seen, ...INVALID }, started],
     [
@@ -33,6 +40,15 @@ describe("the start of a run is recorded", () => {
       { ...seen, run: aRun({ manual: { id: "t1", kind: "trigger" } }) },
       started,
     ],
+    [
+      "for each backfill that was accepted up to the second in which the Job was created",
+      beside({ at: job.createdAt + 999 }),
+      { ...started, backfills: ["b1", "b2"] },
+    ],
+    ["for no later backfill", beside({ at: job.createdAt + 1_000 }), onlyNamed],
+    ["for no retry", beside({ kind: "Retry" }), onlyNamed],
+    ["for no part of a request with --downstream", beside({ source: "Upstream" }), onlyNamed],
+    ["for no backfill if the Job names none", { ...beside({}), job: aJobView() }, started],
   ]);
 });
 

@@ -255,7 +255,7 @@ describe("a time that has not run when a backfill asks for it", () => {
     const jobs = [aJobView({ pendingBackfill: "b1" })];
     expect(stepIn({ now, annotations, ledger, jobs })).toMatchObject({
       do: "recordStarted",
-      backfill: "b1",
+      backfills: ["b1"],
     });
   });
 
@@ -263,7 +263,7 @@ describe("a time that has not run when a backfill asks for it", () => {
     const ledger = { lastTick: NOON, runs: [aRun()] };
     const step = stepIn({ now, annotations, ledger, jobs: [aJobView()] });
     expect(step.do).toBe("recordStarted");
-    expect(step).not.toHaveProperty("backfill");
+    expect(step).not.toHaveProperty("backfills");
   });
 
   it("also runs once if it is claimed, and waits for a mutex", () => {

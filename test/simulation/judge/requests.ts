@@ -1,13 +1,5 @@
 /** Manual runs: none is lost, none has the options of another one, and none takes the place of a scheduled run. */
-import {
-  afterClear,
-  beforeClear,
-  covers,
-  meets,
-  NOTICE_MS,
-  phasesOfKinds,
-  STEP_MS,
-} from "./faults.ts";
+import { afterClear, beforeClear, meets, NOTICE_MS, phasesOfKinds, STEP_MS } from "./faults.ts";
 import {
   askedAt,
   believedAt,
@@ -115,7 +107,7 @@ function isTrue(m: Model, { request }: Asked, { at, reason, job }: Entry): boole
 const SLOWEST_WRITE_MS = 20_000;
 
 /** "If its Job was already being created when you asked, it runs again." */
-function wasBeingCreated(m: Model, request: Request, { job, time, sentAt }: Run): boolean {
+function wasBeingCreated(m: Model, request: Request, { job, sentAt }: Run): boolean {
   // A replica decides before it writes, and these faults make a write slow.
   const slow = phasesOfKinds(m.seen.faults, "unreliable", "apiAway");
   const isUnaware = (at: number): boolean =>
@@ -123,11 +115,7 @@ function wasBeingCreated(m: Model, request: Request, { job, time, sentAt }: Run)
   const claimedAt = m.claims.findLast((claim) => claim.job === job)?.from ?? sentAt;
   // A command notes what was claimed, so a later claim counts for it even if the replica has not seen the request.
   const wasClaimed = request.isQueued === true ? claimedAt <= request.at : isUnaware(claimedAt);
-  // A POST that is repeated after a fault counts for only one of the backfills that have come since its claim.
-  const isShared =
-    covers(m.excuses, sentAt) &&
-    m.asked.some((one) => one.time === time && one.request !== request && one.request.at <= sentAt);
-  return wasClaimed && (isUnaware(sentAt) || isShared);
+  return wasClaimed && isUnaware(sentAt);
 }
 
 /** A time that had not run when the backfill was asked for runs once. */
