@@ -229,6 +229,17 @@ function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
   if (line.previous === undefined) return withTimesClosed(list, line.tick);
   const listed = openAt(list, line.tick);
   const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
-  const rest = isWhole ? withTimesClosed(list, line.tick) : list;
+  const rest = isWhole ? withTimesClosed(list, line.tick) : withoutJobAt(list, line.tick);
   return withTimesInDoubt(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
+}
+
+/**
+ * Saturday's Job may have finished, the job becomes hourly, and a backfill of Saturday 02:00 does the last hour. A look at the first
+ * Job no longer tells what is done, so `retry --unfinished` refuses its name. The advice has to name the time.
+ */
+function withoutJobAt(list: OpenTimes, tick: number): OpenTimes {
+  const listed = openAt(list, tick);
+  if (listed?.job === undefined) return list;
+  const { job: _, ...withoutJob } = listed;
+  return withTimesOpen(list, [withoutJob]);
 }
