@@ -164,7 +164,7 @@ function createArea(o: WatchesOptions, namespace: string | undefined) {
   const group = createGroup(o, namespace, (watch): [Reflector<LockedCronJob>, ...Watched[]] => [
     watch(resources.lockedCronJobs, listener, {
       namespace,
-      transform: keptOfLockedCronJob,
+      transform: (owner, known) => keptOfLockedCronJob(owner, known),
     }),
     ...watchRuns(o, watch, namespace),
   ]);

@@ -14,10 +14,14 @@ import { sizeFacts } from "../caches/size.ts";
 /** The parser refuses a longer schedule, and so also its kept beginning. */
 const MAX_KEPT_SCHEDULE = MAX_EXPRESSION + 1;
 
-/** @param known the version before */
+/**
+ * @param known the version before
+ * @param isListed the watch has not shown what happened since `known`
+ */
 export function keptOfCronJob(
   { apiVersion, kind, metadata, spec, status = {} }: CronJob,
   known?: HeldCronJob,
+  isListed = false,
 ): HeldCronJob {
   const before = known?.metadata.uid === metadata.uid ? known : undefined;
   const { lastScheduleTime, lastSuccessfulTime } = status;
@@ -39,7 +43,10 @@ export function keptOfCronJob(
     images: cut(imagesOf({ spec })),
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
-  const lostHold = before && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
+  // The hold has written 03:00 ahead. A restore of etcd takes that back, and the CronJob controller starts 03:00 and writes it itself.
+  // In a list, that looks as if a tool had put an old annotation back. So only a watched change leaves the time with the holder.
+  const lostHold =
+    before && !isListed && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
   return { ...kept, ...sizeFacts(metadata, kept.spec), ...(lostHold && { lostHold }) };
 }
 

@@ -36,7 +36,7 @@ export interface Hold {
 
 /** As a replica keeps it. */
 export interface HeldCronJob extends CronJob {
-  /** A tool has removed the annotation, or has put an old one back. */
+  /** The watch has shown that a tool has removed the annotation, or has put an old one back. */
   lostHold?: Hold;
   /** The images of its containers, separated by commas. */
   images?: string;

@@ -40,9 +40,9 @@ export interface ReflectorOptions<T extends KubeObject>
   type: ResourceType<T>;
   /**
    * Reduces an object to what is needed, before it is stored. Must keep name, namespace, uid and resourceVersion. `known` is the
-   * version before.
+   * version in the store. `isListed`: the object comes with all objects and not as a change, so anything may have happened since `known`.
    */
-  transform?: (object: T, known: T | undefined) => T;
+  transform?: (object: T, known: T | undefined, isListed: boolean) => T;
   clock?: Clock;
   timers?: Timers;
   random?: () => number;
@@ -158,7 +158,7 @@ async function list<T extends KubeObject>(state: State<T>): Promise<void> {
     signal,
     timeoutMs: LIST_TIMEOUT_MS,
     priority: "high",
-    map: (object) => prepare(state, object),
+    map: (object) => prepare(state, object, true),
   });
   takeAll(state, items, resourceVersion);
 }
@@ -248,12 +248,18 @@ function change<T extends KubeObject>(
   store: State<T>["store"],
   { type, object }: WatchEvent<T>,
 ): void {
-  if (type === "DELETED") store.remove(prepare(state, object));
-  else if (type !== "BOOKMARK") store.put(prepare(state, object));
+  const isListed = store !== state.store;
+  if (type === "DELETED") store.remove(prepare(state, object, isListed));
+  else if (type !== "BOOKMARK") store.put(prepare(state, object, isListed));
 }
 
-function prepare<T extends KubeObject>({ options, store }: State<T>, object: T): T {
-  const kept = options.transform?.(object, store.objects.get(objectKey(object))) ?? object;
+function prepare<T extends KubeObject>(
+  { options, store }: State<T>,
+  object: T,
+  isListed: boolean,
+): T {
+  const kept =
+    options.transform?.(object, store.objects.get(objectKey(object)), isListed) ?? object;
   // By far the largest part of most objects. A transform may have taken what it needs.
   delete object.metadata.managedFields;
   return kept;

@@ -519,6 +519,26 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3o 4o 5o 6o"), ready: "Scheduled" },
     { hasPolicy: true },
   ),
+  // 12:03 is written ahead, and waits in a suspension. The restore takes both back, so the controller starts it and leaves no Job.
+  "ref-restore-of-a-held-time": plan(
+    3,
+    [
+      { do: "refer", at: 152_983 },
+      { ...RESTORE, at: 159_576, ageMs: 21_773, downMs: 3_225, restarts: false },
+      { do: "suspendCronJob", at: 178_397 },
+    ],
+    { runs: runs("1c 2c 3c") },
+    {
+      ...FALLS_BACK,
+      seed: 8_000_085,
+      replicas: 3,
+      hasPolicy: false,
+      lagMs: 400,
+      findsJobs: true,
+      work: lasting(1),
+      cronJob: { schedule: "* * * * *", concurrencyPolicy: "Allow", successfulJobsHistoryLimit: 0 },
+    },
+  ),
   // The administrator suspends the CronJob before its controller starts, until the reference is back.
   "ref-restore-before-takeover": plan(
     6,
