@@ -1,5 +1,5 @@
 /** What the jobs in spec.after have done, by the caches. Their changes wake the jobs after them, so nothing polls. */
-import { askedBackfills } from "../../domain/requests/open.ts";
+import { askedBackfills, unacceptedBackfills } from "../../domain/requests/open.ts";
 import {
   BACKFILL_ANNOTATION,
   CONFIRMED_ANNOTATION,
@@ -120,20 +120,25 @@ export function createUpstreams(
 
 /**
  * What the jobs further down need of a job: its times, its place in the graph, the open times whose repair they advise, and the
- * requests that they may wait for.
+ * requests that they may wait for. `jobWithComingRequest` reads the same facts of a request, and its wait has no timer.
+ *
+ * A request without `--downstream` counts too: a job that inherits its times accepts no backfill while an earlier job has still to
+ * accept one, which may add times (decide/queue.ts).
  */
 function shapeOf(
   owner: LockedCronJob | undefined,
   { ledger, schedule }: Partial<Results> = {},
 ): string {
-  const asked = owner === undefined ? [] : askedBackfills(owner);
+  const asked = owner && (ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner));
   return JSON.stringify([
     versionOf(owner),
     ledger?.schedule,
     schedule === undefined,
     ledger?.openTimes?.ranges,
-    asked.map(({ id }) => id),
+    // If a person deletes the annotation `request.*`, the annotation `backfill` keeps the id, without `--downstream`.
+    asked?.map(({ id, downstream }) => [id, downstream]),
     ledger?.requests?.map(({ id }) => id),
+    ledger?.adoptsAfter,
   ]);
 }
 

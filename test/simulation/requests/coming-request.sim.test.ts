@@ -1,6 +1,8 @@
 /** A request with --downstream that has not reached a later job yet. */
 import { expect, it } from "vitest";
+import { QUEUED_REQUEST_PREFIX } from "../../../src/api/names.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import { NAMESPACE } from "../world/replicas.ts";
 import { withJobs, type World } from "./world.ts";
 
 const EACH_MINUTE = "* * * * *";
@@ -54,4 +56,68 @@ it("the later job starts at once when that request is cancelled", () =>
     await w.wait(2);
     expect(w.times("mail")).toEqual(["12:03"]);
     expect(degradedOf(w)).toBeUndefined();
+  }));
+
+const removeAnnotations = (w: World, prefix: string) => {
+  const names = Object.keys(w.get("bill").metadata.annotations!);
+  const removed = names.filter((name) => name.startsWith(prefix));
+  w.annotate("bill", Object.fromEntries(removed.map((name) => [name, null])));
+};
+
+const deleteBill = async (w: World) => {
+  await w.client.delete(resources.lockedCronJobs, w.keyOf("bill"));
+  await w.wait(2);
+};
+
+it.each<[string, (w: World) => unknown]>([
+  ["the annotations of that request are deleted", (w) => removeAnnotations(w, "")],
+  [
+    "only the annotation with --downstream is deleted",
+    (w) => removeAnnotations(w, QUEUED_REQUEST_PREFIX),
+  ],
+  [
+    "the job with that request is deleted and created again",
+    (w) => deleteBill(w).then(() => w.create("bill", JOBS.bill)),
+  ],
+  [
+    "the job with that request is deleted and leaves spec.after",
+    (w) => deleteBill(w).then(() => w.edit("book", { after: null })),
+  ],
+])("the later job starts at once when %s", (_, end) =>
+  withJobs(JOBS, async (w) => {
+    await withStuckRequest(w);
+    await end(w);
+    await w.wait(2);
+    expect(w.times("mail")).toEqual(["12:03"]);
+    await w.wait(10);
+    expect(degradedOf(w)).toBeUndefined();
+  }),
+);
+
+it("a restore cancels that request, and the later job starts the time that a person releases", () =>
+  withJobs(JOBS, async (w) => {
+    await withStuckRequest(w);
+    await w.withoutOperator(() => w.ask(`restored --declare --operator-namespace ${NAMESPACE}`));
+    await w.wait(10);
+    expect(w.requests("bill")).toMatchObject([{ state: "Cancelled", reason: "MayHaveRun" }]);
+    expect(w.get("mail").status!.waiting).toBeUndefined();
+    expect(w.times("mail")).toEqual([]);
+    await w.ask("restored mail --start --from 2027-01-14T12:03Z --to 2027-01-14T12:03Z");
+    await w.wait(20);
+    expect(w.times("mail")).toEqual(["12:03"]);
+  }));
+
+it("the later job starts at once when its earlier job is restored from before that request", () =>
+  withJobs(JOBS, async (w) => {
+    const { spec, metadata } = w.get("bill");
+    const contents = w.ledgerText("bill");
+    await withStuckRequest(w);
+    w.api.patch("ledgers", w.keyOf("bill"), { spec: { contents } });
+    await w.client.update(resources.lockedCronJobs, {
+      ...w.get("bill"),
+      metadata: { ...w.get("bill").metadata, annotations: metadata.annotations ?? {} },
+      spec,
+    });
+    await w.wait(2);
+    expect(w.times("mail")).toEqual(["12:03"]);
   }));
