@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
 import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -111,7 +111,7 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
   const first = schedule.next(beginFor(schedule, from) - 1);
   if (first !== null && first <= to) return first;
   // Only the operator knows the inherited times from before an edit.
-  if (timesFrom(object.spec) !== undefined && !lacksQueue(object) && from <= to) return from;
+  if (hasInheritedTimes(object.spec) && !lacksQueue(object) && from <= to) return from;
   const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
   const near = [schedule.previous(from) ?? [], first ?? []]
     .flat()

@@ -3,7 +3,7 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
@@ -123,8 +123,7 @@ export function retryRequested(
     isChecked ? same.findLast(hasStarted) : isUnfinished ? run : undefined,
     waiting.length > 0,
   );
-  const isRemoved =
-    timesFrom(object.spec) === undefined && timesIn(object, tick, tick) === undefined;
+  const isRemoved = !hasInheritedTimes(object.spec) && timesIn(object, tick, tick) === undefined;
   if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
   if (listed === undefined)
     refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
