@@ -15,7 +15,7 @@ export interface CloseOptions {
 export interface Closing {
   /** No new lock may be taken. */
   readonly hasBegun: () => boolean;
-  /** `close({ waitMs })` keeps the connections for this call as for a hold. @returns the same promise */
+  /** `close({ waitMs })` waits for this call as for a hold, also if its lock was lost. @returns the same promise */
   readonly waitFor: <T>(call: Promise<T>) => Promise<T>;
   readonly close: (options?: CloseOptions) => Promise<void>;
 }

@@ -146,8 +146,7 @@ export class UndecidedError extends Error implements UndecidedTime {
     const { key, scheduledTime, perNode } = time;
     const nodes = perNode.length === 0 ? "" : ` (${describeNodes(perNode)})`;
     super(
-      `"${key}" of ${scheduledTime.toISOString()} has not run here, and may have run nowhere: ${why}${nodes}. ` +
-        "Check whether its work was done",
+      `"${key}" of ${scheduledTime.toISOString()} has not run here, and may have run nowhere: ${why}${nodes}`,
     );
     this.name = "UndecidedError";
     this.reason = reason;

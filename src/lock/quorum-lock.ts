@@ -118,7 +118,7 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
     nodes: nodes.map(({ name }) => name),
     quorum: quorumOf(nodes.length),
     ...port,
-    ...createLocker(parts),
+    ...createLocker(parts, closing),
     ...createOnce({ ...parts, nodes, closing }),
     async inspect(key) {
       checkKey(key);

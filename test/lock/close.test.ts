@@ -27,6 +27,21 @@ it("lets open work finish and frees its lock, and leaves no timer or socket", as
   await nothingLeft();
 });
 
+it("waits for work that has lost its lock", async () => {
+  const time = new LockTime();
+  const [lock, { work, begun, end }] = [await bed.lock({ ...time }), openWork()];
+  const running = lock.using(freshKey(), work).catch(String);
+  const signal = await begun;
+  time.pass(10_000);
+  expect(signal.aborted).toBe(true);
+  const closed = lock.close(WAIT);
+  await lock.inspect(freshKey());
+  await lock.inspect(freshKey());
+  expect(lock.health().up).toBe(3);
+  end();
+  await Promise.all([running, closed]);
+});
+
 it("takes no new locks, and ends the calls that wait for one", async () => {
   const [lock, key] = [await bed.lock({ ...new LockTime() }), freshKey()];
   const held = await lock.acquire(key, { leaseMs: LEASE_MS });
@@ -100,6 +115,6 @@ it.each([undefined, "SIGTERM", null])("is ended at once by close(%j)", async (ar
 it("refuses a wait that is no number, and stays open", async () => {
   const lock = await bed.lock();
   const closing = lock.close({ waitMs: "25s" as unknown as number });
-  await expect(closing).rejects.toThrow(/^waitMs: 25s is not a number of milliseconds/);
+  await expect(closing).rejects.toThrow(/^waitMs: "25s" is not a number of milliseconds/);
   expect(await lock.tryLock(freshKey())).not.toBeNull();
 });

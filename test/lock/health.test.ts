@@ -124,7 +124,7 @@ describe("health", () => {
       await allUp(lock);
       const key = freshKey();
       expect((await lock.tryAcquire(key, "v", LEASE_MS)).outcome).toBe("acquired");
-      expect(await server.command("INFO", "keyspace")).toMatch(/db3:keys=3,expires=1/);
+      expect(await server.command("INFO", "keyspace")).toMatch(/db3:keys=4,expires=1/);
     } finally {
       await server.stop();
     }

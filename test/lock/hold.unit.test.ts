@@ -135,13 +135,16 @@ describe("the watchdog", () => {
       },
       release: async () => ({ outcome: "released" as const, perNode: [] }),
     };
-    const locker = createLocker({
-      port,
-      defaultLeaseMs: 30_000,
-      clock: systemClock,
-      alarms: createAlarms(),
-      random: Math.random,
-    });
+    const locker = createLocker(
+      {
+        port,
+        defaultLeaseMs: 30_000,
+        clock: systemClock,
+        alarms: createAlarms(),
+        random: Math.random,
+      },
+      { waitFor: (call) => call },
+    );
     return { handle: await locker.acquire("k", options), renewals };
   };
 

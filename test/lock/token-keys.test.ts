@@ -19,7 +19,9 @@ it("no key stays for ever for a name", async () => {
   const [keys] = (await bed.all("KEYS", "*")) as string[][];
   const ttls = await Promise.all(keys!.map(async (key) => (await bed.all("PTTL", key))[0]));
   const forEver = keys!.filter((_, i) => ttls[i] === -1).toSorted();
-  expect(forEver).toEqual(["list", "seat", "token"].map((name) => `lockedcron:probe:${name}`));
+  expect(forEver).toEqual(
+    ["list", "seat", "since", "token"].map((name) => `lockedcron:probe:${name}`),
+  );
 });
 
 it("tokens rise when the key of their name has expired, and the clock is behind them", async () => {

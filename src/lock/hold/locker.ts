@@ -1,3 +1,4 @@
+import type { Closing } from "../closing.ts";
 import { NotAcquiredError } from "../errors.ts";
 import { acquireAll, type AcquireOptions, type AcquireParts, type Keys } from "./acquisition.ts";
 import type { LockHandle } from "./handle.ts";
@@ -17,14 +18,15 @@ export interface Locker {
   using<T>(keys: Keys, options: AcquireOptions, work: Work<T>): Promise<T>;
 }
 
-export function createLocker(parts: AcquireParts): Locker {
+export function createLocker(parts: AcquireParts, { waitFor }: Pick<Closing, "waitFor">): Locker {
   return {
     acquire: (keys, options = {}) => acquireAll(parts, keys, options),
     tryLock: (keys, options = {}) =>
       acquireAll(parts, keys, options, { waitMs: 0 }).catch(nullIfHeld),
     async using<T>(keys: Keys, ...rest: [Work<T>] | [AcquireOptions, Work<T>]): Promise<T> {
       const [options, work] = rest.length === 1 ? [{}, rest[0]] : rest;
-      return runAndRelease(await acquireAll(parts, keys, options, { autoRenew: true }), work);
+      const held = await acquireAll(parts, keys, options, { autoRenew: true });
+      return waitFor(runAndRelease(held, work));
     },
   };
 }

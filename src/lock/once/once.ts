@@ -55,10 +55,10 @@ export function createOnce(parts: ElectionParts): Once {
         throw new LockConfigError("work", text);
       }
       const held = await start(name, scheduledTime);
-      if (held !== null) await runAndRelease(held, work as Work<unknown>);
+      if (held !== null) await closing.waitFor(runAndRelease(held, work as Work<unknown>));
       return held !== null;
     },
-    runCoordinator: () => createRunCoordinator(start),
+    runCoordinator: () => createRunCoordinator(start, closing),
   };
 }
 

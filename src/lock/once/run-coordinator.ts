@@ -1,3 +1,5 @@
+import type { Closing } from "../closing.ts";
+import { deferred } from "../deferred.ts";
 import { LockConfigError } from "../errors.ts";
 import type { LockHandle } from "../hold/handle.ts";
 import { checkMs } from "../options/checks.ts";
@@ -10,7 +12,7 @@ export interface RunCoordinator {
    * @throws UndecidedError, which node-cron reports as `coordinator-error`
    */
   shouldRun(key: string, ttlMs: number): Promise<boolean>;
-  /** Releases the lock. @throws Error when the task has not had it until its end */
+  /** Releases the lock. */
   onComplete(key: string): Promise<void>;
 }
 
@@ -39,15 +41,9 @@ function isCalledForBackgroundTask(): boolean {
   return new Error("caller").stack?.includes("handleShouldRun") === true;
 }
 
-interface Run {
-  readonly held: LockHandle;
-  readonly holdMs: number;
-  /** Releases the lock after `holdMs`. */
-  readonly timer: NodeJS.Timeout;
-}
-
-export function createRunCoordinator(start: Start): RunCoordinator {
-  const runs = new Map<string, Run>();
+export function createRunCoordinator(start: Start, closing: Closing): RunCoordinator {
+  /** By key: what ends the run. */
+  const runs = new Map<string, () => Promise<void>>();
   return {
     async shouldRun(key, ttlMs) {
       const [, name, time] = KEY.exec(key) ?? [];
@@ -59,24 +55,60 @@ export function createRunCoordinator(start: Start): RunCoordinator {
       // A child process that dies is never reported either, and the other instances should not fail for an hour then.
       const leastMs = isBackground ? 0 : LEAST_HOLD_MS;
       const holdMs = Math.max(checkMs("distributedLease", ttlMs, 0), leastMs);
-      const held = await start(name, new Date(time), isBackground ? BACKGROUND_LIMIT : undefined);
-      if (held === null) return false;
-      const timer = setTimeout(() => void held.release(), holdMs).unref();
-      runs.set(key, { held, holdMs, timer });
-      return true;
+      const limit = isBackground ? BACKGROUND_LIMIT : undefined;
+      const held = await start(name, new Date(time), limit).catch((error: unknown) => {
+        // node-cron logs this error only for other tasks.
+        if (isBackground) process.emitWarning(error as Error);
+        throw error;
+      });
+      if (held !== null) runs.set(key, superviseRun(key, held, holdMs, closing));
+      return held !== null;
     },
     async onComplete(key) {
-      const run = runs.get(key);
-      if (run === undefined) return;
-      const { held, holdMs, timer } = run;
+      const end = runs.get(key);
       runs.delete(key);
-      clearTimeout(timer);
-      const [wasHeld, lost] = [held.isHeld(), held.signal.reason as unknown];
-      await held.release();
-      if (wasHeld) return;
-      if (lost !== undefined) throw lost as Error;
-      const text = `"${key}" ran for over ${holdMs} ms, after which a later time could start beside it; give the task a longer one`;
-      throw new LockConfigError("distributedLease", text);
+      await end?.();
     },
+  };
+}
+
+/**
+ * Keeps the lock for at most `holdMs`, and warns if the task has not ended when its lock or the wait of `close` does. The task has no
+ * signal, and node-cron says nothing of one that it has dropped after the yes.
+ * @returns what ends the run
+ */
+function superviseRun(
+  key: string,
+  held: LockHandle,
+  holdMs: number,
+  closing: Closing,
+): () => Promise<void> {
+  const { signal } = held;
+  const ended = deferred();
+  void closing.waitFor(ended.promise);
+
+  function warn(why: string): void {
+    process.emitWarning(
+      `node-cron has reported no end of "${key}": ${why}. The task may still run, have died, or have been stopped during its ` +
+        "maxRandomDelay. Check whether its work was done",
+    );
+  }
+  function end(): Promise<unknown> {
+    clearTimeout(timer);
+    signal.removeEventListener("abort", onAbort);
+    ended.resolve();
+    return held.release();
+  }
+  const onAbort = (): void => warn((signal.reason as Error).message);
+  signal.addEventListener("abort", onAbort);
+  const timer = setTimeout(() => {
+    warn(`its lock is released after ${holdMs} ms; a longer task needs a longer distributedLease`);
+    void end();
+  }, holdMs).unref();
+
+  return async () => {
+    // A task that has blocked the event loop may have lost its lock, and nothing has looked yet.
+    void signal.aborted;
+    await end();
   };
 }

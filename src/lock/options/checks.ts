@@ -35,7 +35,7 @@ export function checkMs(field: string, value: number, min: number): number {
   if (Number.isFinite(value) && value >= min && value <= MAX_LEASE_MS) return value;
   throw new LockConfigError(
     field,
-    `${String(value)} is not a number of milliseconds from ${min} to ${MAX_LEASE_MS}`,
+    `${typeof value === "string" ? JSON.stringify(value) : String(value)} is not a number of milliseconds from ${min} to ${MAX_LEASE_MS}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /** `runCoordinator` with node-cron in this process. */
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { createTask, type TaskOptions } from "node-cron";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RunCoordinator } from "../../../src/lock/index.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
@@ -8,6 +9,15 @@ import { instancesOn, nextTime, voting } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
+
+let warnings: string[];
+beforeEach(() => {
+  warnings = [];
+  const spy = vi
+    .spyOn(process, "emitWarning")
+    .mockImplementation((one) => void warnings.push(String(one)));
+  return () => spy.mockRestore();
+});
 
 const keyOf = (name: string, at: number) => `${name}:${new Date(at).toISOString()}`;
 
@@ -18,6 +28,7 @@ it("holds the lock of a name with colons from the yes to the end of the task", a
   expect([await b.tryLock("mail:eu"), await b.once("mail:eu", at, () => 1)]).toEqual([null, false]);
   await coordinator.onComplete(keyOf("mail:eu", at));
   await bed.everywhere("mail:eu", null);
+  expect(warnings).toEqual([]);
 });
 
 it("keeps the lock beyond the default lease, and frees it after an hour without an end", async () => {
@@ -30,9 +41,7 @@ it("keeps the lock beyond the default lease, and frees it after an hour without 
   expect(ms).toBe(3_600_000);
   ring();
   await bed.everywhere("report", null);
-  await expect(coordinator.onComplete(key)).rejects.toThrow(
-    /^distributedLease: .* ran for over 3600000 ms/,
-  );
+  expect(warnings).toEqual([expect.stringContaining("released after 3600000 ms")]);
 });
 
 it("reports a lock that was lost during the task", async () => {
@@ -40,7 +49,34 @@ it("reports a lock that was lost during the task", async () => {
   const coordinator = a.runCoordinator();
   await coordinator.shouldRun(key, 30_000);
   a.pass(10_000);
-  await expect(coordinator.onComplete(key)).rejects.toMatchObject({ name: "LockLostError" });
+  await coordinator.onComplete(key);
+  expect(warnings).toEqual([expect.stringContaining("its lease ran out")]);
+});
+
+it("reports a task that node-cron has dropped in its maxRandomDelay", async () => {
+  const [a, work] = [await voting(connect()), vi.fn<() => void>()];
+  const inner = a.runCoordinator();
+  const yes = Promise.withResolvers<boolean>();
+  const shouldRun: RunCoordinator["shouldRun"] = (...args) => {
+    yes.resolve(inner.shouldRun(...args));
+    return yes.promise;
+  };
+  const runCoordinator = { ...inner, shouldRun };
+  const options = {
+    name: "report",
+    distributed: true,
+    runCoordinator,
+    maxRandomDelay: 2e9,
+    noOverlap: true,
+  };
+  const task = createTask("* * * * * *", work, options);
+  await task.start();
+  await yes.promise;
+  await nextTurn();
+  await task.destroy();
+  await a.close({ waitMs: 0 });
+  expect(work).not.toHaveBeenCalled();
+  expect(warnings).toEqual([expect.stringMatching(/no end of "report:.*stopped by close/)]);
 });
 
 it("refuses a key without a time", async () => {
@@ -79,9 +115,9 @@ describe("a background task", () => {
     const [a, b] = [await voting(connect()), await voting(connect())];
     await using _ = await b.acquire("report");
     const answers = await schedule(a.hurry().runCoordinator());
-    expect(await until("an answer", () => answers[0])).toMatch(
-      /background task .* it waited for the lock/,
-    );
+    const answer = await until("an answer", () => answers[0]);
+    expect(answer).toMatch(/background task .* it waited for the lock/);
+    expect(warnings).toContain(answer);
   });
 
   it("whose child process dies frees the lock after its distributedLease", async () => {

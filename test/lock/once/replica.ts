@@ -1,5 +1,5 @@
 /**
- * A replica of a program with the node-cron example of docs/lock.md, on a schedule of each second. It prints a line of JSON for
+ * A replica of a program with the examples for node-cron and SIGTERM of docs/lock.md, on a schedule of each second. It prints a line of JSON for
  * each event. If it finds KILL_FILE in its work, it removes the file and is killed.
  *   node replica.ts NODES_AS_JSON KILL_FILE
  */
@@ -35,7 +35,9 @@ const lock: QuorumLock = createQuorumLock({
 });
 await lock.check();
 
-const example = blockWith("docs/lock.md", "setRunCoordinator")
+const example = ["setRunCoordinator", "SIGTERM"]
+  .map((words) => blockWith("docs/lock.md", words))
+  .join("\n")
   .replaceAll(/^import .*$/gm, "")
   .replace("0 3 * * *", "* * * * * *");
 const names = { cron, sendReport, createQuorumLock: () => lock };
@@ -45,8 +47,8 @@ const [task] = getTasks().values();
 task!.on("execution:skipped", (context) => say(context.reason!, context));
 setLogger({ info: () => {}, warn: () => {}, error: () => {}, debug: () => {} });
 
-// The input ends when the test stops this replica, or is killed itself.
-process.stdin.resume().on("end", () => {
-  void task!.stop();
-  void lock.close({ waitMs: 25_000 });
-});
+// The input ends if the test is killed.
+process.stdin
+  .on("end", () => process.exit(1))
+  .resume()
+  .unref();

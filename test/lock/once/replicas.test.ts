@@ -28,18 +28,25 @@ function startReplicas(nodes: QuorumLockOptions["nodes"], { onTestFinished }: Te
   function start() {
     const argv = [`${import.meta.dirname}/replica.ts`, JSON.stringify(nodes), killFile];
     const child = spawn(process.execPath, argv, { stdio: ["pipe", "pipe", "inherit"] });
-    createInterface({ input: child.stdout }).on("line", (line) => lines.push(JSON.parse(line)));
+    const own: Line[] = [];
+    createInterface({ input: child.stdout }).on("line", (text) => {
+      for (const list of [own, lines]) list.push(JSON.parse(text));
+    });
     onTestFinished(() => void child.kill("SIGKILL"));
-    return { child, closed: once(child, "close") };
+    return { child, own, closed: once(child, "close") };
   }
   const replicas = [start(), start(), start()];
   return {
     lines,
     timesOf,
-    /** Waits until a time that is still ahead has run. */
-    async goOn(): Promise<void> {
+    /** Waits until a time that is still ahead has run, and no replica has an earlier one left. @returns the moment of the call */
+    async goOn(): Promise<number> {
       const now = Date.now();
       await until("a later time has run", () => timesOf("end").some((at) => at > now));
+      await until("all have caught up", () =>
+        replicas.every(({ own }) => own.some(({ at }) => at > now)),
+      );
+      return now;
     },
     /** The replica that starts the next time is killed in its work, and a new one takes its place. */
     async killInWork(): Promise<void> {
@@ -49,7 +56,7 @@ function startReplicas(nodes: QuorumLockOptions["nodes"], { onTestFinished }: Te
     },
     /** @returns the exit codes */
     stop(): Promise<unknown[]> {
-      for (const { child } of replicas) child.stdin.end();
+      for (const { child } of replicas) child.kill("SIGTERM");
       return Promise.all(replicas.map(async ({ closed }) => (await closed)[0]));
     },
   };
@@ -83,8 +90,7 @@ describe.concurrent("three replicas", () => {
     await group.servers[0]!.kill();
     await app.goOn();
     await app.killInWork();
-    await app.goOn();
-    const last = Math.max(...app.timesOf("end"));
+    const last = await app.goOn();
     expect(await app.stop()).toEqual([0, 0, 0]);
 
     expectNoDoubleAndNoOverlap(app.lines, 1);
