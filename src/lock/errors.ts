@@ -10,7 +10,7 @@ import type {
 /**
  * A wrong configuration or a wrong argument. The message has the field, the value (never a password) and what to do.
  * It is thrown before anything is sent, with two exceptions: `check()` throws it when a node needs another configuration, and
- * `acquire` throws it when a majority has another type of value under the key.
+ * `acquire` and `once` throw it when a majority has something other than a lock under the key.
  */
 export class LockConfigError extends Error {
   readonly field: string;

@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Closing } from "../closing.ts";
-import { UndecidedError } from "../errors.ts";
+import { LockConfigError, UndecidedError } from "../errors.ts";
 import {
   type AcquireParts,
   DEFAULT_RETRY_MS,
@@ -110,6 +110,10 @@ async function tryToStart(
     refuseOtherType({ key, result });
     const { perNode } = result;
     if (result.outcome !== "held") return { perNode, waitsFor: delayOf(perNode) };
+    if (result.holder?.pttlMs === -1) {
+      const text = `the key "${key}" has no expiry, so it is no lock and waiting cannot help; delete it, or use another name`;
+      throw new LockConfigError("name", text, perNode);
+    }
     return { perNode, waitsFor: `the lock, which ${result.holder?.value ?? "another caller"} has` };
   }
   const grants = [result.grant];

@@ -3,6 +3,7 @@ import { deferred } from "../deferred.ts";
 import { LockConfigError } from "../errors.ts";
 import type { LockHandle } from "../hold/handle.ts";
 import { checkMs } from "../options/checks.ts";
+import type { Candidate } from "./election.ts";
 
 /** The interface of node-cron (https://www.nodecron.com/distributed-coordination.html). */
 export interface RunCoordinator {
@@ -16,11 +17,7 @@ export interface RunCoordinator {
   onComplete(key: string): Promise<void>;
 }
 
-type Start = (
-  name: string,
-  scheduledTime: Date,
-  limit?: { readonly ms: number; readonly why: string },
-) => Promise<LockHandle | null>;
+type Start = (name: string, time: Date, limit?: Candidate["limit"]) => Promise<LockHandle | null>;
 
 const KEY = /^(.+):(\d{4}-\d\d-\d\dT\d\d:\d\d:\d\d\.\d{3}Z)$/s;
 

@@ -127,6 +127,14 @@ describe("the lock of the name", () => {
     });
   });
 
+  it("is not waited for if its key never expires", async () => {
+    const a = await voting(connect());
+    await bed.all("SET", "report", "data of the application");
+    await expect(a.once("report", await nextTime(), () => undefined)).rejects.toThrow(
+      /^name: the key "report" has no expiry/,
+    );
+  });
+
   it("is renewed during the work, which hears of its loss", async () => {
     const [[a, b], { work, begun, end }] = [await three(), openWork()];
     const running = a.once("report", await nextTime(), work);
