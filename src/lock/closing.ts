@@ -23,6 +23,13 @@ export interface Closing {
 /** Work whose signal was aborted has so long to end and release its lock, ms. */
 const STOP_MS = 1_000;
 
+const NO_WAIT_TEXT =
+  "close() got an argument without waitMs, so it closes at once, and open work loses its locks. To let it finish, write close({ waitMs: 25_000 })";
+
+/** Such as `close(25_000)` and `close({ timeout: 25_000 })`. */
+const looksLikeWait = (given: unknown): boolean =>
+  typeof given === "number" || (typeof given === "object" && given !== null);
+
 export function createClosing(group: LockNodes, alarms: Alarms, timers: Timers): Closing {
   let state: "open" | "waiting" | "closed" = "open";
   let calls = 0;
@@ -73,9 +80,10 @@ export function createClosing(group: LockNodes, alarms: Alarms, timers: Timers):
       return call;
     },
     async close(options) {
-      // Other keys are not refused, because `process.on("SIGTERM", lock.close)` and `.then(lock.close)` pass what they like.
+      // Other arguments are not refused, because `process.on("SIGTERM", lock.close)` and `.then(lock.close)` pass what they like.
       const waitMs = options?.waitMs;
       if (waitMs !== undefined) await letWorkEnd(waitMs);
+      else if (looksLikeWait(options) && isBusy()) process.emitWarning(NO_WAIT_TEXT);
       state = "closed";
       announce();
       alarms.close();

@@ -116,7 +116,7 @@ export type LockLostReason = "deadline" | "taken" | "released";
 
 /**
  * - `noQuorum`: no majority of the nodes voted for this caller for 15 seconds.
- * - `forgotten`: too many nodes were first used, lost their data or failed over after the scheduled time.
+ * - `forgotten`: too many nodes were first used or lost their data after the scheduled time, or failed over around it.
  * - `late`: the scheduled time is over an hour ago, or node-cron does not wait any longer.
  * - `closed`: `close` was called.
  */

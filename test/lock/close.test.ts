@@ -4,9 +4,10 @@ import { expect, it } from "vitest";
 import type { CloseOptions } from "../../src/lock/index.ts";
 import { until } from "../../tools/until.ts";
 import { freshKey, LEASE_MS, LockTime, passUntil, redisBed, takeStock } from "./fixture.ts";
-import { nextTime, openWork, outcomeOf } from "./once/instances.ts";
+import { catchWarnings, nextTime, openWork, outcomeOf } from "./once/instances.ts";
 
 const bed = redisBed(3);
+const warnings = catchWarnings();
 const WAIT = { waitMs: 25_000 };
 
 it("lets open work finish and frees its lock, and leaves no timer or socket", async () => {
@@ -110,6 +111,16 @@ it.each([undefined, "SIGTERM", null])("is ended at once by close(%j)", async (ar
   const held = await lock.acquire(freshKey(), { leaseMs: LEASE_MS });
   await Promise.all([lock.close(WAIT), lock.close(argument as unknown as CloseOptions)]);
   expect([lock.health().up, held.signal.aborted]).toEqual([0, false]);
+  expect(warnings).toEqual([]);
+});
+
+it.each([25_000, { timeout: 25_000 }])("warns if close(%j) leaves open work", async (argument) => {
+  const [idle, busy] = [await bed.lock(), await bed.lock()];
+  await busy.acquire(freshKey(), { leaseMs: LEASE_MS });
+  await idle.close(argument as unknown as CloseOptions);
+  expect(warnings).toEqual([]);
+  await busy.close(argument as unknown as CloseOptions);
+  expect([busy.health().up, warnings]).toEqual([0, [expect.stringContaining("close({ waitMs")]]);
 });
 
 it("refuses a wait that is no number, and stays open", async () => {

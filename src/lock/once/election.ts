@@ -156,7 +156,8 @@ function endOf(
   withoutMajorityMs: number,
 ): End | undefined {
   if (isClosed(perNode)) {
-    const why = "close() was called, so only another instance can start it";
+    const why =
+      "close() was called, and a new instance does not know of this time. Within the hour, once() with this name and time runs it, or returns false if it has started";
     return { reason: "closed", why, perNode: [] };
   }
   const waited = waitsFor === undefined ? "" : `; it waited for ${waitsFor}`;
@@ -167,7 +168,7 @@ function endOf(
   const forgetful = forgottenBy(nodes, mark);
   if (forgetful !== null) {
     const why =
-      "too many nodes were first used, lost their data or failed over after that time, so they vote only on later ones";
+      "too many nodes were first used or lost their data after that time, or failed over around it, so they vote only on later ones";
     return { reason: "forgotten", why, perNode: forgetful };
   }
   if (isOverLimit(candidate, clock.monotonic())) {

@@ -29,6 +29,20 @@ export function createOnce(parts: ElectionParts): Once {
   const { clock, closing } = parts;
   /** By name: resolves when the last call of this process has its decision. */
   const queues = new Map<string, Promise<unknown>>();
+  let hasWarnedOfFraction = false;
+
+  /**
+   * With `new Date()`, each instance has a time of its own and runs the work. That is no error, because instances may also share a
+   * time with milliseconds, as from a row of a database.
+   */
+  function warnOfFraction(name: string, at: number): void {
+    if (at % 1000 === 0 || hasWarnedOfFraction) return;
+    hasWarnedOfFraction = true;
+    process.emitWarning(
+      `scheduledTime: ${new Date(at).toISOString()} of "${name}" is not a whole second. If it comes from new Date() or Date.now(), ` +
+        "each instance runs the work; give the time of the schedule. If all instances have exactly this time, round it down to a second",
+    );
+  }
 
   /** The calls for one name take turns, so times that had to wait start in their order, and only the first of them polls. */
   function start(
@@ -54,7 +68,9 @@ export function createOnce(parts: ElectionParts): Once {
         const text = `has the type ${typeof work}, not function; write once(name, scheduledTime, () => …)`;
         throw new LockConfigError("work", text);
       }
-      const held = await start(name, scheduledTime);
+      const decision = start(name, scheduledTime);
+      warnOfFraction(name, Number(scheduledTime));
+      const held = await decision;
       if (held !== null) await closing.waitFor(runAndRelease(held, work as Work<unknown>));
       return held !== null;
     },
@@ -69,6 +85,10 @@ const LEAST_TIME = 1e11;
 function parseTime(given: unknown, now: number): number {
   // Not `instanceof`: under Jest, a Date may come from another realm.
   const at = types.isDate(given) ? given.getTime() : given;
+  if (typeof given === "number" && given > 0 && given < LEAST_TIME) {
+    const text = `${given} is before 1973 in milliseconds since the epoch; if it is in seconds, multiply it by 1000`;
+    throw new LockConfigError("scheduledTime", text);
+  }
   if (typeof at !== "number" || !Number.isInteger(at) || at < LEAST_TIME) {
     const text = `${inspect(given, { depth: -1 })} is not a Date, or whole milliseconds since the epoch; give the time of the schedule, which is the same on all instances`;
     throw new LockConfigError("scheduledTime", text);

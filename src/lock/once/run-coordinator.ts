@@ -38,9 +38,25 @@ function isCalledForBackgroundTask(): boolean {
   return new Error("caller").stack?.includes("handleShouldRun") === true;
 }
 
+/** node-cron asks for all tasks of one time within this span, ms. */
+const SAME_TICK_MS = 10_000;
+
+/** Two tasks with one name count as one, and node-cron says nothing when it skips the second as `not-elected`. */
+function warnOfSharedName(asked: Set<string>, key: string): void {
+  if (asked.has(key)) {
+    process.emitWarning(
+      `two tasks of this process ask for "${key}", and only one of them runs. Give each task a name of its own`,
+    );
+    return;
+  }
+  asked.add(key);
+  setTimeout(() => asked.delete(key), SAME_TICK_MS).unref();
+}
+
 export function createRunCoordinator(start: Start, closing: Closing): RunCoordinator {
   /** By key: what ends the run. */
   const runs = new Map<string, () => Promise<void>>();
+  const asked = new Set<string>();
   return {
     async shouldRun(key, ttlMs) {
       const [, name, time] = KEY.exec(key) ?? [];
@@ -48,6 +64,7 @@ export function createRunCoordinator(start: Start, closing: Closing): RunCoordin
         const text = `"${key}" is not NAME:TIME as node-cron makes it; for another scheduler, use once()`;
         throw new LockConfigError("key", text);
       }
+      warnOfSharedName(asked, key);
       const isBackground = isCalledForBackgroundTask();
       // A child process that dies is never reported either, and the other instances should not fail for an hour then.
       const leastMs = isBackground ? 0 : LEAST_HOLD_MS;

@@ -26,7 +26,8 @@ export function checkOptions<T extends object>(given: T, types: OptionTypes<T>):
     }
     const its = value === null ? "null" : typeof value;
     if (value !== undefined && its !== type) {
-      throw new LockConfigError(name, `has the type ${its}, not ${type}`);
+      const hint = name === "nodes" ? '; give a list, such as ["redis://r1"]' : "";
+      throw new LockConfigError(name, `has the type ${its}, not ${type}${hint}`);
     }
   }
 }

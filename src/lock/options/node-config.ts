@@ -145,7 +145,10 @@ function parseStandalone(node: NodeOptions, field: string): NodeConfig {
 function parseSentinel(node: SentinelNodeOptions, field: string): NodeConfig {
   const { masterName, natMap } = node;
   if (typeof masterName !== "string" || masterName === "") {
-    throw new LockConfigError(`${field}.masterName`, "is empty");
+    throw new LockConfigError(
+      `${field}.masterName`,
+      "is empty or missing; give the name of the master in `sentinel monitor`",
+    );
   }
   if (!Array.isArray(node.sentinels)) {
     throw new LockConfigError(

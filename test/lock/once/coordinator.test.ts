@@ -1,23 +1,15 @@
 /** `runCoordinator` with node-cron in this process. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createTask, type TaskOptions } from "node-cron";
-import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RunCoordinator } from "../../../src/lock/index.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
-import { instancesOn, nextTime, voting } from "./instances.ts";
+import { catchWarnings, instancesOn, nextTime, voting } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
-
-let warnings: string[];
-beforeEach(() => {
-  warnings = [];
-  const spy = vi
-    .spyOn(process, "emitWarning")
-    .mockImplementation((one) => void warnings.push(String(one)));
-  return () => spy.mockRestore();
-});
+const warnings = catchWarnings();
 
 const keyOf = (name: string, at: number) => `${name}:${new Date(at).toISOString()}`;
 
@@ -25,7 +17,8 @@ it("holds the lock of a name with colons from the yes to the end of the task", a
   const [a, b] = [await voting(connect()), await voting(connect())];
   const [coordinator, at] = [a.runCoordinator(), await nextTime()];
   expect(await coordinator.shouldRun(keyOf("mail:eu", at), 30_000)).toBe(true);
-  expect([await b.tryLock("mail:eu"), await b.once("mail:eu", at, () => 1)]).toEqual([null, false]);
+  expect(await b.tryLock("mail:eu")).toBeNull();
+  expect(await b.runCoordinator().shouldRun(keyOf("mail:eu", at), 30_000)).toBe(false);
   await coordinator.onComplete(keyOf("mail:eu", at));
   await bed.everywhere("mail:eu", null);
   expect(warnings).toEqual([]);
@@ -79,6 +72,17 @@ it("reports a task that node-cron has dropped in its maxRandomDelay", async () =
   expect(warnings).toEqual([expect.stringMatching(/no end of "report:.*stopped by close/)]);
 });
 
+it("reports two tasks with one name, of which only one runs", async () => {
+  const [runCoordinator, work] = [(await voting(connect())).runCoordinator(), vi.fn<() => void>()];
+  const tasks = ["mail", "report", "report"].map((name) =>
+    createTask("* * * * * *", work, { name, distributed: true, runCoordinator }),
+  );
+  for (const task of tasks) await task.start();
+  await until("a warning and two runs", () => warnings.length > 0 && work.mock.calls.length >= 2);
+  for (const task of tasks) await task.destroy();
+  for (const text of warnings) expect(text).toMatch(/^two tasks .* "report:.* a name of its own/);
+});
+
 it("refuses a key without a time", async () => {
   const coordinator = (await connect()).runCoordinator();
   await expect(coordinator.shouldRun("report", 30_000)).rejects.toThrow(
@@ -87,7 +91,7 @@ it("refuses a key without a time", async () => {
 });
 
 describe("a background task", () => {
-  /** Its child process exits in the work. @returns the errors of the coordinator, and its answers */
+  /** Its child process exits in the work. `answers` has the results and errors of the coordinator. */
   async function schedule(inner: RunCoordinator, options: TaskOptions = {}) {
     const answers: unknown[] = [];
     const runCoordinator: RunCoordinator = {
@@ -108,13 +112,14 @@ describe("a background task", () => {
     });
     onTestFinished(() => task.destroy());
     await task.start();
-    return answers;
+    return { answers, task };
   }
 
   it("gets an error in time, not a yes that its child process would no longer hear", async () => {
     const [a, b] = [await voting(connect()), await voting(connect())];
-    await using _ = await b.acquire("report");
-    const answers = await schedule(a.hurry().runCoordinator());
+    // It is not released, because a later time would then start, and `destroy` fails if the child process dies meanwhile.
+    await b.acquire("report");
+    const { answers } = await schedule(a.hurry().runCoordinator());
     const answer = await until("an answer", () => answers[0]);
     expect(answer).toMatch(/background task .* it waited for the lock/);
     expect(warnings).toContain(answer);
@@ -122,8 +127,9 @@ describe("a background task", () => {
 
   it("whose child process dies frees the lock after its distributedLease", async () => {
     const [a, b] = [await voting(connect()), await voting(connect())];
-    const answers = await schedule(a.runCoordinator(), { distributedLease: 200 });
-    await until("the task has started", () => answers.includes(true));
+    const { answers, task } = await schedule(a.runCoordinator(), { distributedLease: 200 });
+    await until("the child process has died", () => task.getStatus() === "stopped");
+    expect(answers).toContain(true);
     expect(await b.once("report", await nextTime(), () => undefined)).toBe(true);
   });
 });

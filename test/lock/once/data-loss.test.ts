@@ -5,10 +5,11 @@ import { lagBehind, startSentinelGroup } from "../../../tools/redis/sentinel.ts"
 import type { RedisServer } from "../../../tools/redis/server.ts";
 import { until } from "../../../tools/until.ts";
 import { LIST, redisBed } from "../fixture.ts";
-import { instancesOn, nextTime, outcomeOf, voting } from "./instances.ts";
+import { catchWarnings, instancesOn, nextTime, outcomeOf, voting } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
+catchWarnings();
 const idle = (): void => undefined;
 
 /** Each gets the server before the scheduled time, and returns the loss. */

@@ -1,5 +1,5 @@
 /** Instances of a program with the library's own leases and waits, each with a clock that the test can move. */
-import { afterEach, beforeEach } from "vitest";
+import { afterEach, beforeEach, vi } from "vitest";
 import {
   createQuorumLock,
   type QuorumLock,
@@ -64,6 +64,19 @@ export function instancesOn(bed: Bed) {
     };
     return instance;
   };
+}
+
+/** @returns a list that has the process warnings of the present test, which are not printed */
+export function catchWarnings(): string[] {
+  const warnings: string[] = [];
+  beforeEach(() => {
+    warnings.length = 0;
+    const spy = vi
+      .spyOn(process, "emitWarning")
+      .mockImplementation((one) => void warnings.push(String(one)));
+    return () => spy.mockRestore();
+  });
+  return warnings;
 }
 
 /** Lets time pass until all nodes vote for this instance. */

@@ -3,10 +3,19 @@ import { describe, expect, it, vi } from "vitest";
 import { LockConfigError, LockLostError } from "../../../src/lock/index.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
-import { instancesOn, nextTime, openWork, outcomeOf, triesOn, voting } from "./instances.ts";
+import {
+  catchWarnings,
+  instancesOn,
+  nextTime,
+  openWork,
+  outcomeOf,
+  triesOn,
+  voting,
+} from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
+const warnings = catchWarnings();
 const three = () => Promise.all([voting(connect()), voting(connect()), voting(connect())]);
 const HOUR_MS = 3_600_000;
 const SINCE = "lockedcron:probe:since";
@@ -226,11 +235,37 @@ describe("a time", () => {
   });
 });
 
+it("warns of the first time that looks like a reading of the clock", async () => {
+  await ageServers();
+  const [a, second] = [await voting(connect()), Math.floor(Date.now() / 1000) * 1000 - 1000];
+  await a.once("report", new Date(second), () => undefined);
+  expect(warnings).toEqual([]);
+  expect(await a.once("report", new Date(second + 3), () => undefined)).toBe(true);
+  await a.once("report", second + 4, () => undefined);
+  expect(warnings).toEqual([expect.stringMatching(/\.003Z of "report" is not a whole second/)]);
+});
+
+it("runs a time that a deploy has dropped, when a person asks for it again", async () => {
+  const [[old, other], at, work] = [await three(), await nextTime(), vi.fn<() => void>()];
+  const slowRun = await other.acquire("report");
+  const waiting = old.once("report", at, work).catch(String);
+  await triesOn(old);
+  await old.close({ waitMs: 25_000 });
+  await slowRun.release();
+  expect(await waiting).toContain("once() with this name and time runs it");
+  const fresh = await voting(connect());
+  expect([await fresh.once("report", at, work), await other.once("report", at, work)]).toEqual([
+    true,
+    false,
+  ]);
+  expect(work).toHaveBeenCalledOnce();
+});
+
 it.each<[string, unknown[], RegExp]>([
   ["no name", ["", Date.now(), () => 1], /^name: is empty/],
   ["a text as time", ["a", "2027-01-03", () => 1], /^scheduledTime: '2027-01-03' is not a Date/],
   ["an invalid date", ["a", new Date("x"), () => 1], /^scheduledTime: Invalid Date is not/],
-  ["seconds", ["a", 1_800_000_000, () => 1], /^scheduledTime: 1800000000 is not .* milliseconds/],
+  ["seconds", ["a", 1_800_000_000, () => 1], /^scheduledTime: 1800000000 .* multiply it by 1000/],
   ["a time far ahead", ["a", Date.now() + 24 * HOUR_MS, () => 1], /is over a minute ahead/],
   ["no time", ["a", () => 1], /^work: .*write once\(name, scheduledTime/],
 ])("%s is refused with the way out", async (_, args, message) => {
