@@ -181,6 +181,7 @@ describe("arguments", () => {
     [undefined, "options: has the type undefined, not object"],
     [{ nodes: THREE, maxLeaseMS: 5 }, /^maxLeaseMS: is not an option; .* maxLeaseMs,/],
     [{ nodes: THREE, fenced: "false" }, "fenced: has the type string, not boolean"],
+    [{ nodes: "redis://a" }, /^nodes: has the type string, .* give a list/],
   ])("a lock with the options %j is refused", (options, text) => {
     const create = () => createQuorumLock(options as unknown as QuorumLockOptions);
     expect(refusal(create).message).toMatch(text);

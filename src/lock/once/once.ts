@@ -32,7 +32,7 @@ export function createOnce(parts: ElectionParts): Once {
   let hasWarnedOfFraction = false;
 
   /**
-   * With `new Date()`, each instance has a time of its own and runs the work. That is no error, because instances may also share a
+   * With `new Date()`, each instance has a time of its own and runs the work. It is not refused, because instances may also share a
    * time with milliseconds, as from a row of a database.
    */
   function warnOfFraction(name: string, at: number): void {
