@@ -114,7 +114,7 @@ it.each([undefined, "SIGTERM", null])("is ended at once by close(%j)", async (ar
   expect(warnings).toEqual([]);
 });
 
-it.each([25_000, { timeout: 25_000 }])("warns if close(%j) leaves open work", async (argument) => {
+it.each([25_000, { wait: 25_000 }])("warns if close(%j) leaves open work", async (argument) => {
   const [idle, busy] = [await bed.lock(), await bed.lock()];
   await busy.acquire(freshKey(), { leaseMs: LEASE_MS });
   await idle.close(argument as unknown as CloseOptions);
