@@ -4,7 +4,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, inject, test } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
+import type { LockedCronJob } from "../../src/api/types.ts";
 import { UNTRACKED } from "../../src/controller/caches/untracked.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import { markOf } from "../../src/domain/takeover/move.ts";
 import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -137,11 +139,18 @@ test("with a paused job whose CronJob was resumed, it keeps the pause, or lets t
   expect((await site.admin.get(cronJobs, key)).spec.suspend).toBe(true);
   expect(await specOf("twin")).toMatchObject({ schedule: "0 0 * * *", suspend: true });
 
-  await resume();
-  expect(await command("migrate", "twin", "--back")).toMatchObject({ code: 0, error: "" });
-  expect(await site.admin.get(cronJobs, key)).toMatchObject({
-    spec: { schedule: WAITING, suspend: false },
-    status: { lastScheduleTime: expect.any(String) },
+  await until("the operator reports the pause", async () => {
+    const job = await site.admin.get<LockedCronJob>(resources.lockedCronJobs, key);
+    return conditionOf(job, "Suspended")?.status === "True";
+  });
+  // No replica runs, because one that ends its hold rounds lastScheduleTime down to a scheduled time, and this CronJob has had none.
+  await site.restart(async () => {
+    await resume();
+    expect(await command("migrate", "twin", "--back")).toMatchObject({ code: 0, error: "" });
+    expect(await site.admin.get(cronJobs, key)).toMatchObject({
+      spec: { schedule: WAITING, suspend: false },
+      status: { lastScheduleTime: expect.any(String) },
+    });
   });
   const { metadata } = await site.admin.get(lockedCronJobs, key);
   expect(metadata.annotations?.[DONE_UNTIL_ANNOTATION]).toBeUndefined();
