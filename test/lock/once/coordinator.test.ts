@@ -24,6 +24,15 @@ it("holds the lock of a name with colons from the yes to the end of the task", a
   expect(warnings).toEqual([]);
 });
 
+it("shares its times with once, during the task and after it", async () => {
+  const [a, b] = [await voting(connect()), await voting(connect())];
+  const [coordinator, at] = [a.runCoordinator(), await nextTime()];
+  expect(await coordinator.shouldRun(keyOf("mail:eu", at), 30_000)).toBe(true);
+  expect(await b.once("mail:eu", at, () => 1)).toBe(false);
+  await coordinator.onComplete(keyOf("mail:eu", at));
+  expect(await b.once("mail:eu", at, () => 1)).toBe(false);
+});
+
 it("keeps the lock beyond the default lease, and frees it after an hour without an end", async () => {
   const [a, key] = [await voting(connect()), keyOf("report", await nextTime())];
   const coordinator = a.runCoordinator();
