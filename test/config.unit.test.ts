@@ -318,7 +318,7 @@ describe("wrong settings", () => {
       '  --bind-address "8080": must be [host]:port with a port from 0 to 65535, such as :8080 or 127.0.0.1:8080',
       '  --log-level "loud": must be one of error, warn, info, debug',
       '  LOCKEDCRON_LOG_FORMAT "xml": must be one of json, text',
-      "  --kubeconfig \"/absent\": cannot be read (ENOENT: no such file, open '/absent'); correct the path or the rights of the file",
+      "  --kubeconfig \"/absent\": cannot be read (ENOENT: no such file, open '/absent'); correct the path or the permissions of the file",
       '  POD_NAME "No_Name": cannot be the name of this replica; set --replica, which must have up to 63 lower-case letters, digits, dots and dashes, such as replica-1',
       "  --redis: is missing; write it like redis://redis-0:6379,redis://redis-1:6379,redis://redis-2:6379, or use --redis-config or --lock-backend kubernetes",
       "--help lists all settings.",

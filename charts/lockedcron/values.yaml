@@ -35,7 +35,7 @@ crds:
   # -- Keeps the CustomResourceDefinitions when you uninstall the chart. With `false`, all LockedCronJobs are deleted.
   keep: true
 
-# -- The namespaces in which the operator works. If empty: all. With a list, the operator gets rights only in these. They must exist, so remove one from the list before you delete it, or the next upgrade or uninstall fails. With your own Redis, also set a unique `clusterId`.
+# -- The namespaces in which the operator works. If empty: all. With a list, the operator gets permissions only in these. They must exist, so remove one from the list before you delete it, or the next upgrade or uninstall fails. With your own Redis, also set a unique `clusterId`.
 watchNamespaces: []
 # -- Name of this cluster in each Redis key. Clusters with different names can share Redis nodes, which does not make them a fleet. If empty: the uid of the namespace kube-system. With `watchNamespaces`: the names of the namespace and the release.
 clusterId: ""
@@ -52,7 +52,7 @@ fleet:
   # -- Name of this cluster in its fleet, such as `eu-1`. If empty: it is in no fleet. With a name, the operator needs the Secret `lockedcron-fleet`. `lockedcron fleet join` creates it.
   cluster: ""
 
-# -- For how many failed or stopped runs the operator keeps the last log lines, 0 to 3 for each LockedCronJob. Above 0, the operator gets the right to read logs. Logs can contain secrets, see docs/daily-use.md.
+# -- For how many failed or stopped runs the operator keeps the last log lines, 0 to 3 for each LockedCronJob. Above 0, the operator gets permission to read logs. Logs can contain secrets, see docs/daily-use.md.
 keepFailedLogs: 0
 
 log:
@@ -104,7 +104,7 @@ rbac:
   aggregate: true
   # -- Creates the ClusterRole `lockedcron-operate`, which may run jobs but not edit them. See docs/team.md. `auto`: with `create`, `aggregate` and the admission policies.
   operate: auto
-  # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from build 1 of 0.1.0, which kept its records in Leases, needs it, see CHANGELOG.md. `auto`: if Helm finds signs of that release in the cluster. With Argo CD or `helm template`, set `true` for that upgrade.
+  # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade from build 1 of 0.1.0, which kept its records in Leases, needs it, see docs/upgrade-from-0.1.md. `auto`: if Helm finds signs of that release in the cluster. With Argo CD or `helm template`, set `true` for that upgrade.
   leaseMigration: auto
   # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
   takeover: true
@@ -134,7 +134,7 @@ terminationGracePeriodSeconds: 30
 podAnnotations: {}
 # -- Labels for the operator's pods.
 podLabels: {}
-# -- Security context of the operator's pods. On OpenShift, set `runAsUser`, `runAsGroup` and `fsGroup` to `null`, so that the platform chooses the user. If you write the operator's roles yourself there, keep the right to delete Ledgers and Histories.
+# -- Security context of the operator's pods. On OpenShift, set `runAsUser`, `runAsGroup` and `fsGroup` to `null`, so that the platform chooses the user. If you write the operator's roles yourself there, keep the permission to delete Ledgers and Histories.
 podSecurityContext:
   runAsNonRoot: true
   runAsUser: 65532
@@ -369,7 +369,7 @@ externalRedis:
   previousNodes: []
   # -- A Secret with the file `redis.yaml`, in place of `nodes`. It allows different credentials for each node. See docs/reference/settings.md.
   configSecret: ""
-  # -- User name in Redis. docs/lock.md lists the rights that it needs.
+  # -- User name in Redis. docs/lock.md lists the permissions that it needs.
   username: ""
   # -- Secret with the password of the masters, in the operator's namespace.
   existingSecret: ""

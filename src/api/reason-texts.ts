@@ -56,6 +56,10 @@ export const LATE: Rows = {
     "More runs waited than `queueLimit` allows. The oldest do not start.",
     "Run less often, or raise `queueLimit`.",
   ],
+  RequestRefused: [
+    "The operator has refused a backfill, a retry, a confirmation or a skip. The event says why.",
+    "Remove the cause, and ask again with a new id.",
+  ],
   RetryCancelled: [
     "A newer time is due, `retry` was removed, another run has done a part of the period, or the job was restored or created again. So the next try of a failed run does not start.",
     "To retry the time: `lockedcron retry NAME`.",
@@ -147,10 +151,6 @@ export const WELL: Rows = {
   SkipRequested: ["A person has left this time out. The next run gets its period."],
   TimesResolved: [
     "A person has confirmed, given up or skipped scheduled times, or has taken a skip back.",
-  ],
-  RequestRefused: [
-    "The operator has refused a backfill, a retry, a confirmation or a skip. The event says why.",
-    "Remove the cause, and ask again with a new id.",
   ],
   RequestDone: [
     "A request starts no run, or none for one time. It was carried out before, another run has taken its place, or the schedule has no time in its range.",

@@ -53,7 +53,7 @@ export const TROUBLE: Rows = {
   ],
   CronJobNotHeld: [
     "The operator has not yet [kept the CronJob controller](../migrate.md#what-your-tools-show) from the next time. The run waits. With `Queue` or `All`, it is missed if that controller starts a later one first.",
-    "This takes seconds. If it stays, correct what the message names. Often a right or a CRD is missing. Retry a missed run.",
+    "This takes seconds. If it stays, correct what the message names. Often a permission or a CRD is missing. Retry a missed run.",
   ],
   FailedCreate: [
     "The API server refuses the Job. This is the event for `CreateRefused`.",
@@ -110,7 +110,7 @@ export const TROUBLE: Rows = {
   ],
   MigrationFailed: [
     "The operator cannot move a ledger or mutex out of its Lease. Runs that need it wait.",
-    "Remove the cause that the message names. See the [changelog](../../CHANGELOG.md#upgrade-steps-from-build-1).",
+    "Remove the cause that the message names. See the [upgrade steps](../upgrade-from-0.1.md#upgrade-steps-from-build-1).",
   ],
   NoRecentSuccess: [
     "Scheduled times keep passing, and no run succeeds. The runs fail, hang, are stopped or do not start.",
@@ -234,7 +234,7 @@ export const TROUBLE: Rows = {
   ],
   TemplateRejected: [
     "The API server would refuse the Job. The operator has tried it without creating it.",
-    "Before the next run, correct the Job template, or the quota or right that the message names.",
+    "Before the next run, correct the Job template, or the quota or permission that the message names.",
   ],
   TooManyRuns: [
     "As many Jobs are active as [one LockedCronJob can have](api.md#coordination). New runs wait.",

@@ -32,7 +32,7 @@ export function problemWith(path: string, readFile: ReadFile): string | undefine
     return readFile(path).trim() === "" ? "is empty; correct the path or the file" : undefined;
   } catch (error) {
     const reason = messageOf(error);
-    return `cannot be read (${reason}); correct the path or the rights of the file`;
+    return `cannot be read (${reason}); correct the path or the permissions of the file`;
   }
 }
 

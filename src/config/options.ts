@@ -82,7 +82,7 @@ export const OPTIONS = {
   }),
   watchNamespaces: namespaces("Run only the LockedCronJobs of these namespaces.", "all namespaces"),
   sharedMutexNamespaces: namespaces(
-    "Namespaces whose mutexes all LockedCronJobs may use, as namespace/name in spec.lock.mutexes. With --watch-namespaces, the operator also needs its rights on mutexes in these namespaces.",
+    "Namespaces whose mutexes all LockedCronJobs may use, as namespace/name in spec.lock.mutexes. With --watch-namespaces, the operator also needs its permissions on mutexes in these namespaces.",
     "none, so each mutex works only in its own namespace",
   ),
   clusterId: text({
@@ -161,7 +161,7 @@ export const OPTIONS = {
   takeoverByLabel: oneOf({
     values: ["false", "true"],
     fallback: "false",
-    help: "Whether the label lockedcron.io/takeover on a namespace or a CronJob creates references. It needs more rights. See docs/migrate.md.",
+    help: "Whether the label lockedcron.io/takeover on a namespace or a CronJob creates references. It needs more permissions. See docs/migrate.md.",
   }),
   shutdownGraceSeconds: integer({
     min: 0,

@@ -181,7 +181,7 @@ test.each([[[]], [["--follow"]]])("without the right to read logs, %j names it",
   };
   const { code, error } = await logs(world, ...argv);
   expect(code).toBe(1);
-  expect(error).toContain("You need the rights to list pods and to get pods/log");
+  expect(error).toContain("You need permission to list pods and to get pods/log");
 });
 
 test("says why a run has no log yet; --follow waits, and ends with the run", async () => {

@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { ConditionType, DeprecatedReason, EventReason, Reason } from "../../src/api/reasons.ts";
+import { JOB_FAILURES } from "../../tools/docs/other-reasons.ts";
 import { machineViolations, paceViolations, reasonViolations } from "../../tools/house/text.ts";
 import { committedFiles } from "./files.ts";
 
@@ -59,8 +60,13 @@ describe("every reason is documented", () => {
     const reasons = [EventReason, ConditionType, Reason, DeprecatedReason].flatMap((table) =>
       Object.values(table),
     );
+    const views = files.find((file) => file.path === "src/client/view/problem.ts")!.text;
+    const problems = views.match(
+      /(?<=(reason: (\w+ \?\? )?|ofRun\(object, |undefined \? )")[A-Z]\w+/g,
+    )!;
     const page = readFileSync(path.join(DOCS, "reference/reasons.md"), "utf8");
-    expect(reasonViolations(reasons, page)).toEqual([]);
+    const all = [...reasons, ...problems, ...Object.keys(JOB_FAILURES)];
+    expect(reasonViolations(all, page)).toEqual([]);
   });
 
   it("or the check says so, in both directions", () => {

@@ -44,7 +44,7 @@ it.each<[string, string, LockedCronJob]>([
     jobWith({ decisions: [success(NOON)] }),
   ],
   [
-    "Nothing open",
+    "Nothing to retry",
     `No scheduled time since ${at(NOW)} is open.`,
     jobWith({ decisions: [success(NOON)], openTimes: { count: 0, since: at(NOW) } }),
   ],
@@ -76,7 +76,7 @@ it.each<[string, string, LockedCronJob]>([
     jobWith({ conditions: [aCondition("Ready", "False", "OfAnotherRelease")] }),
   ],
   [
-    "40 times open",
+    "40 runs not done",
     `are not done, from ${at(NOON)} on.`,
     jobWith({ openTimes: { count: 40, oldest: at(NOON) } }),
   ],

@@ -212,9 +212,9 @@ describe("the plan of a pipeline", () => {
 });
 
 it.each([
-  ["Up to date", "Nothing open", days(1, 30)],
-  ["1 period repeated", "Nothing open", [...days(1, 5), backfill(day(5)), ...days(6, 30)]],
-  ["2 periods not proven", "Nothing open", [...days(1, 5), ...days(8, 30)]],
+  ["Up to date", "Nothing to retry", days(1, 30)],
+  ["1 period repeated", "Nothing to retry", [...days(1, 5), backfill(day(5)), ...days(6, 30)]],
+  ["2 periods not proven", "Nothing to retry", [...days(1, 5), ...days(8, 30)]],
   ["1 period repeated", "1 period repeated", [...days(1, 5), backfill(day(2))]],
 ])("the headline is %j with the history, and %j with only the ledger", (whole, short, past) => {
   const records = recordsOf(past);

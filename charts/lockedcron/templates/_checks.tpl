@@ -16,7 +16,7 @@
 {{- fail "redis.enabled and externalRedis.nodes are both set. To use your own Redis nodes, set redis.enabled: false. To use those of the chart, leave externalRedis.nodes empty" -}}
 {{- end -}}
 {{- if and $v.takeoverByLabel (eq (toString $v.rbac.takeover) "false") -}}
-{{- fail "takeoverByLabel: true needs the rights for CronJobs. Set rbac.takeover: true, or takeoverByLabel: false" -}}
+{{- fail "takeoverByLabel: true needs the permissions for CronJobs. Set rbac.takeover: true, or takeoverByLabel: false" -}}
 {{- end -}}
 {{- if eq $v.lock.backend "kubernetes" -}}
 {{- if or $v.redis.enabled $external -}}

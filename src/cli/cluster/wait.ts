@@ -115,6 +115,6 @@ function endText({ object, ledger }: Observed, job: string, end: End): string {
 
 function unknownText({ object, ledger }: Observed, job: string): string {
   const elsewhere = isInFleet(object) ? " It may be in another cluster of the fleet." : "";
-  const rights = ledger ? "" : " Older results need the right to list ledgers and histories.";
+  const rights = ledger ? "" : " Older results need permission to list ledgers and histories.";
   return `The result of Job ${job} is not known.${elsewhere}${rights} See ${commandFor(object.metadata, "history")}`;
 }

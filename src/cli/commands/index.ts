@@ -35,7 +35,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
     { name: "fleet undrain", summary: "give a cluster new runs again", load: async () => (await import("./fleet/index.ts")).undrain },
   ],
   "The operator": [
-    { name: "check", summary: "test what the operator needs: Redis, the API server and rights", load: async () => (await import("./check.ts")).check },
+    { name: "check", summary: "test what the operator needs: Redis, the API server and permissions", load: async () => (await import("./check.ts")).check },
     { name: "locks", summary: "show the locks of active runs", load: async () => (await import("./locks/index.ts")).locks },
     { name: "mutex-options", summary: "print what an application needs to share a mutex with jobs", load: async () => (await import("./mutex-options.ts")).mutexOptions },
     { name: "operator", summary: "run one replica of the operator, outside of a pod", load: async () => (await import("./operator.ts")).operator },

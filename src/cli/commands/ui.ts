@@ -4,7 +4,7 @@ import { CLUSTER } from "../framework/flags.ts";
 
 export const ui: CommandSpec = {
   example: "lockedcron ui",
-  details: `Serves the web UI to the browsers of this machine, and prints its address. The UI has the rights of your kubeconfig. Nothing is installed in the cluster.
+  details: `Serves the web UI to the browsers of this machine, and prints its address. The UI has the permissions of your kubeconfig. Nothing is installed in the cluster.
 
 Without --namespace, it shows all namespaces. If you may not read all, it shows those of your contexts with the same cluster and user. The page's menu adds others.`,
   flags: [

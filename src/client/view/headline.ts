@@ -39,7 +39,7 @@ export type { Statement };
 
 export interface Headline {
   readonly tone: "Problem" | "Running" | "Waiting" | "Idle" | "Healthy";
-  /** Such as `Failed`, `3 times open`, `Running`, `Suspended` or `Up to date`. */
+  /** Such as `Failed`, `3 runs not done`, `Running`, `Suspended` or `Up to date`. */
   readonly title: string;
   /** The most important one first. */
   readonly statements: readonly Statement[];
@@ -94,6 +94,7 @@ const TITLES: Readonly<Record<string, string>> = {
   [Reason.PodsPending]: "Pod cannot start",
   [Reason.CreateRefused]: "Job refused",
   Repeated: "Done twice",
+  LastTimeNotDone: "Scheduled run not done",
   [Reason.NeverFires]: "No further runs",
 };
 
@@ -108,7 +109,7 @@ function problems(facts: JobFacts): Headline {
   const { consecutiveFailures: failures = 0, openTimes } = object.status ?? {};
   const counted: Readonly<Record<string, string>> = {
     Failed: failures > 1 ? `Failed ${failures} times` : "Failed",
-    OpenTimes: openTimes?.count === 1 ? "1 time open" : `${openTimes?.count} times open`,
+    OpenTimes: openTimes?.count === 1 ? "1 run not done" : `${openTimes?.count} runs not done`,
   };
   const title =
     counted[reason] ?? titleOf(reason === state.block?.reason ? Reason.PodsPending : reason);
@@ -267,8 +268,8 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
   // A trigger with changes, or the retry of an older time, does not do the newest one.
   if (outcome === "Succeeded" && newest && isOpenState(newest.state) && !newest.manualJob)
     return isLeftByChoice(object, newest)
-      ? headline("Idle", `Last time ${newest.line.outcome.toLowerCase()}`, unknown)
-      : headline("Waiting", "Last time not done", unknown);
+      ? headline("Idle", `Scheduled run ${newest.line.outcome.toLowerCase()}`, unknown)
+      : headline("Waiting", "Scheduled run not done", unknown);
   if (outcome === "Succeeded")
     return isQuiet && isCurrent && object.status?.openTimes?.since !== undefined
       ? withProof(facts, statements, unproven())
@@ -312,7 +313,7 @@ function withProof(
   statements: readonly Statement[],
   rows: readonly PeriodRow[] | undefined,
 ): Headline {
-  if (rows === undefined) return { tone: "Healthy", title: "Nothing open", statements };
+  if (rows === undefined) return { tone: "Healthy", title: "Nothing to retry", statements };
   const newest = rows.at(-1);
   if (newest === undefined) return { tone: "Healthy", title: "Up to date", statements };
   const [word, verdict] = rows.every(({ state }) => state === "Repeated")

@@ -175,7 +175,7 @@ function createReader({ client, timers }: LogKeeperOptions) {
     } catch (error) {
       if (hasReason(error, "NotFound", "BadRequest")) return TOO_LATE;
       const why = hasReason(error, "Forbidden")
-        ? "the operator lacks the right to get pods/log"
+        ? "the operator lacks permission to get pods/log"
         : "the operator could not read the log from its node";
       return { ...none(why), error };
     } finally {

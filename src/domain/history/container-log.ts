@@ -19,7 +19,7 @@ export interface LogSource {
 export const COLOUR = /(?!\s)\p{Cc}\[[\d;]*m/gu;
 
 export const LOG_RIGHTS =
-  "You need the rights to list pods and to get pods/log, as the role view has them";
+  "You need permission to list pods and to get pods/log, which the role view grants";
 
 /** In the order in which they started. */
 export function sourcesIn({ metadata, status = {} }: Pod): LogSource[] {

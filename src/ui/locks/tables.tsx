@@ -71,7 +71,7 @@ export function OperatorParts({ installations, backend, now }: PartsProps) {
   if (installations === undefined) {
     return (
       <p class="quiet">
-        {backend && `Locks: ${backend}.`} To see each replica here, you need the right to list
+        {backend && `Locks: ${backend}.`} To see each replica here, you need permission to list
         Leases in all namespaces.
       </p>
     );

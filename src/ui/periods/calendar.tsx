@@ -35,7 +35,7 @@ export function PeriodCalendar({ object }: { object: LockedCronJob }) {
       ) : (
         <p class="quiet">
           {isForbidden(cluster.ledgers)
-            ? "The calendar of its periods needs the right to read Ledgers and Histories."
+            ? "The calendar of its periods needs permission to read Ledgers and Histories."
             : "No record of its periods yet."}
         </p>
       )}

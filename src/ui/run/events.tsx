@@ -13,7 +13,9 @@ interface EventsProps {
 export function Events({ events, job, isForbidden }: EventsProps & { isForbidden: boolean }) {
   const warnings = events.filter(({ type }) => type === "Warning");
   if (isForbidden) {
-    return <p>You may not see them. You need the right to list events, as the role view has it.</p>;
+    return (
+      <p>You may not see them. You need permission to list events, which the role view grants.</p>
+    );
   }
   if (events.length === 0) {
     return <p class="quiet">There are none. Kubernetes deletes events after an hour.</p>;

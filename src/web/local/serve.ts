@@ -56,7 +56,7 @@ export async function serve(
   http://127.0.0.1:${port}/#token=${token}
 
 It shows context ${context}. To end it, press Ctrl+C.
-Keep the address secret. With it, other users of this machine can read logs, and start or stop runs, with your rights.
+Keep the address secret. With it, other users of this machine can read logs, and start or stop runs, with your permissions.
 `);
   const { promise: ended, resolve } = Promise.withResolvers<void>();
   server.on("close", resolve);

@@ -80,7 +80,7 @@ it("open times are named until a person closes them", () =>
     To retry all open times: lockedcron retry billing -n team --all`);
     await w.ask("confirm billing --run 2027-01-18 --note paid");
     await w.wait();
-    expect(await top(w, "billing")).toBe(`team/billing: 2 times open
+    expect(await top(w, "billing")).toBe(`team/billing: 2 runs not done
   2 scheduled times are not done: Fri 15 Jan, 00:30 to Sat 16 Jan, 00:30.
     To list each period: lockedcron history billing -n team --periods
     To retry all open times: lockedcron retry billing -n team --all`);
@@ -105,7 +105,7 @@ it("a successful trigger with other arguments does not make a failed time done",
       w.pods("report", {});
       await w.ask("trigger report --args=dry --wait");
       await w.wait();
-      expect(await top(w, "report")).toBe(`team/report: Last time not done
+      expect(await top(w, "report")).toBe(`team/report: Scheduled run not done
   The run of Fri 15 Jan, 00:30 has not succeeded. The last success was of
   another run.
     To retry it: lockedcron retry report -n team --run report-29999490
@@ -123,7 +123,7 @@ it.each(["retry", "confirm", "skip"])(
       await w.ask("retry report --run 2027-01-15");
       await w.wait(30);
       expect(await w.ask("list --problems")).toMatch(/^report .* LastTimeNotDone$/m);
-      expect(await top(w, "report")).toContain("Last time not done");
+      expect(await top(w, "report")).toContain("Scheduled run not done");
       await w.ask(`${verb} report --run 2027-01-16T00:30:00+01:00`);
       await w.wait(30);
       expect(await w.ask("list --problems")).not.toContain("report");
@@ -141,7 +141,7 @@ it("a last time that a person has stopped is no problem", () =>
       w.pods("report", {});
       await w.ask("trigger report --args=dry --wait");
       await w.wait(30);
-      expect(await top(w, "report")).toContain("Last time stopped");
+      expect(await top(w, "report")).toContain("Scheduled run stopped");
       expect(await w.ask("list --problems")).not.toContain("report");
     },
   ));

@@ -22,7 +22,7 @@ The command creates the namespace lockedcron-fleet in each voter, and a Secret w
 
 To change the voters, name all that you want to have. Do the same after a cluster was restored or built again. The fleet then starts no runs for about two minutes. Runs that are due start after that. If the command stops, repeat it.
 
-After an upgrade, repeat it with the same voters. It then only updates the rights of the operators, and runs continue.`,
+After an upgrade, repeat it with the same voters. It then only updates the permissions of the operators, and runs continue.`,
   operand: { value: "VOTER", many: true, suggest: "context" },
   flags: [NAMESPACE, KUBECONFIG],
   problems: voteProblems,

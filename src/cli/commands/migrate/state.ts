@@ -167,7 +167,7 @@ export async function may(
     if (await isAllowed(client, right)) continue;
     const what = [resource, subresource].filter(Boolean).join("/");
     throw new Refusal(
-      `you may not ${verb} ${what} in namespace ${namespace}. Ask an administrator for this right`,
+      `you may not ${verb} ${what} in namespace ${namespace}. Ask an administrator for this permission`,
     );
   }
 }

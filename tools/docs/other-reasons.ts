@@ -1,0 +1,62 @@
+/** The words of docs/reference/reasons.md that the operator never writes, so that src/api/reason-texts.ts lacks them. */
+import type { Rows } from "../../src/api/trouble-texts.ts";
+
+/** What src/client/view/problem.ts derives from a status. */
+export const PROBLEMS: Rows = {
+  Failed: [
+    "The last run failed.",
+    "Read `lockedcron logs NAME`, fix the cause, and [retry the run](../on-call.md#lockedcronjobfailed).",
+  ],
+  Missed: [
+    "A scheduled run got no Job.",
+    "`lockedcron status NAME` gives the reason, and `lockedcron retry NAME` starts the run.",
+  ],
+  OpenTimes: [
+    "Some scheduled runs are not done, whatever the result of later runs is.",
+    "[Retry, confirm or skip them](../periods.md).",
+  ],
+  LastTimeNotDone: [
+    "The newest scheduled run is not done, although a trigger or the retry of an older run has succeeded since. No alert fires for it.",
+    "Retry the scheduled run, or confirm it if its work is done.",
+  ],
+  Repeated: [
+    "Work was done twice, although nobody had asked for that.",
+    "Correct your data, and [confirm the span](../periods.md#unknown-and-repeated-spans).",
+  ],
+  Slow: [
+    "A run [takes much longer than usual](../on-call.md#lockedcronjobslow).",
+    "Read its log, and [stop it](../on-call.md#a-run-hangs) if it makes no progress.",
+  ],
+  Stopped: [
+    "A run was stopped when it was slow, or after 15 minutes, and no run has succeeded or failed since.",
+    "Fix the cause, and run `lockedcron retry NAME`.",
+  ],
+  LongSuspension: [
+    "The job has been suspended for a week.",
+    "[Resume or delete it](../on-call.md#lockedcronjobsuspended).",
+  ],
+  "NoOperator NotSeen Overdue Unanswered": [
+    "No operator seems to handle this job, so its status may be out of date.",
+    "See [No operator runs](../on-call.md#no-operator-runs).",
+  ],
+  MoveNotFinished: [
+    "`lockedcron migrate` began to move this job, and has not finished.",
+    "Run the command that `lockedcron status NAME` prints.",
+  ],
+};
+
+/** Reasons of a Job's condition `Failed`. */
+export const JOB_FAILURES: Rows = {
+  BackoffLimitExceeded: [
+    "More pods failed than `backoffLimit` allows. With `backoffLimit: 0`, it only says that your program failed.",
+    "Read `lockedcron logs NAME`, and the exit code in `lockedcron status NAME`.",
+  ],
+  DeadlineExceeded: [
+    "The Job ran for longer than its `activeDeadlineSeconds`.",
+    "Find out why it was slow, or raise the [time limit](../run-policies.md#time-limits).",
+  ],
+  PodFailurePolicy: [
+    "A pod failed, and a `FailJob` rule of the Job's `podFailurePolicy` matched.",
+    "Fix the cause, and retry the run. `spec.retry` does not repeat it.",
+  ],
+};
