@@ -185,7 +185,7 @@ describe("the same command for a CronJob and for a LockedCronJob", () => {
 
   test("the patch of docs/daily-use.md changes the image, and keeps the rest", async () => {
     await apply("report", [MAIN]);
-    const command = blockWith("docs/daily-use.md", "containers/0/image").replaceAll("\\\n", "");
+    const command = blockWith("docs/kubectl.md", "containers/0/image").replaceAll("\\\n", "");
     const words = (command.match(/'[^']*'|\S+/g) ?? []).map((word) => word.replaceAll("'", ""));
     await kubectl([...words.slice(1), IN]);
     expect(await containersOf("lcj/report")).toEqual([{ ...MAIN, image: "busybox:1.37" }]);
@@ -457,11 +457,12 @@ describe("the examples", () => {
       const filename = path.join(EXAMPLES, file);
       const applied = await kubectl(["apply", "--dry-run=server", "--filename", filename]);
       expect(applied).toMatch(
-        /^(lockedcronjob\.lockedcron\.io\/\S+ created \(server dry run\)\n)+$/,
+        /^((lockedcronjob\.lockedcron\.io|persistentvolumeclaim)\/\S+ created \(server dry run\)\n)+$/,
       );
 
       for (const document of parseAllDocuments(readFileSync(filename, "utf8"))) {
-        const { spec } = document.toJS() as Manifest;
+        const { kind, spec } = document.toJS() as Manifest;
+        if (kind !== "LockedCronJob") continue;
         const pod = { ...spec.jobTemplate.spec.template, apiVersion: "v1", kind: "Pod" };
         const inRestricted = async (spec: object) =>
           admin.create(

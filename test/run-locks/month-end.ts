@@ -4,10 +4,10 @@ import { describe, expect, it } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { call } from "../../tools/lab/call.ts";
+import type { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
-import { psqlImage, startPostgres, type PostgresServer } from "./postgres-server.ts";
-import { openScene, type Scene } from "./scene.ts";
+import { openDatabase, type Database } from "./database.ts";
+import type { Scene } from "./scene.ts";
 
 const example = (file: string): string =>
   readFileSync(new URL(`../../examples/month-end/${file}`, import.meta.url), "utf8");
@@ -29,60 +29,17 @@ const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
   END $$;
   CREATE TRIGGER disturb BEFORE INSERT ON booking FOR EACH ROW EXECUTE FUNCTION disturb()`;
 
-interface Billing extends AsyncDisposable {
-  own: Scene;
-  postgres: PostgresServer;
-  kubectl(args: string[], stdin?: string): Promise<string>;
-  command(...argv: string[]): ReturnType<typeof call>;
-  /** Waits until the job has so many results. */
-  outcomes(name: string, count: number): Promise<string[]>;
-}
-
 /** A namespace with all that the example's jobs need. `usage` is the SQL that fills their table. */
-async function openBilling(within: Scene, namespace: string, usage: string): Promise<Billing> {
+async function openBilling(within: Scene, namespace: string, usage: string): Promise<Database> {
   await using stack = new AsyncDisposableStack();
-  const own = stack.use(await openScene({ within, namespace }));
-  const { cluster } = own;
-  const kubectl = (args: string[], stdin = "") =>
-    cluster.kubectl(["-n", namespace, ...args], { stdin });
-  const command = (...argv: string[]) =>
-    call([...argv, "-n", namespace, "--kubeconfig", cluster.kubeconfigPath], "", Date.now);
-  const outcomes = (name: string, count: number): Promise<string[]> =>
-    until(
-      `${name} has ${count} results`,
-      async () =>
-        (await command("history", name, "-o", "csv")).out.match(
-          /\b(Succeeded|Failed|Stopped|Missed)\b/g,
-        ) ?? [],
-      ({ length }) => length >= count,
-    );
-
-  // The host's end of the network of the nodes.
-  const host = (cluster.nodes[0]?.address ?? "").replace(/\d+$/, "254");
-  const postgres = stack.use(await startPostgres(host));
-  await cluster.loadImage(await psqlImage());
-  await postgres.sql([example("schema.sql"), usage, TROUBLE].join(";"));
-  const connection = [`PGHOST=${host}`, `PGPORT=${postgres.port}`, "PGUSER=postgres"];
-  await kubectl([
-    "create",
-    "secret",
-    "generic",
-    "billing",
-    ...connection.map((one) => `--from-literal=${one}`),
-  ]);
-  await kubectl(
+  const database = stack.use(await openDatabase(within, namespace, "billing"));
+  await database.postgres.sql([example("schema.sql"), usage, TROUBLE].join(";"));
+  await database.kubectl(
     ["apply", "-f", "-"],
     example("bank-holidays.yaml").replace("lockedcron-system", namespace),
   );
   const opened = stack.move();
-  return {
-    own,
-    postgres,
-    kubectl,
-    command,
-    outcomes,
-    [Symbol.asyncDispose]: () => opened.disposeAsync(),
-  };
+  return { ...database, [Symbol.asyncDispose]: () => opened.disposeAsync() };
 }
 
 /** The first days of seven months in a row, such as `2026-05-01`. The last one is over a month ago, so its third business day has passed. */

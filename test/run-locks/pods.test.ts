@@ -22,6 +22,7 @@ import {
 } from "./scene.ts";
 import type { SeenPod, SeenRun } from "./seen.ts";
 import { monthEnd } from "./month-end.ts";
+import { recipes } from "./recipes.ts";
 
 vi.setConfig({ maxConcurrency: 20 });
 
@@ -210,5 +211,6 @@ failedLogs(() => scene);
 neverStarts(() => scene);
 pipeline(() => scene);
 monthEnd(() => scene);
+recipes(() => scene);
 disruptions(() => scene);
 nodesLost(() => scene);

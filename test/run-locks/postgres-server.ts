@@ -17,7 +17,7 @@ export interface PostgresServer extends AsyncDisposable {
 }
 
 /** Debian's programs are in a folder per version, of which the newest counts; psql on PATH is a wrapper. */
-async function binDir(): Promise<string> {
+export async function binDir(): Promise<string> {
   const root = "/usr/lib/postgresql";
   const versions = async () => (await readdir(root).catch(() => [])).map(Number).filter(Boolean);
   if ((await versions()).length === 0) await ensureProgram("pg_ctlcluster", console.error);
@@ -76,12 +76,16 @@ export async function startPostgres(address: string): Promise<PostgresServer> {
   };
 }
 
-/** psql with the libraries it needs, under the name that the example asks for. */
+/** psql and pg_dump with the libraries they need, under the name that the examples ask for. */
 export async function psqlImage(): Promise<string> {
-  const psql = join(await binDir(), "psql");
+  const bin = await binDir();
+  const programs = ["psql", "pg_dump"].map((name) => [join(bin, name), `usr/bin/${name}`] as const);
   const busybox = await findProgram("busybox");
   if (busybox === undefined) throw new Error("busybox is missing");
-  const linked = await run("ldd", [psql]);
+  const linked = await run(
+    "ldd",
+    programs.map(([file]) => file),
+  );
   const libraries = [...linked.matchAll(/(\/\S+) \(0x/g)].map(([, file]) => file ?? "");
   return ensureImage({
     name: "psql",
@@ -91,7 +95,7 @@ export async function psqlImage(): Promise<string> {
     inputs: [linked.replaceAll(/0x[0-9a-f]+/g, ""), busybox],
     async fill(root) {
       await fillBusybox(root, busybox);
-      for (const [from, to] of [[psql, "usr/bin/psql"], ...libraries.map((file) => [file, file])]) {
+      for (const [from, to] of [...programs, ...libraries.map((file) => [file, file])]) {
         await mkdir(join(root, dirname(to ?? "")), { recursive: true });
         await copyFile(from ?? "", join(root, to ?? ""));
       }

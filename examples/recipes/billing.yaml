@@ -1,0 +1,45 @@
+# Writes one invoice for each customer and day. docs/recipes.md explains it.
+#   psql -f examples/recipes/schema.sql
+#   kubectl create secret generic database --from-literal=PGHOST=... (and PGUSER, PGPASSWORD, PGDATABASE)
+#   kubectl apply -f examples/recipes/billing.yaml
+apiVersion: lockedcron.io/v1alpha1
+kind: LockedCronJob
+metadata:
+  name: billing
+spec:
+  schedule: "0 2 * * *"
+  timeZone: Europe/Berlin
+  # Each night has its own work, so each night gets its run, however late.
+  concurrencyPolicy: Queue
+  lock: { atMostSeconds: 3600 }
+  jobTemplate:
+    spec:
+      backoffLimit: 0
+      # The program exits with 0 only after its commit, also during a drain.
+      podReplacementPolicy: Failed
+      template:
+        metadata:
+          # Without these, an autoscaler evicts a run to save a node.
+          annotations:
+            cluster-autoscaler.kubernetes.io/safe-to-evict: "false"
+            karpenter.sh/do-not-disrupt: "true"
+        spec:
+          restartPolicy: Never
+          securityContext:
+            { runAsNonRoot: true, runAsUser: 65534, seccompProfile: { type: RuntimeDefault } }
+          containers:
+            - name: main
+              image: postgres:17
+              envFrom: [{ secretRef: { name: database } }]
+              command: [sh, -ec]
+              args:
+                - |
+                  : "${LOCKEDCRON_PREVIOUS_TIME:?a trigger has no period, so use lockedcron retry or backfill}"
+                  psql -v ON_ERROR_STOP=1 -v from="$LOCKEDCRON_PREVIOUS_TIME" -v to="$LOCKEDCRON_SCHEDULED_TIME" <<'SQL'
+                  INSERT INTO daily_invoice (period_end, customer, total)
+                  SELECT :'to', customer, sum(amount) FROM purchase
+                  WHERE made_at >= :'from' AND made_at < :'to' GROUP BY customer
+                  -- A second run of the same night changes nothing.
+                  ON CONFLICT (period_end, customer) DO NOTHING;
+                  SQL
+              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

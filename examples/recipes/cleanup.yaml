@@ -1,0 +1,30 @@
+# Deletes expired sessions every five minutes. docs/recipes.md explains it.
+#   psql -f examples/recipes/schema.sql
+#   kubectl create secret generic database --from-literal=PGHOST=... (and PGUSER, PGPASSWORD, PGDATABASE)
+#   kubectl apply -f examples/recipes/cleanup.yaml
+apiVersion: lockedcron.io/v1alpha1
+kind: LockedCronJob
+metadata:
+  name: cleanup
+spec:
+  schedule: "*/5 * * * *"
+  timeZone: Etc/UTC
+  # A run that hangs ends before the next one is due.
+  lock: { atMostSeconds: 240 }
+  jobTemplate:
+    spec:
+      backoffLimit: 0
+      # Without this, the last failed Job stays, and keeps KubeJobFailed firing.
+      ttlSecondsAfterFinished: 3600
+      template:
+        spec:
+          restartPolicy: Never
+          securityContext:
+            { runAsNonRoot: true, runAsUser: 65534, seccompProfile: { type: RuntimeDefault } }
+          containers:
+            - name: main
+              image: postgres:17
+              envFrom: [{ secretRef: { name: database } }]
+              # Each run deletes all that has expired, so it makes up for any earlier run.
+              command: [psql, -c, "DELETE FROM session WHERE expires_at < now()"]
+              securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
