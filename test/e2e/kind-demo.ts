@@ -9,6 +9,7 @@ import { LOCAL_IMAGE } from "../../tools/package/addresses.ts";
 import { CHART } from "../../tools/chart/helm.ts";
 import { messageOf } from "../../tools/cluster/errors.ts";
 import { checkDocker, findOrBuild, kindConfig, kindName } from "../../tools/cluster/mode-given.ts";
+import { COMMAND_ALIAS } from "../../tools/demo/alias.ts";
 import { run } from "../../tools/cluster/run.ts";
 
 const NAME = kindName("kind-demo");
@@ -41,6 +42,7 @@ async function up(kind: string): Promise<void> {
   await call(kubectl, ["apply", "--filename", join(ROOT, "examples")]);
   console.log(`The examples are applied. To look and to break things:
   export KUBECONFIG="${KUBECONFIG}" PATH="$PATH:${dirname(kubectl)}"
+  ${COMMAND_ALIAS}
   kubectl get jobs --watch
   kubectl delete pod ${SYSTEM} --selector app.kubernetes.io/component=operator
 The end: make cluster-down NAME=kind-demo`);

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { ClusterError } from "../cluster/errors.ts";
 import { gone, isAlive, signal } from "../cluster/proc.ts";
 import { loadRecord, reap, removeCluster } from "../cluster/state.ts";
+import { COMMAND_ALIAS } from "./alias.ts";
 import type { Stage } from "./stage.ts";
 
 /** Name of its cluster. */
@@ -31,6 +32,7 @@ export async function howTo(
     "",
     `  export KUBECONFIG=${cluster.kubeconfigPath}`,
     `  alias kubectl=${cluster.kubectlPath}`,
+    `  ${COMMAND_ALIAS}`,
     "  kubectl get lockedcronjobs,jobs,pods",
     "  kubectl get lcj every-ten-seconds --output yaml    # status: active runs, next times, token, decisions",
     "",
@@ -44,7 +46,7 @@ export async function howTo(
     `  kill -9 ${redis.plain.map(({ pid }) => pid).join(" ")}    # the other four Redis nodes; these stay dead`,
     `  tail -f ${join(dir, "*.log")}`,
     "",
-    "To end it: make demo-down",
+    "To try a job of your own, follow docs/quickstart.md. To end the demo: make demo-down",
   ];
 }
 

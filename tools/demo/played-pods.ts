@@ -1,12 +1,35 @@
 /** Where no node is, somebody has to say that pods have run, or no Job would ever end. */
 import { setTimeout as sleep } from "node:timers/promises";
+import type { JobTemplate, Pod } from "../../src/api/types.ts";
 import { undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { openStream } from "../lab/stream.ts";
 
 const RETRY_MS = 250;
 
-/** Each pod runs at once, and succeeds after `runMs`. */
+/** A pod with another value than 0 in this variable fails, as the real program of docs/quickstart.md does. */
+const EXIT_CODE = "EXIT_CODE";
+
+/** The status of a pod whose program has ended. */
+function endOf({ spec }: Pod, finishedAt: string): object {
+  const { containers } = spec as unknown as JobTemplate["spec"]["template"]["spec"];
+  const variables = containers.flatMap(({ env = [] }) => env);
+  const exitCode = Number(variables.find(({ name }) => name === EXIT_CODE)?.value) || 0;
+  // The scheduler has called it unschedulable, which `lockedcron logs` would report.
+  if (exitCode === 0) return { phase: "Succeeded", conditions: null };
+  // Without an exit code, the operator would doubt whether the work is done.
+  const containerStatuses = containers.map(({ name, image }) => ({
+    name,
+    image,
+    imageID: "",
+    ready: false,
+    restartCount: 0,
+    state: { terminated: { exitCode, reason: "Error", finishedAt } },
+  }));
+  return { phase: "Failed", conditions: null, containerStatuses };
+}
+
+/** Each pod runs at once, and ends after `runMs`. */
 export async function playPods(
   client: KubeClient,
   namespace: string,
@@ -36,22 +59,21 @@ export async function playPods(
     }
   }
 
-  async function play(name: string): Promise<void> {
-    await say(name, { phase: "Running", startTime: new Date().toISOString() });
-    await pause(runMs);
-    await succeed(name);
-  }
+  const end = (pod: Pod): Promise<void> =>
+    say(pod.metadata.name, endOf(pod, new Date().toISOString()));
 
-  // The scheduler has called it unschedulable, which `lockedcron logs` would report.
-  const succeed = (name: string): Promise<void> =>
-    say(name, { phase: "Succeeded", conditions: null });
+  async function play(pod: Pod): Promise<void> {
+    await say(pod.metadata.name, { phase: "Running", startTime: new Date().toISOString() });
+    await pause(runMs);
+    await end(pod);
+  }
 
   const stream = await openStream(client, resources.pods, namespace, (change, pod) => {
     const { name } = pod.metadata;
     const hasEnded = ["Succeeded", "Failed"].includes(pod.status?.phase ?? "");
     if (change === "DELETED" || hasEnded || playing.has(name)) return;
     // A restore of etcd takes the end of a pod away, and its run would block all later ones.
-    const played = change === "ADDED" ? play(name) : succeed(name);
+    const played = change === "ADDED" ? play(pod) : end(pod);
     playing.set(name, played);
     void played.finally(() => playing.delete(name));
   });
