@@ -5,13 +5,12 @@ import { suggestedWrites, writesIn } from "../../tools/docs/kubectl-writes.ts";
 
 /** The commands that need no field manager of ours, or take none. */
 const EXCEPTIONS: readonly (readonly [file: string, command: RegExp, why: string])[] = [
-  ["docs/daily-use.md", /annotate .*-$/, "a removal leaves no field behind"],
+  ["docs/kubectl.md", /annotate .*-$/, "a removal leaves no field behind"],
   [
     "docs/install.md",
     /scale deployment/,
     "it has no such flag, and the Deployment is deleted next",
   ],
-  ["docs/quickstart.md", /scale statefulset/, "it has no such flag, and the page scales back"],
 ];
 
 test("each kubectl command that we suggest for a change names our field manager", () => {

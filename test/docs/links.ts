@@ -1,5 +1,6 @@
 /** Links between the pages of the project: to a file, and to a heading in it. */
 import path from "node:path";
+import { anchorOf } from "../../tools/docs/anchor.ts";
 
 export interface Page {
   readonly path: string;
@@ -13,10 +14,7 @@ export function anchorsOf(markdown: string): Set<string> {
   return new Set(
     [...headings].map(([, heading = ""]) => {
       const text = heading.replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1");
-      const anchor = text
-        .toLowerCase()
-        .replaceAll(/[^\p{L}\p{N}\- _]/gu, "")
-        .replaceAll(" ", "-");
+      const anchor = anchorOf(text);
       const times = seen.get(anchor) ?? 0;
       seen.set(anchor, times + 1);
       return times === 0 ? anchor : `${anchor}-${times}`;

@@ -10,6 +10,7 @@ import {
   type Block,
 } from "../../tools/docs/blocks.ts";
 import { openNewcomerShell } from "../docs/newcomer.ts";
+import { followQuickstart, pastedFrom, QUICKSTART } from "../docs/quickstart.ts";
 import type { Shell } from "../docs/shell.ts";
 import { REDIS_IMAGE, standIn } from "../../tools/release/stand-ins.ts";
 import { until } from "../../tools/until.ts";
@@ -22,9 +23,9 @@ const commands = userPages()
   .flatMap((page) => blocksOf(page))
   .filter((block) => block.language === "sh" && block.leftOut === undefined && !isOffline(block));
 
-const isEnd = ({ section }: Block): boolean => ["Uninstall", "6. Clean up"].includes(section);
-const isFirst = ({ page }: Block): boolean =>
-  ["docs/install.md", "docs/quickstart.md"].includes(page);
+const isEnd = ({ section, text }: Block): boolean =>
+  section === "Uninstall" || text.startsWith("make cluster-down");
+const isFirst = ({ page }: Block): boolean => ["docs/install.md", QUICKSTART].includes(page);
 
 const PILOT = "Start with a pilot";
 /** The pilot links to these blocks as its first steps. */
@@ -38,7 +39,7 @@ const pilot = [
   ...commands.filter(({ section }) => section === PILOT),
 ];
 const installation = commands.filter(
-  (block) => isFirst(block) && !isEnd(block) && !pilot.includes(block),
+  (block) => block.page === "docs/install.md" && !isEnd(block) && !pilot.includes(block),
 );
 const rest = [...commands.filter((block) => !isFirst(block)), ...commands.filter(isEnd)];
 
@@ -84,6 +85,24 @@ describe.skipIf(ON_KIND)("what the pages tell a reader to do works", () => {
     expect(await run(block)).toMatch(
       PRINTS.find(([words]) => block.text.includes(words))?.[1] ?? "",
     );
+  });
+
+  describe("the quickstart on kind", () => {
+    let pasted = "";
+    it("starts", async () => {
+      pasted = pastedFrom(await shell(blockWith(QUICKSTART, "make kind-demo")));
+      expect(await shell(`${pasted}\nlockedcron list`)).toContain("every-ten-seconds");
+    });
+    it("prints what the page shows", async () => {
+      await expect(followQuickstart(shell, pasted)).resolves.toBeUndefined();
+    });
+  });
+
+  it("the job that the other pages take for granted has a run", async () => {
+    const spec = { schedule: "0 2 * * *", timeZone: "Europe/Berlin" };
+    const file = stringify(manifestOf({ spec }));
+    await shell(`kubectl apply -f - <<'EOT'\n${file}\nEOT`);
+    expect(await shell("lockedcron trigger report --wait")).toMatch(/succeeded/i);
   });
 
   it("the installed command runs the operator and the page, outside of the clone", async () => {

@@ -58,13 +58,16 @@ it("every section that a comment, a text or an exemption of the simulation names
   expect(brokenLinks([page, ...pages], (file) => existsSync(path.join(ROOT, file)))).toEqual([]);
 });
 
-it("users meet the commit of each release once, in the changelog", () => {
+it("users meet the commit of each release once, beside its upgrade steps", () => {
   const found = files
     .filter(({ path: at }) => /\.md$|^(charts|crds|deploy|examples)\//.test(at))
     .flatMap(({ path: at, text }) =>
       (text.match(/75173a8|d0ec88d|3fed74e7|bd616cb6|e8655f6c|f7d0af7b/g) ?? []).map(() => at),
     );
-  expect(found).toEqual(Array.from({ length: 6 }, () => "CHANGELOG.md"));
+  expect(found).toEqual([
+    ...Array.from({ length: 2 }, () => "CHANGELOG.md"),
+    ...Array.from({ length: 4 }, () => "docs/upgrade-from-0.1.md"),
+  ]);
 });
 
 it("every alert links to its section of the on-call page", () => {
@@ -79,6 +82,28 @@ it("every alert links to its section of the on-call page", () => {
     expect(annotations.runbook).toMatch(new RegExp(`^docs/on-call\\.md#${section}$`));
     expect(sections).toContain(section);
   }
+});
+
+it("the index of the manual lists each page, and that of the examples each example", () => {
+  const unlisted = (folder: string, pattern: RegExp): string[] => {
+    const index = textOf(`${folder}/README.md`);
+    const names = files.flatMap(({ path: at }) => pattern.exec(at)?.[1] ?? []);
+    expect(names.length).toBeGreaterThan(5);
+    return names.filter((name) => name !== "README.md" && !index.includes(`](${name})`));
+  };
+  expect(unlisted("docs", /^docs\/(.+\.md)$/)).toEqual([]);
+  expect(unlisted("examples", /^examples\/(recipes\/.+|[^/]+)/)).toEqual([]);
+});
+
+it("each row of a table has the cells of its head, or the last ones would not be shown", () => {
+  const cellsIn = (row: string): number => row.split(/(?<!\\)\|/).length;
+  const uneven = pages.flatMap(({ path: at, text }) =>
+    (text.match(/(^\|.*\n)+/gm) ?? []).flatMap((table) => {
+      const [head = "", ...rows] = table.trim().split("\n");
+      return rows.filter((row) => cellsIn(row) !== cellsIn(head)).map((row) => `${at}: ${row}`);
+    }),
+  );
+  expect(uneven).toEqual([]);
 });
 
 it("pages for users name no test files", () => {

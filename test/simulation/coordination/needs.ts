@@ -1,4 +1,4 @@
-/** Which run of another job a time of a follower needs, by docs/run-policies.md#run-b-after-a. */
+/** Which run of another job a time of a follower needs, by docs/reference/special-cases.md#dependent-jobs. */
 import { allows } from "../judge/allows.ts";
 import { STEP_MS } from "../judge/faults.ts";
 import { isManual, isMiss, type Model } from "../judge/model.ts";

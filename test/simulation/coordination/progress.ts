@@ -59,7 +59,7 @@ export const PIPELINE_EXEMPTIONS = {
   },
   unevenRounds: {
     what: "after a failure, a delay or a lone trigger, a round has another run of a manual parent than the one with its number",
-    page: "run-policies.md#run-b-after-a",
+    page: "reference/special-cases.md#after-several-manual-jobs",
     limit: 0.04,
   },
 } as const satisfies Record<string, Allowance>;

@@ -17,7 +17,7 @@ export const SLOT_EXEMPTIONS = {
   },
   slotBeforeEdit: {
     what: "a run got its slot before the number was lowered, and a fault has delayed its Job",
-    page: "run-policies.md#at-most-n-jobs-at-once",
+    page: "reference/special-cases.md#waiting-for-a-mutex-or-a-slot",
     limit: 0.001,
   },
   queueInFault: {

@@ -35,7 +35,7 @@ export const EXEMPTIONS = {
   },
   unseenSuspension: {
     what: "a time runs despite FromNow, because its suspension began and ended during a fault",
-    page: "run-policies.md#after-an-outage",
+    page: "reference/special-cases.md#which-policy-applies-to-which-run",
     limit: 0.002,
   },
   unseenEdit: {
@@ -70,12 +70,12 @@ export const EXEMPTIONS = {
   },
   unseenRequest: {
     what: "a request is replaced in its annotation before a replica could record it",
-    page: "daily-use.md#trigger-and-stop",
+    page: "kubectl.md#trigger-and-stop",
     limit: 0.006,
   },
   launchAcrossBackfill: {
     what: "a backfill repeats a time whose launch had begun: a POST cannot be taken back, and nothing orders an annotation by kubectl and a claim",
-    page: "daily-use.md#follow-and-cancel-requests",
+    page: "reference/special-cases.md#times-that-a-request-leaves-out",
     limit: 0.002,
   },
   lateStatus: {
@@ -85,7 +85,7 @@ export const EXEMPTIONS = {
   },
   stuckWaiter: {
     what: "a run passes an older waiter that does not take its mutexes",
-    page: "run-policies.md#two-jobs-that-never-run-together",
+    page: "reference/special-cases.md#waiting-for-a-mutex-or-a-slot",
     limit: 0.006,
   },
   causeInOtherStatus: {

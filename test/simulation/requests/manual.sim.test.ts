@@ -2,20 +2,17 @@ import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { jobTemplate, withJobs, type World } from "./world.ts";
 import { skipTo } from "./open-times.ts";
+import { argvOf, transcriptOf, withoutIds } from "./transcript.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { blocksOf, blockWith } from "../../../tools/docs/blocks.ts";
 
 const NIGHTLY = { schedule: "0 2 * * *", timeZone: "Europe/Berlin" };
-const argvOf = (line: string) =>
-  line
-    .match(/"[^"]*"|\S+/g)!
-    .slice(1)
-    .map((word) => word.replaceAll('"', ""));
 
 async function failBut(w: World, name: string, good: number) {
   for (const day of [15, 16, 17, 18]) {
     w.pods(name, { fails: day !== good });
-    await skipTo(w, `2027-01-${day}T02:00Z`);
+    await skipTo(w, `2027-01-${day}T00:58Z`);
+    await w.wait(300);
   }
   w.pods(name, { seconds: 20 });
 }
@@ -38,10 +35,6 @@ it("the commands of docs/periods.md print what the page shows", () =>
     { stepMs: 86_400_000 },
   ));
 
-/** The ids of requests are random, and so are the names of their Jobs. */
-const withoutIds = (text = "") =>
-  text.replaceAll(/[\da-f-]{36}|(?<=report|billing)-[bm]\w{9}/g, "ID");
-
 it("the commands of docs/daily-use.md print what the page shows", () =>
   withJobs(
     {
@@ -55,12 +48,7 @@ it("the commands of docs/daily-use.md print what the page shows", () =>
         /^lockedcron (?!ui|logs)/.test(text),
       );
       for (const { text, output } of blocks) {
-        const argv = argvOf(text);
-        // The page shows what a terminal gets.
-        const { code, out } = await w.command(
-          ...argv,
-          ...(argv[0] === "status" ? ["-o", "short"] : []),
-        );
+        const { code, out } = await w.command(...argvOf(text));
         expect([text, code, withoutIds(out)]).toEqual([text, 0, withoutIds(output)]);
         await w.wait(/backfill|trigger/.test(text) ? 5 : 60);
       }
@@ -84,12 +72,9 @@ it("the README's manifest and commands give its transcript", () =>
         await w.wait(300);
       }
       const shown = blockWith("README.md", "$ lockedcron");
-      const printed = [];
-      for (const [line] of shown.matchAll(/(?<=^\$ ).*/gm)) {
-        printed.push(`$ ${line}\n${await w.ask(argvOf(line).join(" "))}`);
-      }
+      const printed = await transcriptOf(w, shown);
       w.replicas.killAll(true);
-      expect(withoutIds(printed.join("\n"))).toBe(withoutIds(shown));
+      expect(withoutIds(printed)).toBe(withoutIds(shown));
     },
     { stepMs: 86_400_000 },
   ));

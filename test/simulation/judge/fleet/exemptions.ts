@@ -99,7 +99,7 @@ export const FLEET_EXEMPTIONS = {
   },
   refusedRequest: {
     what: "a request whose Job is refused is missed",
-    page: "run-policies.md#manual-runs",
+    page: "reference/special-cases.md#the-order-of-requests",
     limit: 0.001,
   },
 } as const satisfies Record<string, Allowance>;

@@ -69,7 +69,7 @@ export const TAKEOVER_EXEMPTIONS = {
   },
   lateHold: {
     what: "a run is late just after an edit or a fault",
-    page: "migrate.md#what-your-tools-show",
+    page: "reference/special-cases.md#the-status-of-a-taken-over-cronjob",
     limit: 0.1,
   },
   deletedWithOwner: {
