@@ -58,6 +58,10 @@ ui: deps ## the page of `lockedcron ui`, built from src/ui, for your current clu
 	@node tools/ui/build.ts
 	@node src/cli/main.ts ui $(UI)
 
+.PHONY: docs
+docs: deps ## the manual as a static site with search, into dist/site: [SITE_BASE=/path/ under which it is served]
+	@node tools/site/main.ts $(SITE_BASE)
+
 .PHONY: screenshots
 screenshots: setup ## the pictures of the page in docs/images, from the page as it is now
 	@node tools/picture/screenshots.ts
@@ -211,7 +215,7 @@ node_modules: deps
 
 .PHONY: clean
 clean: ## remove what was built here (not the cache of cluster binaries)
-	rm -rf node_modules dist coverage bench/out bench/node_modules
+	rm -rf node_modules dist coverage bench/out bench/node_modules tools/site/node_modules
 
 # Targets that live beside what they start: tools/cluster/cluster.mk and its like.
 include $(wildcard tools/*/*.mk test/*/*.mk)

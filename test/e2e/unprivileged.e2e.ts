@@ -126,7 +126,7 @@ describe("a user without root, Redis or Go", () => {
 
   test("makes a release, and buildah's store is removed", async () => {
     expect(await asUser("make", "release", "BASES=stand-ins")).toMatch(
-      / lockedcron-image-.*\.tar\n/,
+      / lockedcron-image-.*\.tar\n.* lockedcron-manual-[\d.]+\.tgz\n/s,
     );
     expect(await readdir(join(home, ".cache/lockedcron/buildah"))).toEqual([]);
   });

@@ -33,9 +33,13 @@ export async function addLicences(
 }
 
 /** A Markdown page with name, version, licence and licence text of each package. @throws Error for one without a licence */
-async function thirdParty(root: string, packages: readonly string[]): Promise<string> {
+export async function thirdParty(
+  root: string,
+  packages: readonly string[],
+  within = "image",
+): Promise<string> {
   const sections = await Promise.all(packages.map((folder) => section(path.join(root, folder))));
-  return `# Packages in this image, and their licences\n\n${sections.join("\n")}`;
+  return `# Packages in this ${within}, and their licences\n\n${sections.join("\n")}`;
 }
 
 async function section(folder: string): Promise<string> {

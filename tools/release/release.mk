@@ -12,7 +12,7 @@ manifests: deps ## write deploy/install from the chart
 	@node tools/chart/render.ts
 
 .PHONY: release
-release: prerequisites-tools deps ## image, chart, command line, lock, plugin for Headlamp, SBOM, licences, checksums into dist/release: NODE_DIGEST= RUNTIME_DIGEST= or BASES=stand-ins; [RELEASE_REPOSITORY=OWNER/NAME]
+release: prerequisites-tools deps ## image, chart, command line, lock, plugin for Headlamp, site, SBOM, licences, checksums into dist/release: NODE_DIGEST= RUNTIME_DIGEST= or BASES=stand-ins; [RELEASE_REPOSITORY=OWNER/NAME]
 	@node tools/release/release.ts
 
 .PHONY: audit

@@ -1,7 +1,7 @@
 /**
  * `make release`: everything of a version, into dist/release: the image as an archive, the chart, the manifest for kubectl,
- * the CRDs, the JSON Schema, the command line for npm and Krew, the lock for npm, the plugin for Headlamp, SBOM, licences, what the image is built on, and the checksums of them all. Only the base is pulled, by its digest;
- * with BASES=stand-ins nothing is, and the archive's name says so.
+ * the CRDs, the JSON Schema, the command line for npm and Krew, the lock for npm, the plugin for Headlamp, the site of the manual, SBOM, licences, what the image is built on, and the checksums of them all. The base is pulled by its digest;
+ * with BASES=stand-ins no image is, and the archive's name says so.
  */
 import { createHash } from "node:crypto";
 import { copyFile, mkdir, readdir, readFile, rm, writeFile } from "node:fs/promises";
@@ -18,6 +18,8 @@ import { makePackage } from "../package/package.ts";
 import { openHelm } from "../chart/helm.ts";
 import { STATIC_CRDS, staticManifest } from "../chart/static.ts";
 import { exitWith, messageOf } from "../cluster/errors.ts";
+import { run } from "../cluster/run.ts";
+import { buildSite } from "../site/build.ts";
 import { baseNames, digestsFor, type Bases } from "./bases.ts";
 import { buildImage } from "./build.ts";
 import { sbom } from "./sbom.ts";
@@ -74,6 +76,10 @@ await writeFile(join(DIR, "lockedcron.yaml"), [...crds, manifest].join("---\n"))
 await makePackage(DIR, addresses);
 await makeLockPackage(DIR, addresses);
 await makeHeadlampPackage(DIR, addresses);
+const site = `lockedcron-manual-${version}`;
+await buildSite(join(DIR, site)).catch(exitWith);
+await run("tar", ["-czf", `${site}.tgz`, site], { cwd: DIR });
+await rm(join(DIR, site), { recursive: true });
 const scratch = join(DIR, "app");
 const { packages } = await bundle(scratch);
 await copyFile(join(scratch, "THIRD-PARTY.md"), join(DIR, "THIRD-PARTY.md"));
