@@ -59,6 +59,19 @@ describe.each(RELEASES)("the keys of %s", (release) => {
   });
 });
 
+it.each(RELEASES.filter((release) => recordingOf(release).once))(
+  "a scheduled time that %s has started does not start again",
+  async (release) => {
+    const { once, listId } = await load(release);
+    // Nodes vote only on the times of the last hour, so the mark moves to the present.
+    const now = new Date(Math.floor(Date.now() / 1000) * 1000);
+    const [mark] = (await bed.servers[0]!.command("KEYS", `*${once!.time}`)) as [string];
+    await bed.all("RENAME", mark, mark.replace(once!.time, now.toISOString()));
+    const lock = await open.library({ listId });
+    expect(await lock.once(once!.name, now, () => {})).toBe(false);
+  },
+);
+
 describe("a holder of 75173a8 with its lease of 30 s", () => {
   it.each([2, 3])("stays the only one when %i nodes lose their data", async (count) => {
     const { key, listId } = await load("75173a8");

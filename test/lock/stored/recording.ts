@@ -15,6 +15,8 @@ export interface Recording {
   readonly value: string;
   readonly token: string;
   readonly nodes: readonly StoredNode[];
+  /** A scheduled time that has started. Since 0.4.0. */
+  readonly once?: { readonly name: string; readonly time: string };
 }
 
 export const RELEASES: readonly string[] = globSync("*.json", { cwd: import.meta.dirname }).map(
