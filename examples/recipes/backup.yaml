@@ -1,4 +1,4 @@
-# A nightly pg_dump to a volume, which keeps two weeks of dumps. docs/recipes.md explains it.
+# A nightly pg_dump to a volume, which keeps the newest 14 dumps. docs/recipes.md explains it.
 #   kubectl create secret generic database --from-literal=PGHOST=... (and PGUSER, PGPASSWORD, PGDATABASE)
 #   kubectl apply -f examples/recipes/backup.yaml
 apiVersion: lockedcron.io/v1alpha1
@@ -46,7 +46,7 @@ spec:
                   pg_dump --format=custom --file=/dumps/incomplete
                   # Only a complete dump gets its name, and only then are old ones deleted.
                   mv /dumps/incomplete "$file"
-                  find /dumps -maxdepth 1 -name '*.dump' -mtime +14 -exec rm {} +
+                  ls -r /dumps/*.dump | tail -n +15 | xargs -r rm
                   echo "wrote $file"
               securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }
 ---

@@ -9,7 +9,7 @@ metadata:
 spec:
   schedule: "0 2 * * *"
   timeZone: Europe/Berlin
-  # Each night has its own work, so each night gets its run, however late.
+  # Each night has its own work, so each night gets its run, also days late.
   concurrencyPolicy: Queue
   lock: { atMostSeconds: 3600 }
   jobTemplate:
@@ -38,8 +38,11 @@ spec:
                   psql -v ON_ERROR_STOP=1 -v from="$LOCKEDCRON_PREVIOUS_TIME" -v to="$LOCKEDCRON_SCHEDULED_TIME" <<'SQL'
                   INSERT INTO daily_invoice (period_end, customer, total)
                   SELECT :'to', customer, sum(amount) FROM purchase
-                  WHERE made_at >= :'from' AND made_at < :'to' GROUP BY customer
-                  -- A second run of the same night changes nothing.
-                  ON CONFLICT (period_end, customer) DO NOTHING;
+                  -- A purchase of 01:59:59 may be committed after this has run, so the last ten minutes wait for the next night.
+                  WHERE made_at >= :'from'::timestamptz - interval '10 minutes'
+                    AND made_at < :'to'::timestamptz - interval '10 minutes'
+                  GROUP BY customer
+                  -- A second run of the same night writes no second invoice, and a backfill corrects the totals.
+                  ON CONFLICT (period_end, customer) DO UPDATE SET total = excluded.total;
                   SQL
               securityContext: { allowPrivilegeEscalation: false, capabilities: { drop: [ALL] } }

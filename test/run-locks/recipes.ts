@@ -1,6 +1,6 @@
 /** examples/recipes with real pods and PostgreSQL. test/simulation/requests/recipes.sim.test.ts has their outages. */
 import { readFileSync } from "node:fs";
-import { chmod, mkdir, readdir, utimes, writeFile } from "node:fs/promises";
+import { chmod, mkdir, readdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { run } from "../../tools/cluster/run.ts";
@@ -24,18 +24,14 @@ async function openRecipe(within: Scene, name: string): Promise<Database> {
 
 export function recipes(scene: () => Scene): void {
   describe.concurrent("examples/recipes", () => {
-    it("the backup writes a dump that can be restored, and only then deletes old ones", async () => {
+    it("the backup writes a dump that can be restored, and only then deletes the oldest", async () => {
       await using database = await openRecipe(scene(), "backup");
       const { own, postgres, kubectl, command, outcomes } = database;
       const dir = join(own.cluster.dir, "dumps");
       await mkdir(dir);
       await chmod(dir, 0o777);
-      for (const days of [13, 16]) {
-        const file = join(dir, `old-${days}.dump`);
-        const written = new Date(Date.now() - days * 86_400_000);
-        await writeFile(file, "");
-        await utimes(file, written, written);
-      }
+      const old = Array.from({ length: 14 }, (_, index) => `2020-01-${10 + index}T020000Z.dump`);
+      for (const file of old) await writeFile(join(dir, file), "");
       const volume = {
         apiVersion: "v1",
         kind: "PersistentVolume",
@@ -58,13 +54,14 @@ export function recipes(scene: () => Scene): void {
       await connectTo("missing");
       await command("trigger", "backup");
       expect(await outcomes("backup", 1)).toEqual(["Failed"]);
-      expect(await dumps()).toEqual(["old-13.dump", "old-16.dump"]);
+      expect(await dumps()).toEqual(old);
 
       await connectTo("postgres");
       await command("trigger", "backup");
       expect(await outcomes("backup", 2)).toEqual(["Failed", "Succeeded"]);
-      const [newest = "", ...older] = await dumps();
-      expect(older).toEqual(["old-13.dump"]);
+      const kept = await dumps();
+      const newest = kept.pop() ?? "";
+      expect(kept).toEqual(old.slice(1));
 
       await postgres.sql("DROP TABLE purchase, session, daily_invoice");
       const server = `host=127.0.0.1 port=${postgres.port} user=postgres`;
@@ -72,7 +69,7 @@ export function recipes(scene: () => Scene): void {
       expect(await postgres.sql("SELECT customer, amount FROM purchase")).toBe("a|7");
     });
 
-    it("the billing run bills each hour once, through a clock change, failures, a retry and a repetition", async () => {
+    it("the billing run bills each hour once, through a clock change, failures, a retry and a correction", async () => {
       await using database = await openRecipe(scene(), "billing");
       const { postgres, command, outcomes } = database;
       await postgres.sql(`INSERT INTO purchase
@@ -86,10 +83,13 @@ export function recipes(scene: () => Scene): void {
       expect(await command("retry", "billing", "--all", "--wait")).toMatchObject({ code: 0 });
       expect(await totals()).toBe("24\n25");
 
-      await command("backfill", "billing", "--from=2025-10-27", "--to=2025-10-27");
-      expect((await outcomes("billing", 4)).at(-1)).toBe("Succeeded");
+      // The second one belongs to the next night.
+      await postgres.sql(`INSERT INTO purchase VALUES
+        ('a', '2025-10-27 01:49+01', 100), ('a', '2025-10-27 01:59+01', 1000)`);
+      await command("backfill", "billing", "--from=2025-10-27", "--to=2025-10-28");
+      expect((await outcomes("billing", 5)).at(-1)).toBe("Succeeded");
       expect(await command("trigger", "billing", "--wait")).toMatchObject({ code: 1 });
-      expect(await totals()).toBe("24\n25");
+      expect(await totals()).toBe("24\n125\n1024");
     });
 
     it("the clean-up deletes all that has expired in one run", async () => {
