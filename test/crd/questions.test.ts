@@ -3,6 +3,7 @@ import { mkdir, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { KubeConfig } from "@kubernetes/client-node";
 import { beforeAll, expect, inject, test } from "vitest";
+import { parse } from "yaml";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
@@ -26,7 +27,7 @@ const apply = (object: object) =>
 function createReport(namespace: string, completions: number): Promise<string> {
   const object = manifest(({ metadata, spec }) => {
     metadata.name = "report";
-    spec.schedule = "@manual";
+    Object.assign(spec, parse(blockWith("docs/questions.md", "manualRuns")).spec);
     Object.assign(spec.jobTemplate.spec, { completions, parallelism: completions });
   });
   return apply(objectOf(lockedCronJobs, object, namespace));
@@ -86,6 +87,8 @@ test("a service account with the role operate triggers one run for each id", asy
   await follow("rolebinding");
   await until("the binding counts", () => follow("curl").catch(() => undefined));
   await results(1);
+  const customers = '-ojsonpath={..env[?(@.name=="CUSTOMER")].value}';
+  expect(await cluster.kubectl(["-n", SHOP, "get", "jobs", customers])).toBe("42");
   await follow("curl");
   await follow("curl", "order-18");
   await until("no trigger waits", async () => {

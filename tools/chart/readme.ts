@@ -64,7 +64,7 @@ export function chartReadme(values: string, { version }: { version: string }): s
     `Version ${version}. This chart installs the operator of LockedCronJob, which starts cron Jobs once per scheduled time.`,
     "By default it installs three replicas of the operator and three Redis nodes.",
     "",
-    "There is no published image yet. [Build it](../../docs/install.md#install-with-helm) first, and push it to your registry. Then:",
+    "There is no published image yet. [Build it](../../docs/install.md#build-the-image) first, and push it to your registry. Then:",
     "",
     "```sh",
     "helm install lockedcron charts/lockedcron --namespace lockedcron-system --create-namespace \\",

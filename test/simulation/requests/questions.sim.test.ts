@@ -36,6 +36,15 @@ it("with pauseAfterFailures, later runs wait for the retry of a failed one, and 
     expect(openOf(w, "load")).toEqual([]);
   }));
 
+it("a run that is stopped does not pause the job", () =>
+  withJobs({ load: { ...answerWith("pauseAfterFailures").spec, ...MINUTELY } }, async (w) => {
+    w.pods("load", { seconds: 600 });
+    await w.until("12:01:15");
+    await w.ask("stop load");
+    await w.until("12:02:15");
+    expect(w.times("load")).toEqual(["12:01", "12:02"]);
+  }));
+
 it("a failed Job outlasts its retry, and deleting one loses neither its result nor its open time", () =>
   withJobs({ load: MINUTELY }, async (w) => {
     const failed = new Map<string, Job>();
