@@ -184,7 +184,7 @@ const GIVEN: readonly (readonly [string, string])[] = [
     `printf '%s\\r\\n' BEGIN:VCALENDAR BEGIN:VEVENT UID:a 'DTSTART;VALUE=DATE:20270101' END:VEVENT END:VCALENDAR >holidays.ics`,
   ],
   [
-    "lockedcron migrate --all",
+    "kubectl get cronjobs -o yaml",
     `for name in old-a old-b; do kubectl create cronjob $name --image=busybox:1.36 --schedule='${WAITING}' >&2; done`,
   ],
   [
