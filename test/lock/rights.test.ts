@@ -7,7 +7,7 @@ import { freshKey, LEASE_MS, PATIENT } from "./fixture.ts";
 import { nextTime } from "./once/instances.ts";
 
 const page = readFileSync(new URL("../../docs/lock.md", import.meta.url), "utf8");
-const RIGHTS = /Rights: `([^`]+)`/.exec(page)![1]!.split(" ");
+const RIGHTS = /Permissions: `([^`]+)`/.exec(page)![1]!.split(" ");
 const KEYS = ["resetkeys", "~test:*", "~lockedcron:probe:*", "~fence:*"];
 const ELSEWHERE = ["+select", "+client|setname"];
 

@@ -87,7 +87,7 @@ it.each([
   ["wrote nothing", async () => ""],
   ["had removed the log", notFound],
   ["had removed the log", async () => "unable to retrieve container logs for containerd://1"],
-  ["lacks the right", () => rejected(403, "Forbidden")],
+  ["lacks permission", () => rejected(403, "Forbidden")],
   ["could not read the log", () => rejected(500, "InternalError")],
 ])("the history says why a run has no log: %s", async (why, logOf) => {
   const { book, time, written } = aBook(3, logOf);
