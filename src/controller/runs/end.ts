@@ -270,6 +270,7 @@ const awaitPodEnds = (context: Basics): StepResult =>
 /** How the run of a finished Job has ended, and what its pods say; undefined while the end of a pod is being looked for. */
 async function judge(
   { jobs }: Needs<"jobs">,
+  input: StepInput,
   run: Run,
   job: JobView,
   at: number,
@@ -277,7 +278,11 @@ async function judge(
   const how = howItEnded(run, job, at);
   if (provesSuccess(job)) return [how, {}];
   // After a reboot of its node, a program that had finished ends with 255. `retry --all` must not repeat it, as no try does.
-  const isChecked = job.checksPods === true && how.outcome === "Failed" && !isOfTrigger(run.manual);
+  // That also holds if the author trusts the exit code 0, so that the Job lacks `checksPods`.
+  const isChecked =
+    (job.checksPods === true || opensTime(input, how)) &&
+    how.outcome === "Failed" &&
+    !isOfTrigger(run.manual);
   if (job.outcome === "Failed" && !isChecked && !needsPodEnds(run, how.outcome))
     return [how, { exit: await jobs.exitOf(job.namespace, job.uid) }];
   const evidence = await jobs.podEnds.of(job);
@@ -350,7 +355,7 @@ export async function finish(
   const at = job.finishedAt ?? context.correctedClock.now();
   const ended: [How, Evidence] | undefined = hasSucceeded
     ? [howItEnded(run, job, at), {}]
-    : await judge(context, run, job, at);
+    : await judge(context, input, run, job, at);
   if (ended === undefined) return awaitPodEnds(context);
   const [{ outcome, why, ...told }] = ended;
   const evidence = withRemovedPods(context, input, { run, job }, ...ended);

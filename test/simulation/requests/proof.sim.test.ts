@@ -67,13 +67,17 @@ it.each([5, 600])(
     }),
 );
 
-it("with Queue, a run whose node has rebooted is in doubt, and retry --all leaves it out", () =>
+it.each([
+  ["Queue", {}],
+  ["Queue and podReplacementPolicy Failed", TRUSTED],
+])("with %s, a run whose node has rebooted is in doubt, and retry --all leaves it out", (_, spec) =>
   withJobs(
-    { load: { schedule: "1 12 * * *" } },
+    { load: { schedule: "1 12 * * *", ...spec } },
     async (w) => {
       await w.until("12:04:00");
       expect(await statesOf(w, "load")).toEqual(["InDoubt"]);
       expect(await w.ask("retry load --all")).toContain("nothing to retry");
     },
     { workOf: () => ({ ...QUITS, disruption: { how: "reboot", afterMs: 5_000 } }) },
-  ));
+  ),
+);
