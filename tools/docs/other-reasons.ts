@@ -8,15 +8,15 @@ export const PROBLEMS: Rows = {
     "Read `lockedcron logs NAME`, fix the cause, and [retry the run](../on-call.md#lockedcronjobfailed).",
   ],
   Missed: [
-    "A scheduled run got no Job.",
-    "`lockedcron status NAME` gives the reason, and `lockedcron retry NAME` starts the run.",
+    "A run got no Job.",
+    "`lockedcron status NAME` gives the reason, and the command that starts the run.",
   ],
   OpenTimes: [
     "Some scheduled runs are not done, whatever the result of later runs is.",
     "[Retry, confirm or skip them](../periods.md).",
   ],
   LastTimeNotDone: [
-    "The newest scheduled run is not done, although a trigger or the retry of an older run has succeeded since. No alert fires for it.",
+    "The newest scheduled run is not done, although a trigger with variables or arguments, or the retry of an older run, has succeeded since. No alert fires for it.",
     "Retry the scheduled run, or confirm it if its work is done.",
   ],
   Repeated: [
@@ -48,12 +48,12 @@ export const PROBLEMS: Rows = {
 /** Reasons of a Job's condition `Failed`. */
 export const JOB_FAILURES: Rows = {
   BackoffLimitExceeded: [
-    "More pods failed than `backoffLimit` allows. With `backoffLimit: 0`, it only says that your program failed.",
+    "More pods failed than `backoffLimit` allows. With `backoffLimit: 0`, it only says that one pod failed, was evicted or was lost.",
     "Read `lockedcron logs NAME`, and the exit code in `lockedcron status NAME`.",
   ],
   DeadlineExceeded: [
     "The Job ran for longer than its `activeDeadlineSeconds`.",
-    "Find out why it was slow, or raise the [time limit](../run-policies.md#time-limits).",
+    "Find out why it was slow, or raise `activeDeadlineSeconds` in the Job template.",
   ],
   PodFailurePolicy: [
     "A pod failed, and a `FailJob` rule of the Job's `podFailurePolicy` matched.",

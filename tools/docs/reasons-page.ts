@@ -14,7 +14,7 @@ export function reasonsPage(): string {
     "",
     "## Problems in the list of jobs",
     "",
-    "The column `PROBLEM` of `lockedcron list` has one of these words, or a reason from the other sections.",
+    "The column `PROBLEM` of `lockedcron list` has one of these words, a reason from the other sections, or the reason why a pod cannot start, such as `ImagePullBackOff`.",
     "",
     ...table(["problem", "meaning", "what to do"], PROBLEMS),
     "",
