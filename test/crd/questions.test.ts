@@ -36,7 +36,10 @@ function createReport(namespace: string, completions: number): Promise<string> {
 const statusWith = (namespace: string, words: RegExp): Promise<string> =>
   until(
     `the status has ${words}`,
-    async () => (await site.command("status", "report", "-n", namespace, "-o", "short")).out,
+    async () => {
+      const { out } = await site.command("status", "report", "-n", namespace, "-o", "short");
+      return out.replaceAll(/\s+/g, " ");
+    },
     (out) => words.test(out),
   );
 
