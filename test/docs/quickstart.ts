@@ -15,7 +15,7 @@ const shapesOf = (text: string): string[] =>
   text
     .replaceAll(/[\da-f-]{36}|(?<=token=)\S+/g, "ID")
     .replaceAll(/(Mon|Tue|Wed|Thu|Fri|Sat|Sun) \d+ \w{3}/g, "DAY")
-    .replaceAll(/\S+ \((un)?verified\)/g, "PERSON")
+    .replaceAll(/\S*admin( \(unverified\))?/g, "PERSON")
     .replaceAll(/(?<=context )\S+/g, "CONTEXT")
     .replaceAll(/\d+ ?s\b/g, "SECONDS")
     .replaceAll(/\d+/g, "0")

@@ -184,10 +184,6 @@ const GIVEN: readonly (readonly [string, string])[] = [
     `printf '%s\\r\\n' BEGIN:VCALENDAR BEGIN:VEVENT UID:a 'DTSTART;VALUE=DATE:20270101' END:VEVENT END:VCALENDAR >holidays.ics`,
   ],
   [
-    "kubectl get cronjobs -o yaml",
-    `for name in old-a old-b; do kubectl create cronjob $name --image=busybox:1.36 --schedule='${WAITING}' >&2; done`,
-  ],
-  [
     "annotate lcj b",
     `kubectl create cronjob b --image=busybox:1.36 --schedule='${WAITING}' --dry-run=client -o yaml | lockedcron convert -f - | kubectl create -f -
     LOCKEDCRON_RUN_ID=$(lockedcron logs every-minute --follow | cut -d ' ' -f 2)`,
@@ -196,6 +192,9 @@ const GIVEN: readonly (readonly [string, string])[] = [
 
 /** What a section takes for granted. */
 const BEFORE: Readonly<Record<string, (shell: Shell) => Promise<unknown>>> = {
+  "Copy a CronJob": (shell) =>
+    shell(`for name in old-a old-b; do
+      kubectl create cronjob $name --image=busybox:1.36 --schedule='${WAITING}'; done`),
   "A run hangs": hang,
   "A change of the operator does not finish": misconfigure,
 };
