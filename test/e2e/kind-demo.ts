@@ -11,6 +11,7 @@ import { messageOf } from "../../tools/cluster/errors.ts";
 import { checkDocker, findOrBuild, kindConfig, kindName } from "../../tools/cluster/mode-given.ts";
 import { COMMAND_ALIAS } from "../../tools/demo/alias.ts";
 import { run } from "../../tools/cluster/run.ts";
+import { buildPage, PAGE } from "../../tools/ui/build.ts";
 
 const NAME = kindName("kind-demo");
 const IMAGE = `${LOCAL_IMAGE}:demo`;
@@ -40,6 +41,8 @@ async function up(kind: string): Promise<void> {
   await call(helm, ["upgrade", "--install", "lockedcron", CHART, ...how]);
   await call(kubectl, ["rollout", "status", "deployment/lockedcron", SYSTEM]);
   await call(kubectl, ["apply", "--filename", join(ROOT, "examples")]);
+  // For `lockedcron ui` by the alias below.
+  await buildPage(PAGE);
   console.log(`The examples are applied. To look and to break things:
   export KUBECONFIG="${KUBECONFIG}" PATH="$PATH:${dirname(kubectl)}"
   ${COMMAND_ALIAS}
