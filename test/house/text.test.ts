@@ -2,6 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { ConditionType, DeprecatedReason, EventReason, Reason } from "../../src/api/reasons.ts";
+import { ProblemReason } from "../../src/client/view/problem-reasons.ts";
 import { JOB_FAILURES } from "../../tools/docs/other-reasons.ts";
 import { machineViolations, paceViolations, reasonViolations } from "../../tools/house/text.ts";
 import { committedFiles } from "./files.ts";
@@ -57,15 +58,10 @@ describe("no test depends on how fast the machine is", () => {
 
 describe("every reason is documented", () => {
   it("in the project", () => {
-    const reasons = [EventReason, ConditionType, Reason, DeprecatedReason].flatMap((table) =>
-      Object.values(table),
-    );
-    const views = files.find((file) => file.path === "src/client/view/problem.ts")!.text;
-    const problems = views.match(
-      /(?<=(reason: (\w+ \?\? )?|ofRun\(object, |undefined \? )")[A-Z]\w+/g,
-    )!;
+    const tables = [EventReason, ConditionType, Reason, DeprecatedReason, ProblemReason];
+    const reasons = tables.flatMap((table) => Object.values(table));
     const page = readFileSync(path.join(DOCS, "reference/reasons.md"), "utf8");
-    const all = [...reasons, ...problems, ...Object.keys(JOB_FAILURES)];
+    const all = [...reasons, ...Object.keys(JOB_FAILURES)];
     expect(reasonViolations(all, page)).toEqual([]);
   });
 

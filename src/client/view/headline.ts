@@ -20,6 +20,7 @@ import type { SeenNamed } from "../forecast/forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../periods/rows.ts";
 import { isUnderWay } from "../periods/row.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
+import { ProblemReason } from "./problem-reasons.ts";
 import { rowsText } from "../periods/proof.ts";
 import { recentRuns, startedRuns } from "../facts/recent.ts";
 import { runName } from "./run-text.ts";
@@ -60,7 +61,7 @@ export function headlineOf(
   // The rest of the status is old.
   if (state.problems[0]?.effect === "Unattended") {
     const open = seen.object.status?.openTimes?.count
-      ? [plain("OpenTimes", openTimesText(seen.object))]
+      ? [plain(ProblemReason.OpenTimes, openTimesText(seen.object))]
       : [];
     return { ...problem, statements: [...problem.statements, ...open] };
   }
@@ -93,8 +94,8 @@ const TITLES: Readonly<Record<string, string>> = {
   [Reason.UpstreamFailed]: "Blocked",
   [Reason.PodsPending]: "Pod cannot start",
   [Reason.CreateRefused]: "Job refused",
-  Repeated: "Done twice",
-  LastTimeNotDone: "Scheduled run not done",
+  [ProblemReason.Repeated]: "Done twice",
+  [ProblemReason.LastTimeNotDone]: "Scheduled run not done",
   [Reason.NeverFires]: "No further runs",
 };
 
@@ -269,7 +270,7 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
   if (outcome === "Succeeded" && newest && isOpenState(newest.state) && !newest.manualJob)
     return isLeftByChoice(object, newest)
       ? headline("Idle", `Scheduled run ${newest.line.outcome.toLowerCase()}`, unknown)
-      : headline("Waiting", "Scheduled run not done", unknown);
+      : headline("Waiting", titleOf(ProblemReason.LastTimeNotDone), unknown);
   if (outcome === "Succeeded")
     return isQuiet && isCurrent && object.status?.openTimes?.since !== undefined
       ? withProof(facts, statements, unproven())

@@ -32,6 +32,7 @@ import { disagreement, here } from "../advice/fleet.ts";
 import { unfinishedMove } from "../advice/move.ts";
 import { choicesAt, openText, openTimesActions } from "../advice/open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
+import { ProblemReason } from "./problem-reasons.ts";
 import { recentRuns } from "../facts/recent.ts";
 import { longSuspensionText, slowRun, wasStoppedLate } from "../facts/too-long.ts";
 import { causeOfWait } from "./waiting.ts";
@@ -82,7 +83,13 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   const [alone, ready] = [unattended(object, facts), healthOf(object)];
   if (alone !== undefined) return [alone];
   if (ready === undefined)
-    return [{ reason: "NotSeen", text: "no replica of the operator has seen it yet", actions: [] }];
+    return [
+      {
+        reason: ProblemReason.NotSeen,
+        text: "no replica of the operator has seen it yet",
+        actions: [],
+      },
+    ];
   const { block, now } = facts;
   const held = holding(object, ready, block);
   const ofRuns = [
@@ -113,15 +120,16 @@ export function overdueSince(object: LockedCronJob, now: number): string | undef
 
 function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | undefined {
   const effect = "Unattended";
-  if (isUnderWay(object)) return { reason: "MoveNotFinished", effect, ...unfinishedMove(object) };
+  if (isUnderWay(object))
+    return { reason: ProblemReason.MoveNotFinished, effect, ...unfinishedMove(object) };
   const since = overdueSince(object, now);
   if (since === undefined && presence !== "absent" && presence !== "unanswered") return undefined;
   const words = ["get", "pods", "-A", "-l", "app.kubernetes.io/component=operator"];
   const actions = [{ purpose: "see whether the operator works", verb: "kubectl", words }];
-  const unseen = healthOf(object) === undefined ? "NotSeen" : undefined;
+  const unseen = healthOf(object) === undefined ? ProblemReason.NotSeen : undefined;
   const scope = unseen ? ". If the operator runs, its watchNamespaces may lack this namespace" : "";
   if (since === undefined && presence === "unanswered")
-    return { reason: unseen ?? "Unanswered", effect, text: NO_ANSWER + scope, actions };
+    return { reason: unseen ?? ProblemReason.Unanswered, effect, text: NO_ANSWER + scope, actions };
   // Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller.
   const { name = "", fallback } = object.spec.cronJobRef ?? {};
   const rule = fallback && ownRuleOf(object, { ledger: undefined, isClusterPaused: false, now });
@@ -133,7 +141,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   if (instead !== "") actions.push({ purpose: "see those runs", verb: "kubectl", words: cronJob });
   if (since === undefined) {
     const text = `${NO_REPLICA}${instead || `, so no run starts${here(object)}`}${scope}`;
-    return { reason: unseen ?? "NoOperator", effect, text, actions };
+    return { reason: unseen ?? ProblemReason.NoOperator, effect, text, actions };
   }
   const tick = Date.parse(since);
   const active = "a replica of the operator is active, but does not update this job";
@@ -141,7 +149,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const error = message === undefined ? "" : `. Its last message: ${message}`;
   const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}${error}${instead}`;
   const summary = `the job has been overdue for ${ago(since, now)}, because ${why}${instead}`;
-  return { reason: "Overdue", effect, tick, text, summary, message, actions };
+  return { reason: ProblemReason.Overdue, effect, tick, text, summary, message, actions };
 }
 
 function lastError(object: LockedCronJob): string | undefined {
@@ -192,12 +200,18 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     // After spec.notAfter, people want no runs.
     ready.reason === Reason.NeverFires && object.spec.notAfter === undefined && told(ready),
     success?.reason === Reason.SuccessDeadlineMissed && told(success),
-    isFailing && !endsElsewhere(object) && ofRun(object, "Failed", failuresText(failures), failure),
+    isFailing &&
+      !endsElsewhere(object) &&
+      ofRun(object, ProblemReason.Failed, failuresText(failures), failure),
     success?.status === "True" && told(success),
     // Releases up to 3fed74e7 do not say whether the active run is within its usual time.
     success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
-    missed !== undefined && ofRun(object, "Missed", "a run was missed", miss),
-    open > 0 && { reason: "OpenTimes", text: openText(open), actions: openTimesActions(object) },
+    missed !== undefined && ofRun(object, ProblemReason.Missed, "a run was missed", miss),
+    open > 0 && {
+      reason: ProblemReason.OpenTimes,
+      text: openText(open),
+      actions: openTimesActions(object),
+    },
     told(conditionOf(object, "ScheduleEditSafe")),
     slots?.status === "False" && told(slots),
     told(disagreement(object)),
@@ -207,13 +221,13 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
 function slow(object: LockedCronJob, now: number): Problem[] {
   const { job, text } = slowRun(object, now) ?? {};
   const actions = job === undefined ? [] : whileActive(job);
-  return text === undefined ? [] : [{ reason: "Slow", text, actions }];
+  return text === undefined ? [] : [{ reason: ProblemReason.Slow, text, actions }];
 }
 
 function stopped(object: LockedCronJob, now: number): Problem[] {
   if (!wasStoppedLate(object, now)) return [];
   const run = decisionsOf(object.status).findLast(({ outcome }) => outcome === "Stopped");
-  const problem = ofRun(object, "Stopped", "the last run was stopped", run);
+  const problem = ofRun(object, ProblemReason.Stopped, "the last run was stopped", run);
   // The next run may be doing its work.
   return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
 }
@@ -223,13 +237,15 @@ function repeated(object: LockedCronJob): Problem[] {
   if (span === undefined) return [];
   const [from, to] = [parseTime(span.from), parseTime(span.to)];
   const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} was done twice`;
-  return [{ reason: "Repeated", text, actions: [toConfirmSpan(object, from + 1000, to)] }];
+  return [
+    { reason: ProblemReason.Repeated, text, actions: [toConfirmSpan(object, from + 1000, to)] },
+  ];
 }
 
 /** No run has gone wrong, but the chart alerts. */
 function reminders(object: LockedCronJob, now: number): Problem[] {
   const text = longSuspensionText(object, now);
-  if (text !== undefined) return [{ reason: "LongSuspension", text, actions: [] }];
+  if (text !== undefined) return [{ reason: ProblemReason.LongSuspension, text, actions: [] }];
   const calendars = conditionOf(object, "CalendarsHealthy");
   const runsOut = calendars?.reason === Reason.CalendarRunsOut && !suspensionOf(object, now);
   return runsOut ? [toldBy(object, calendars)] : [];
@@ -261,7 +277,7 @@ function lastTimeNotDone(object: LockedCronJob): Problem[] {
           { purpose: "retry it", verb: "retry", job, tick },
           { purpose: "confirm it, if its work is done", verb: "confirm", tick },
         ];
-  return [{ reason: "LastTimeNotDone", text, job, tick, actions }];
+  return [{ reason: ProblemReason.LastTimeNotDone, text, job, tick, actions }];
 }
 
 /** A stop, and a miss that the spec allows, are what a person has asked for. */

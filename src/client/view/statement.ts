@@ -19,6 +19,7 @@ import type { SeenNamed } from "../forecast/forecast.ts";
 import { meaningOf } from "../text/meaning.ts";
 import { openText } from "../advice/open-times.ts";
 import type { Problem } from "./problem.ts";
+import { ProblemReason } from "./problem-reasons.ts";
 import { recentRuns, startedRuns } from "../facts/recent.ts";
 import { endSentence, runName } from "./run-text.ts";
 import { writtenTimes } from "../facts/schedule.ts";
@@ -67,8 +68,8 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
     };
   }
   // The active run has a statement of its own, with the same actions.
-  if (reason === "Slow") return { reason, sentence: asSentence(text), actions: [] };
-  if (reason === "LastTimeNotDone")
+  if (reason === ProblemReason.Slow) return { reason, sentence: asSentence(text), actions: [] };
+  if (reason === ProblemReason.LastTimeNotDone)
     return {
       ...told,
       sentence: `${runName(object, { tick: problem.tick })} has not succeeded. The last success was of another run.`,
@@ -126,7 +127,7 @@ function factsText(object: LockedCronJob, reason: string): string | undefined {
   const { successDeadline, restore, lastSuccessfulTime, consecutiveFailures } = object.status ?? {};
   const shown = (time: string): string => shownJobTime(object, parseTime(time));
   switch (reason) {
-    case "OpenTimes":
+    case ProblemReason.OpenTimes:
       return openTimesText(object);
     case Reason.PausedAfterFailures:
       return `No scheduled run starts, because ${failuresText(consecutiveFailures)}.`;

@@ -1,6 +1,7 @@
 /** How a job is now and when it runs next, with a sentence if something is wrong or suspended. */
 import { Reason } from "../../api/reasons.ts";
 import { progressText } from "../../client/advice/requests.ts";
+import { ProblemReason } from "../../client/view/problem-reasons.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { Offers } from "../actions/offers.tsx";
 import { pendingIn, useCluster } from "../cluster/cluster.ts";
@@ -9,7 +10,7 @@ import { Badge } from "../parts/badge.tsx";
 import type { Row } from "./rows.ts";
 
 /** The top of the page explains them once for all jobs. */
-const ABOVE = ["NoOperator", "Unanswered"];
+const ABOVE: readonly string[] = [ProblemReason.NoOperator, ProblemReason.Unanswered];
 
 export function State({ row: { object, problem } }: { row: Row }) {
   const cluster = useCluster();
@@ -20,7 +21,7 @@ export function State({ row: { object, problem } }: { row: Row }) {
   const shown = statements.filter(
     ({ reason }, i) =>
       reason === Reason.Suspended ||
-      reason === "OpenTimes" ||
+      reason === ProblemReason.OpenTimes ||
       (i === 0 && problem !== undefined && !ABOVE.includes(problem)),
   );
   const requests = object.status?.requests?.filter(isOpenRequest) ?? [];

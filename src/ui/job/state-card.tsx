@@ -7,6 +7,7 @@ import { duration, parseTime } from "../../base/text.ts";
 import { whyPartlyDone } from "../../client/periods/partly-done.ts";
 import type { Action } from "../../client/advice/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
+import { ProblemReason } from "../../client/view/problem-reasons.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
 import { endOf, isResolution } from "../../domain/ledger/lines.ts";
 import { needsEachTime } from "../../domain/ledger/open-times.ts";
@@ -94,7 +95,7 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
                   !isElsewhere(one) && !(kept && whyPartlyDone(kept, one, cluster.now.peek())),
               )}
             >
-              {reason === "Repeated" && (
+              {reason === ProblemReason.Repeated && (
                 <CalendarLink object={object} tick={parseTime(openTimes?.repeated?.to)} />
               )}
               {reason === UNPROVEN && (
