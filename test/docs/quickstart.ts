@@ -2,13 +2,16 @@
 import { expect } from "vitest";
 import { blocksOf, type Block } from "../../tools/docs/blocks.ts";
 import { until } from "../../tools/until.ts";
-import type { Shell } from "./shell.ts";
+import { fetchingPage, type Shell } from "./shell.ts";
 
 export const QUICKSTART = "docs/quickstart.md";
 
 /** What a reader pastes from the end of `make demo` or `make kind-demo`. */
-export const pastedFrom = (printed: string): string =>
-  (printed.match(/^ *(export|alias) .*$/gm) ?? []).join("\n");
+export function pastedFrom(printed: string): string {
+  // Without that line, kubectl would reach the developer's own cluster.
+  expect(printed).toContain("export KUBECONFIG=");
+  return (printed.match(/^ *(export|alias) .*$/gm) ?? []).join("\n");
+}
 
 /** Lines without what differs from one reading to the next: times, ids and the widths of columns. */
 const shapesOf = (text: string): string[] =>
@@ -26,8 +29,7 @@ const shapesOf = (text: string): string[] =>
 const UI = `said=$(mktemp)
   sh -c "exec $(alias lockedcron | sed "s/^[^']*'//; s/'$//") ui" >"$said" & page=$!
   trap 'kill $page; rm "$said"' EXIT
-  until url=$(grep -o 'http://[^/]*' "$said"); do kill -0 $page; sleep 1; done
-  node -e 'fetch(process.argv[1]).then((page) => page.text()).then(console.log)' "$url/" | grep page.js
+  ${fetchingPage('"$said"')} | grep page.js
   cat "$said"`;
 
 /** Each step must print the lines that the page shows. */

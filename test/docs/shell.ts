@@ -11,6 +11,11 @@ import { PATIENCE_MS } from "../../tools/until.ts";
 /** Runs commands, and returns what they print. @throws RunError */
 export type Shell = (commands: string) => Promise<string>;
 
+/** Commands that print the page of a `lockedcron ui` with the pid `$page`, once it has written its address to `file`. */
+export const fetchingPage = (file: string): string =>
+  `until url=$(grep -o 'http://[^/]*' ${file}); do kill -0 $page; sleep 1; done
+  node -e 'fetch(process.argv[1]).then((page) => page.text()).then(console.log)' "$url/"`;
+
 /** What commands in the pages read of the clone. They may write beside it. */
 const CLONE = ["charts", "crds", "deploy", "examples", "node_modules", "src"];
 

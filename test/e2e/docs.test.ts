@@ -11,7 +11,7 @@ import {
 } from "../../tools/docs/blocks.ts";
 import { openNewcomerShell } from "../docs/newcomer.ts";
 import { followQuickstart, pastedFrom, QUICKSTART } from "../docs/quickstart.ts";
-import type { Shell } from "../docs/shell.ts";
+import { fetchingPage, type Shell } from "../docs/shell.ts";
 import { REDIS_IMAGE, standIn } from "../../tools/release/stand-ins.ts";
 import { until } from "../../tools/until.ts";
 import { ON_KIND, openSite, type Site } from "./site.ts";
@@ -113,8 +113,7 @@ describe.skipIf(ON_KIND)("what the pages tell a reader to do works", () => {
       lockedcron ui >address & page=$!
       trap 'kill $operator $page' EXIT
       until kubectl -n outside get leases | grep outside; do kill -0 $operator; sleep 1; done
-      until url=$(grep -o 'http://[^/]*' address); do kill -0 $page; sleep 1; done
-      node -e 'fetch(process.argv[1]).then((page) => page.text()).then(console.log)' "$url/"`);
+      ${fetchingPage("address")}`);
     expect(said).toMatch(/ outside .*page\.js/s);
   });
 

@@ -13,11 +13,15 @@ export interface Database extends AsyncDisposable {
   outcomes(name: string, count: number): Promise<string[]>;
 }
 
-/** @param secret the name of the Secret that gets the connection */
+/**
+ * @param secret the name of the Secret that gets the connection
+ * @param given the SQL and the manifests with which the namespace begins
+ */
 export async function openDatabase(
   within: Scene,
   namespace: string,
   secret: string,
+  given: { sql: string; manifests: string },
 ): Promise<Database> {
   await using stack = new AsyncDisposableStack();
   const own = stack.use(await openScene({ within, namespace }));
@@ -48,6 +52,8 @@ export async function openDatabase(
     secret,
     ...connection.map((one) => `--from-literal=${one}`),
   ]);
+  await postgres.sql(given.sql);
+  await kubectl(["apply", "-f", "-"], given.manifests);
   const opened = stack.move();
   return {
     own,

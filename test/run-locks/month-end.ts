@@ -30,17 +30,11 @@ const TROUBLE = `CREATE TABLE trouble AS VALUES (300), (1000);
   CREATE TRIGGER disturb BEFORE INSERT ON booking FOR EACH ROW EXECUTE FUNCTION disturb()`;
 
 /** A namespace with all that the example's jobs need. `usage` is the SQL that fills their table. */
-async function openBilling(within: Scene, namespace: string, usage: string): Promise<Database> {
-  await using stack = new AsyncDisposableStack();
-  const database = stack.use(await openDatabase(within, namespace, "billing"));
-  await database.postgres.sql([example("schema.sql"), usage, TROUBLE].join(";"));
-  await database.kubectl(
-    ["apply", "-f", "-"],
-    example("bank-holidays.yaml").replace("lockedcron-system", namespace),
-  );
-  const opened = stack.move();
-  return { ...database, [Symbol.asyncDispose]: () => opened.disposeAsync() };
-}
+const openBilling = (within: Scene, namespace: string, usage: string): Promise<Database> =>
+  openDatabase(within, namespace, "billing", {
+    sql: [example("schema.sql"), usage, TROUBLE].join(";"),
+    manifests: example("bank-holidays.yaml").replace("lockedcron-system", namespace),
+  });
 
 /** The first days of seven months in a row, such as `2026-05-01`. The last one is over a month ago, so its third business day has passed. */
 function pastMonths(): string[] {

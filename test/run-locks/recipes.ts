@@ -12,15 +12,11 @@ const recipe = (file: string): string =>
   readFileSync(new URL(`../../examples/recipes/${file}`, import.meta.url), "utf8");
 
 /** The recipe is suspended, so that only the test starts runs, whatever the time of day is. */
-async function openRecipe(within: Scene, name: string): Promise<Database> {
-  await using stack = new AsyncDisposableStack();
-  const database = stack.use(await openDatabase(within, `recipe-${name}`, "database"));
-  await database.postgres.sql(recipe("schema.sql"));
-  const suspended = recipe(`${name}.yaml`).replace("  schedule:", "  suspend: true\n$&");
-  await database.kubectl(["apply", "-f", "-"], suspended);
-  const opened = stack.move();
-  return { ...database, [Symbol.asyncDispose]: () => opened.disposeAsync() };
-}
+const openRecipe = (within: Scene, name: string): Promise<Database> =>
+  openDatabase(within, `recipe-${name}`, "database", {
+    sql: recipe("schema.sql"),
+    manifests: recipe(`${name}.yaml`).replace("  schedule:", "  suspend: true\n$&"),
+  });
 
 export function recipes(scene: () => Scene): void {
   describe.concurrent("examples/recipes", () => {
