@@ -9,7 +9,7 @@ import { clusterDir } from "../../tools/cluster/paths.ts";
 import { isAlive, processesOf, signal } from "../../tools/cluster/proc.ts";
 import { until } from "../../tools/until.ts";
 import { RunError } from "../../tools/cluster/run.ts";
-import { FAIL, RUN_FOR } from "../../tools/cluster/simulation.ts";
+import { EXIT_CODE, RUN_FOR } from "../../tools/cluster/simulation.ts";
 import { listRecords } from "../../tools/cluster/state.ts";
 import { CONTROL_PLANE_TOOLS, toolStatus } from "../../tools/cluster/tools.ts";
 import { mustIdentify, say, startElsewhere, useOwnRunDir } from "./testing.ts";
@@ -28,7 +28,7 @@ beforeAll(async () => {
 });
 afterAll(() => guardian?.dismiss());
 
-const job = (name: string, annotations: Record<string, string>): string =>
+const job = (name: string, annotations: Record<string, string>, exitCode?: string): string =>
   JSON.stringify({
     apiVersion: "batch/v1",
     kind: "Job",
@@ -37,7 +37,12 @@ const job = (name: string, annotations: Record<string, string>): string =>
       backoffLimit: 0,
       template: {
         metadata: { annotations },
-        spec: { restartPolicy: "Never", containers: [{ name: "main", image: "any" }] },
+        spec: {
+          restartPolicy: "Never",
+          containers: [
+            { name: "main", image: "any", env: exitCode && [{ name: EXIT_CODE, value: exitCode }] },
+          ],
+        },
       },
     },
   });
@@ -69,13 +74,24 @@ test("reports the real version", async () => {
 });
 
 test("plays Jobs to their end, well and badly", async () => {
-  const manifest = [job("good", {}), job("bad", { [FAIL]: "true" })].join("\n");
+  const manifest = [job("good", {}), job("zero", {}, "0"), job("bad", {}, "3")].join("\n");
   await cluster.kubectl(["apply", "-f", "-"], { stdin: manifest });
-  await cluster.kubectl(["wait", "--for=condition=complete", "job/good", KUBECTL_PATIENCE]);
+  await cluster.kubectl([
+    "wait",
+    "--for=condition=complete",
+    "job/good",
+    "job/zero",
+    KUBECTL_PATIENCE,
+  ]);
   await cluster.kubectl(["wait", "--for=condition=failed", "job/bad", KUBECTL_PATIENCE]);
-  const phases = "jsonpath={range .items[*]}{.metadata.labels.job-name}={.status.phase} {end}";
+  const end = "{.status.phase},{.status.containerStatuses[0].state.terminated.exitCode}";
+  const phases = `jsonpath={range .items[*]}{.metadata.labels.job-name}=${end} {end}`;
   const said = await cluster.kubectl(["get", "pods", "-l", "job-name", "-o", phases]);
-  expect(said.trim().split(" ").toSorted()).toEqual(["bad=Failed", "good=Succeeded"]);
+  expect(said.trim().split(" ").toSorted()).toEqual([
+    "bad=Failed,3",
+    "good=Succeeded,0",
+    "zero=Succeeded,0",
+  ]);
 });
 
 test("pods last as long as they are told, and go when deleted", async () => {

@@ -2,8 +2,8 @@ import { stringify } from "yaml";
 
 /** Pod annotation: how long a simulated pod of a Job runs, as a Go duration (`5s`). Default: half a second. */
 export const RUN_FOR = "simulated.lockedcron.io/run-for";
-/** Pod annotation: `"true"` lets a simulated pod of a Job fail with exit code 1 when its time is over. */
-export const FAIL = "simulated.lockedcron.io/fail";
+/** Variable of a container: a simulated pod of a Job ends with this code, as the real program of docs/quickstart.md does. */
+export const EXIT_CODE = "EXIT_CODE";
 
 const stage = (name: string, spec: object) => ({
   apiVersion: "kwok.x-k8s.io/v1alpha1",
@@ -22,7 +22,9 @@ const isBeingDeleted = is(".metadata.deletionTimestamp", "Exists");
 const isKept = is(".metadata.deletionTimestamp", "DoesNotExist");
 const isRunning = is(".status.phase", "In", ["Running"]);
 const isOfJob = is(".metadata.ownerReferences.[].kind", "In", ["Job"]);
-const fails = `.metadata.annotations["${FAIL}"]`;
+const badExitCode = `.spec.containers.[].env.[]? | select(.name == "${EXIT_CODE}" and .value != "0") | .value`;
+/** The value of the variable in one container, as a template that kwok fills. */
+const OWN_EXIT_CODE = `{{ $code := "0" }}{{ range .env }}{{ if eq .name "${EXIT_CODE}" }}{{ $code = .value }}{{ end }}{{ end }}{{ $code }}`;
 
 /** Status of all containers in one state, as a template that kwok fills. */
 const containers = (ready: boolean, state: string): string => `
@@ -48,7 +50,7 @@ conditions:
 ${["Initialized", "ContainersReady", "Ready"].map(condition).join("\n")}
 ${containers(true, "{ running: { startedAt: {{ Now | Quote }} } }")}`;
 
-const ended = (phase: string, reason: string, exitCode: number): string => `
+const ended = (phase: string, reason: string, exitCode: number | string): string => `
 phase: ${phase}
 ${containers(
   false,
@@ -81,8 +83,8 @@ export function simulationConfig(): string {
       selector: { matchExpressions: [isKept, is(".status.podIP", "DoesNotExist")] },
       next: { statusTemplate: RUNNING },
     }),
-    end("pod-succeed", is(fails, "NotIn", ["true"]), ended("Succeeded", "Completed", 0)),
-    end("pod-fail", is(fails, "In", ["true"]), ended("Failed", "Error", 1)),
+    end("pod-succeed", is(badExitCode, "DoesNotExist"), ended("Succeeded", "Completed", 0)),
+    end("pod-fail", is(badExitCode, "Exists"), ended("Failed", "Error", OWN_EXIT_CODE)),
     stage("pod-terminate", {
       selector: { matchExpressions: [isBeingDeleted, isRunning] },
       next: { statusTemplate: ended("Failed", "Error", 143) },

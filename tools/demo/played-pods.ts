@@ -3,12 +3,10 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { JobTemplate, Pod } from "../../src/api/types.ts";
 import { undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { EXIT_CODE } from "../cluster/simulation.ts";
 import { openStream } from "../lab/stream.ts";
 
 const RETRY_MS = 250;
-
-/** A pod with another value than 0 in this variable fails, as the real program of docs/quickstart.md does. */
-const EXIT_CODE = "EXIT_CODE";
 
 /** The status of a pod whose program has ended. */
 function endOf({ spec }: Pod, finishedAt: string): object {
