@@ -37,15 +37,19 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
   await lab.create("broken", { schedule: NEVER, job: { activeDeadlineSeconds: 1 } });
   const metadata = {
     annotations: { [TRIGGER_ANNOTATION]: "once" },
-    labels: { [SEVERITY_LABEL]: "page", [RECEIVER_LABEL]: "billing" },
+    labels: { [SEVERITY_LABEL]: "critical", [RECEIVER_LABEL]: "billing" },
   };
   const key = { namespace, name: "broken" };
   await client.patch(resources.lockedCronJobs, key, { type: "merge", body: { metadata } });
 
   const failed = await alerts.of("LockedCronJobFailed");
-  expect(failed).toMatchObject([{ namespace, lockedcronjob: "broken", severity: "page" }]);
+  expect(failed).toMatchObject([
+    { namespace, lockedcronjob: "broken", severity: "critical", to: "billing,pager" },
+  ]);
   const late = await alerts.of("LockedCronJobLate");
-  expect(late).toMatchObject([{ namespace, lockedcronjob: "refused", severity: "warning" }]);
+  expect(late).toMatchObject([
+    { namespace, lockedcronjob: "refused", severity: "warning", to: "default" },
+  ]);
   await until("the team has a message", () => alerts.messages.length > 0);
   const run = triggeredJob("broken", "once");
   expect(alerts.messages).toMatchObject([
@@ -55,7 +59,9 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
     },
   ]);
   await replica.kill();
-  expect(await alerts.of("LockedCronNoReplica")).toMatchObject([{ severity: "critical" }]);
+  expect(await alerts.of("LockedCronNoReplica")).toMatchObject([
+    { severity: "critical", to: "pager" },
+  ]);
 });
 
 // The rule keeps firing for two minutes.
@@ -144,8 +150,11 @@ async function watchAlerts(url: string) {
   ]);
   const received = async (): Promise<Labels[]> => {
     const answer = await fetch(`http://127.0.0.1:${port}/api/v2/alerts`).catch(() => undefined);
-    const all = ((await answer?.json()) ?? []) as { labels: Labels }[];
-    return all.map(({ labels }) => labels);
+    const all = ((await answer?.json()) ?? []) as { labels: Labels; receivers: Labels[] }[];
+    return all.map(({ labels, receivers }) => ({
+      ...labels,
+      to: receivers.map(({ name }) => name).join(),
+    }));
   };
   return {
     messages,

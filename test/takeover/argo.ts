@@ -46,7 +46,8 @@ const definitionOf = (kind: string) => ({
 });
 
 async function configure(site: Site): Promise<void> {
-  await site.create(definitionOf("Application"), definitionOf("AppProject"));
+  for (const kind of ["Application", "AppProject"])
+    await site.kubectl("apply -f -", definitionOf(kind));
   await until("the API server knows both kinds", () =>
     site.kubectl("get applications,appprojects").then(
       () => true,

@@ -1,10 +1,12 @@
-/** A CronJob that Argo CD deploys, and that the label takes over. The manifests know nothing of it. */
+/** What Argo CD deploys, with self-heal and prune: a CronJob that the label takes over, a LockedCronJob, and the chart's Secrets. */
 import { expect, test } from "vitest";
+import { parseAllDocuments } from "yaml";
+import { openHelm, render } from "../../tools/chart/helm.ts";
 import { findArgoCd } from "../../tools/cluster/argocd.ts";
 import { until } from "../../tools/until.ts";
 import { openArgoCd } from "./argo.ts";
 import { exists, isGone } from "./ownership.ts";
-import { cronJob, openSite, templateOf, type SeenJob } from "./site.ts";
+import { cronJob, locked, NEVER, openSite, templateOf, type SeenJob } from "./site.ts";
 
 const program = await findArgoCd();
 
@@ -50,6 +52,62 @@ test.skipIf(program === undefined)(
 
       await argo.remove();
       await Promise.all([isGone(site, "job", run.name), isGone(site, "lcj", "report")]);
+    } finally {
+      await site.close();
+    }
+  },
+);
+
+test.skipIf(program === undefined)(
+  "self-heal and prune leave the chart's Secrets, a job's records, its runs and the requests of people alone",
+  async () => {
+    const site = await openSite("own-argocd");
+    try {
+      await site.replica("a");
+      await using argo = await openArgoCd(site, program!);
+      const chart = await render(await openHelm(), {}, [`--namespace=${site.namespace}`]);
+      const secrets = parseAllDocuments(chart)
+        .map((document) => document.toJS())
+        .filter((object) => object?.kind === "Secret");
+      const deploy = (version: string) =>
+        argo.deploy(
+          ...secrets.map(({ metadata, ...rest }) => ({
+            ...rest,
+            metadata: { ...metadata, labels: { ...metadata.labels, version } },
+          })),
+          locked("report", { schedule: NEVER, jobTemplate: templateOf(`app:${version}`, {}) }),
+        );
+      await deploy("1");
+
+      const results = [
+        await site.command("redis-password", "--secret=lockedcron-redis"),
+        await site.command("redis-certificate", "--secret=lockedcron-redis-tls", "--host=redis"),
+        await site.command("trigger", "report", "--id=active"),
+      ];
+      await until("the run is active", async () => (await site.get("report")).status?.activeCount);
+      results.push(
+        await site.command("trigger", "report", "--id=waiting"),
+        await site.command("suspend", "report"),
+      );
+      expect(results.map(({ code, error }) => code && error)).toEqual([0, 0, 0, 0, 0]);
+      const kept = async () => ({
+        data: await site.kubectl(
+          "get secrets lockedcron-redis lockedcron-redis-tls -o jsonpath={.items[*].data}",
+        ),
+        objects: await site.kubectl("get jobs,ledgers -o jsonpath={.items[*].metadata.uid}"),
+      });
+      const before = await kept();
+      expect(before.data).toMatch(/password.*tls\.key/);
+      expect(before.objects.split(" ")).toHaveLength(2);
+
+      expect(await deploy("2")).toBe(0);
+      expect(await kept()).toEqual(before);
+      expect((await site.get("report")).spec.suspend).toBe(true);
+      await site.command("stop", "report");
+      await until("the trigger that waited has its Job", () =>
+        site.jobsOf("report").some(({ image }) => image === "app:2"),
+      );
+      expect([...argo.syncStates]).not.toContain("OutOfSync");
     } finally {
       await site.close();
     }

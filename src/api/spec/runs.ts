@@ -147,7 +147,7 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
-        "until that time or a later one succeeds. It stops no run, and a trigger has no deadline.",
+        "until that time, a later one or a trigger succeeds. It stops no run. A trigger and a suspended job have no deadline.",
       minimum: 1,
       absent: "no deadline",
     }),

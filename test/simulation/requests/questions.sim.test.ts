@@ -6,9 +6,20 @@ import type { Job, JobTemplate } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { blockWith } from "../../../tools/docs/blocks.ts";
 import { at, failAt, MINUTELY, openOf, skipTo } from "./open-times.ts";
-import { withJobs } from "./world.ts";
+import { withJobs, type World } from "./world.ts";
 
 const answerWith = (words: string) => parse(blockWith("docs/questions.md", words));
+
+/** It grows by one entry for each new Job. */
+function variablesOfRuns(w: World) {
+  const runs: Record<string, string | undefined>[] = [];
+  w.api.on<Job>("jobs", ({ before, after }) => {
+    if (before) return;
+    const { env } = (after!.spec as JobTemplate["spec"]).template.spec.containers[0]!;
+    runs.push(Object.fromEntries(env!.map(({ name, value }) => [name, value])));
+  });
+  return runs;
+}
 
 it("an annotation with the release starts one run for each deploy, and none for a rollback", () =>
   withJobs({}, async (w) => {
@@ -69,12 +80,7 @@ it("Saturday's run has the variables that the page shows, also when it starts on
   withJobs(
     {},
     async (w) => {
-      const runs: Record<string, string | undefined>[] = [];
-      w.api.on<Job>("jobs", ({ before, after }) => {
-        if (before) return;
-        const { env } = (after!.spec as JobTemplate["spec"]).template.spec.containers[0]!;
-        runs.push(Object.fromEntries(env!.map(({ name, value }) => [name, value])));
-      });
+      const runs = variablesOfRuns(w);
       const manifest = parse(blockWith("docs/write-a-job.md", "rule 1"));
       w.api.create(resources.lockedCronJobs, { ...manifest, metadata: w.keyOf("billing") });
       await w.wait();
@@ -85,6 +91,31 @@ it("Saturday's run has the variables that the page shows, also when it starts on
       const shown = [...page.matchAll(/^\| `(LOCKEDCRON_\w+)` +\| `(\S+)`/gm)];
       expect(shown).toHaveLength(3);
       expect(runs[1]).toMatchObject(Object.fromEntries(shown.map((row) => row.slice(1))));
+    },
+    { stepMs: 86_400_000 },
+  ));
+
+it("the run after a maintenance window has the period of both days", () =>
+  withJobs(
+    {},
+    async (w) => {
+      const runs = variablesOfRuns(w);
+      const { spec } = parse(blockWith("docs/write-a-job.md", "rule 1"));
+      w.api.create(resources.lockedCronJobs, {
+        metadata: w.keyOf("billing"),
+        spec: { jobTemplate: spec.jobTemplate, ...answerWith("excludes").spec },
+      });
+      await w.wait();
+      for (const day of [15, 16, 17]) await skipTo(w, `2027-01-${day}T09:00Z`);
+      w.replicas.killAll(true);
+
+      expect(runs).toMatchObject([
+        { LOCKEDCRON_SCHEDULED_DATE: "2027-01-15" },
+        {
+          LOCKEDCRON_PREVIOUS_TIME: "2027-01-15T02:00:00.000Z",
+          LOCKEDCRON_SCHEDULED_TIME: "2027-01-17T02:00:00.000Z",
+        },
+      ]);
     },
     { stepMs: 86_400_000 },
   ));
