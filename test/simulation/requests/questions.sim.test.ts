@@ -100,10 +100,11 @@ it("the run after a maintenance window has the period of both days", () =>
     {},
     async (w) => {
       const runs = variablesOfRuns(w);
-      const { spec } = parse(blockWith("docs/write-a-job.md", "rule 1"));
+      const manifest = parse(blockWith("docs/write-a-job.md", "rule 1"));
       w.api.create(resources.lockedCronJobs, {
+        ...manifest,
         metadata: w.keyOf("billing"),
-        spec: { jobTemplate: spec.jobTemplate, ...answerWith("excludes").spec },
+        spec: { jobTemplate: manifest.spec.jobTemplate, ...answerWith("excludes").spec },
       });
       await w.wait();
       for (const day of [15, 16, 17]) await skipTo(w, `2027-01-${day}T09:00Z`);
