@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { openHelm, render } from "../../tools/chart/helm.ts";
 import { findArgoCd } from "../../tools/cluster/argocd.ts";
-import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { openArgoCd } from "./argo.ts";
 import { exists, isGone } from "./ownership.ts";
@@ -80,15 +79,9 @@ test.skipIf(program === undefined)(
         );
       await deploy("1");
 
-      const where = [`--kubeconfig=${site.kubeconfig}`, `--namespace=${site.namespace}`];
       const results = [
-        await call(["redis-password", "--secret=lockedcron-redis", ...where]),
-        await call([
-          "redis-certificate",
-          "--secret=lockedcron-redis-tls",
-          "--host=redis",
-          ...where,
-        ]),
+        await site.command("redis-password", "--secret=lockedcron-redis"),
+        await site.command("redis-certificate", "--secret=lockedcron-redis-tls", "--host=redis"),
         await site.command("trigger", "report", "--id=active"),
       ];
       await until("the run is active", async () => (await site.get("report")).status?.activeCount);

@@ -97,7 +97,7 @@ export async function openSite(namespace: string, values: object = {}) {
     create: (...items: object[]) =>
       kubectl("create -f -", { apiVersion: "v1", kind: "List", items }),
     command: (...argv: string[]) =>
-      call([...argv, "--kubeconfig", kubeconfig, "-n", namespace], "", Date.now),
+      call([...argv, "--kubeconfig", kubeconfig, "--namespace", namespace], "", Date.now),
     follow: (name: string, purpose: string) =>
       followAdvice(purpose, name, "--kubeconfig", kubeconfig, "-n", namespace),
     cronJob: (name: string) => client.get(resources.cronJobs, { namespace, name }),
