@@ -1,6 +1,7 @@
 /** The rows after a span that answer for times of it. */
 import { endsPeriod, isResolution, passesPeriodOn } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
+import { spanOf, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { oldScheduleUntil, showsEditOfOrigin, waitsForTimeOfSpan } from "./followers.ts";
@@ -29,9 +30,22 @@ export function laterRowsOfSpan(
   );
   if (reaching.length === 0) return [];
   const answersForSpan = ruleFor(records, rows, next, span);
+  const gaps = gapsBetweenRows(rows.slice(0, next), span);
   return reaching
-    .filter(({ row, previous }) => answersForSpan(row, previous))
+    .filter(
+      ({ row, previous }) => gaps.some(({ to }) => to > previous) || answersForSpan(row, previous),
+    )
     .map(({ place }) => place);
+}
+
+/**
+ * The instants of the span, up to its last row, that no row has. They belong to a time of the span, whatever its schedule was. Monday and
+ * Tuesday were left out, the job becomes weekly, and a backfill of the whole week fails. Only the row of that backfill has Monday's hours.
+ * @param rows those up to the end of the span
+ */
+function gapsBetweenRows(rows: readonly PeriodRow[], span: Span): TimeSpan[] {
+  const to = rows.at(-1)?.tick ?? -Infinity;
+  return without({ from: span.from - 1, to }, rows.map(spanOf));
 }
 
 function ruleFor(

@@ -21,6 +21,7 @@ import type { Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records } from "../facts/records.ts";
 import { toldTime } from "../facts/moved.ts";
 import { hasCalendar, timesBeforeEdit, MANY_TIMES, scheduleOf } from "../facts/schedule.ts";
+import { requestsSharingHours } from "./shared-hours.ts";
 
 /** The repeats that the coverage of the periods does not show. */
 export interface RepeatRisks {
@@ -30,6 +31,8 @@ export interface RepeatRisks {
   mayBeginEarlier?: boolean;
   /** After a holiday, a result stays the latest one for longer. Only the operator knows holidays, so it may choose further times. */
   mayHaveMore?: boolean;
+  /** The requests that wait, and have hours of these periods under other times. */
+  otherRequests?: string[];
 }
 
 export interface Repeats extends RepeatCounts, RepeatRisks {
@@ -70,6 +73,7 @@ export function repeatsOf(
   const begin = previousTime(facts, oldest);
   return {
     ...countRepeats(facts, periods),
+    otherRequests: requestsSharingHours({ object, ledger: stored, past }, periods),
     mayBeginEarlier:
       hasCalendar(object) &&
       oldest <= ledger.anchor &&

@@ -37,13 +37,16 @@ export function withCoverage(
     coming.some((span) => contains(span, piece));
 
   /** Saturday is skipped, and Sunday's run, which has both days, has not come or has failed. Saturday waits for it. */
-  function stateOfSkipped(row: PeriodRow, left: readonly Piece[]): PeriodState {
+  function stateOfSkipped(row: PeriodRow, parts: readonly Piece[]): PeriodState {
     const { line } = row;
+    const left = parts.filter((piece) => !isClosed(piece));
     // The line does not say why a job before this one has left the time out.
     const lacksCause = line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
     if (lacksCause && !needsEachTime(object.spec)) return "LeftOut";
     if (left.every((piece) => ofLaterRuns.some((span) => contains(span, piece)))) return "Waiting";
-    return lacksCause ? "Unknown" : "Missed";
+    if (lacksCause) return "Unknown";
+    // After an edit, a backfill has done the end of the skipped period. No retry can do just the rest.
+    return parts.some(wasDone) ? "InDoubt" : "Missed";
   }
 
   /** After an edit, two backfills do the halves of a day in doubt. The day is no longer open, and either half may be a second run. */
@@ -64,7 +67,7 @@ export function withCoverage(
       (isOpenState(state) && row.line !== undefined && hasStarted(row.line));
     const hasResult =
       state === "Done" || state === "Confirmed" || state === "Skipped" || state === "PassedOn";
-    if (left.length > 0 && isLeftToLaterRun(row)) return stateOfSkipped(row, left);
+    if (left.length > 0 && isLeftToLaterRun(row)) return stateOfSkipped(row, parts);
     if (state === "Skipped" && left.length > 0 && left.every((piece) => isDoubtOfOther(row, piece)))
       return state;
     if (left.length > 0 && hasResult)

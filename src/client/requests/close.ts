@@ -22,6 +22,7 @@ import {
   isRepeatable,
   lastOf,
   openAt,
+  periodsOf,
   spanOfRange,
 } from "../../domain/ledger/open-times.ts";
 import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
@@ -43,6 +44,7 @@ import {
   toListPeriods,
 } from "../periods/rows.ts";
 import { coverageOf, MOST_ROWS } from "../periods/row.ts";
+import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { unprovenSpans } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
 import { knownLedger, lacksQueue } from "../facts/requests.ts";
@@ -124,6 +126,7 @@ export function closeRequested(
     throw new Refusal(
       `${time} is not open, because its period belongs to the next run. ${toListPeriods(object)}`,
     );
+  if (action === "Confirm") refuseSharedHours(records, [spanOf(row)]);
   const early = line === undefined ? earlyNote(records, tick) : "";
   const period =
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
@@ -158,6 +161,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const { object } = records;
   const { from, to } = spanIn(object, word, now);
   const ranges = closableIn(records.ledger, from, to);
+  if (action === "Confirm") refuseSharedHours(records, periodsOf(ranges).map(spanOf));
   const active = countOf(between(all, from, to)) - countOf(ranges);
   const coming =
     writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;

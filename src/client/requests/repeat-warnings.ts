@@ -56,6 +56,11 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
       brief: `The work of Job ${job}, a manual run, may be repeated.`,
       full: `Job ${job}, a manual run, has no result yet, and its work may be repeated even if it succeeds.`,
     })),
+    ...(repeats.otherRequests ?? []).map((name) => ({
+      note: `hours of ${name} may be repeated`,
+      brief: `Hours of the waiting ${name} may be repeated.`,
+      full: otherRequestText(name),
+    })),
     repeats.overlapEachOther > 0 && {
       note: "periods overlap, so hours may be repeated",
       brief: "Its periods overlap, so hours may be repeated.",
@@ -73,6 +78,9 @@ export function repeatText(repeats: Repeats): string {
   const none = repeats.succeeded + repeats.unknown === 0 ? [successText(repeats)] : [];
   return [...none, ...repeatWarnings(repeats).map(({ full }) => full)].join(" ");
 }
+
+export const otherRequestText = (name: string): string =>
+  `The waiting ${name} has some of these hours under another scheduled time, so they may be repeated.`;
 
 const FURTHER_TIMES = "After a holiday, further times may be repeated.";
 

@@ -4,8 +4,17 @@ import { upstreamNames } from "../../domain/after/graph.ts";
 import type { TimeRange } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { countOf, isRepeatable, lastOf, openAt } from "../../domain/ledger/open-times.ts";
-import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
+import {
+  countOf,
+  isRepeatable,
+  lastOf,
+  openAt,
+  spanOfRange,
+} from "../../domain/ledger/open-times.ts";
+import { MAX_LISTED_TIMES, type OpenRange } from "../../domain/formats/open-times.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { overlapsOtherTime } from "../../domain/formats/span.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { isOpenState } from "../../domain/history/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/ledger/missed-text.ts";
@@ -65,7 +74,7 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     ...(times ?? [])
       .filter((tick) => !openAt(list, tick))
       .map((tick) => notOpenText(records, tick, now)),
-    ...leftOut(records, selection, periods.length, now),
+    ...leftOut(records, selection, periods, now),
     times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
@@ -125,8 +134,14 @@ export function unknownIn(
 }
 
 /** The selected times that the request does not have, and why. */
-function leftOut(records: Records, selection: Selection, requested: number, now: number): string[] {
+function leftOut(
+  records: Records,
+  selection: Selection,
+  periods: readonly RunPeriod[],
+  now: number,
+): string[] {
   const { object, ledger } = records;
+  const requested = periods.length;
   const ranges = selectedIn(ledger, selection);
   const idle = periodsToRetry(object, ledger, { ...selection, unfinished: true });
   const doubts = idle
@@ -136,8 +151,6 @@ function leftOut(records: Records, selection: Selection, requested: number, now:
     countOf(ranges) - countOf(doubts) - requested,
     unknownIn(ledger, selection),
   ];
-  const row = doubts[0] && findPeriodRow(records, doubts[0].first, now);
-  const next = (row && missingText(object, row)) ?? "Check the results.";
   const why =
     requested < MAX_LISTED_TIMES
       ? "a run or a request is under way"
@@ -145,7 +158,23 @@ function leftOut(records: Records, selection: Selection, requested: number, now:
   return [
     rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
     doubts[0] &&
-      `Left out, because the work may be done: ${rangesText(object, doubts)}. ${next}${actionsText(object, choicesAt(doubts[0], row?.missing !== undefined))}`,
+      `Left out, because the work may be done: ${rangesText(object, doubts)}. ${adviceOnDoubt(records, doubts[0], periods, now)}`,
     unknown && unknownTimesText(object, unknown),
   ].filter((text) => typeof text === "string");
+}
+
+/** @param requested the periods of the new request. A person must not do hours by hand that it is about to do */
+function adviceOnDoubt(
+  records: Records,
+  doubt: OpenRange,
+  requested: readonly RunPeriod[],
+  now: number,
+): string {
+  const { object, ledger } = records;
+  const span = spanOfRange(doubt);
+  if ([...requested, ...runsAtWork(ledger)].some((run) => overlapsOtherTime(run, span)))
+    return `A run of another time is about to do hours of ${jobTime(object, doubt.first)}, so wait for its result.`;
+  const row = findPeriodRow(records, doubt.first, now);
+  const next = (row && missingText(object, row)) ?? "Check the results.";
+  return next + actionsText(object, choicesAt(doubt, row?.missing !== undefined));
 }

@@ -16,6 +16,8 @@ import { toListPeriods } from "../periods/rows.ts";
 import { recordsFrom } from "../periods/gaps.ts";
 import { coverageOf } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
+import { requestsSharingHours } from "../periods/shared-hours.ts";
+import { otherRequestText } from "./repeat-warnings.ts";
 import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
 import { hasLostPeriod } from "../../domain/legacy/lines.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -71,7 +73,7 @@ export function refuseWrongPeriod(
   );
 }
 
-/** Only `--unfinished` and the retry of an outdated time get this far with such a period. */
+/** Only `--unfinished` and the retry of an outdated time get this far with a period that may be done. */
 export function repeatWarning(records: Records, periods: readonly RunPeriod[]): string[] {
   const { succeeded, partly, unknown } = countDone(coverageOf(records), periods);
   const some = (count: number): string =>
@@ -81,6 +83,7 @@ export function repeatWarning(records: Records, periods: readonly RunPeriod[]): 
       `${partly > 0 ? "Some" : "The"} work of ${some(succeeded)} has succeeded before, and runs again.`,
     unknown > 0 &&
       `Whether the work of ${some(unknown)} was done is not known, so it may run twice.`,
+    ...requestsSharingHours(records, periods).map(otherRequestText),
   ].filter((text) => text !== false);
 }
 

@@ -28,6 +28,8 @@ import { choicesAt } from "../advice/open-times.ts";
 import { belongsToNextRun, findPeriodRow, toListPeriods } from "../periods/rows.ts";
 import type { PeriodRow } from "../periods/row.ts";
 import { missingText } from "../periods/proof.ts";
+import { refuseSharedHours } from "../periods/shared-hours.ts";
+import { spanOf } from "../../domain/formats/span.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../advice/fleet.ts";
@@ -124,6 +126,7 @@ export function refuseInDoubt(
 ): never {
   const { object } = records;
   refuseRestored(records, open.first);
+  if (row) refuseSharedHours(records, [spanOf(row)]);
   const next = (row && missingText(object, row)) ?? "Check its results.";
   const manualJob = row?.manualJob ?? manualRepairs(records.past).get(open.first)?.job;
   const doubt =

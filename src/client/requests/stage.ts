@@ -3,6 +3,7 @@ import { countRepeats } from "../../domain/periods/repeats.ts";
 import type { Stage } from "./downstream.ts";
 import { hasHiddenMoves } from "../facts/moved.ts";
 import { periodRecordsOf } from "../periods/row.ts";
+import { requestsSharingHours } from "../periods/shared-hours.ts";
 import { repeatWarnings, type RepeatWarning } from "./repeat-warnings.ts";
 
 export const nameOf = ({ records }: Stage): string => records.object.metadata.name;
@@ -10,7 +11,8 @@ export const nameOf = ({ records }: Stage): string => records.object.metadata.na
 /** What its new runs would do twice. */
 export function repeatsIn({ records, periods, ...risks }: Stage): RepeatWarning[] {
   const counts = countRepeats(periodRecordsOf(records), periods);
-  return repeatWarnings({ ...risks, ...counts, periods: periods.length });
+  const otherRequests = requestsSharingHours(records, periods);
+  return repeatWarnings({ ...risks, ...counts, otherRequests, periods: periods.length });
 }
 
 /** Such as `2 succeeded before`. */

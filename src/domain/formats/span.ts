@@ -19,6 +19,10 @@ export const spanOf = ({ tick, previous = tick - 1 }: RunPeriod): TimeSpan => ({
 export const overlaps = (one: TimeSpan, other: TimeSpan): boolean =>
   one.from < other.to && other.from < one.to;
 
+/** Whether a run of another time has a part of the span. A trigger has no period, and so overlaps none. */
+export const overlapsOtherTime = (run: RunPeriod, span: TimeSpan): boolean =>
+  run.previous !== undefined && run.tick !== span.to && overlaps(spanOf(run), span);
+
 export const contains = (outer: TimeSpan, inner: TimeSpan): boolean =>
   outer.from <= inner.from && inner.to <= outer.to;
 

@@ -7,6 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { withListed } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
+import { overlapsOtherTime, spanOf } from "../formats/span.ts";
 import { backfillCursorOf, hasEnded, needsNoAcceptance, nextTrigger, hasDigest } from "./taken.ts";
 import { backfillOf, type Trigger } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
@@ -121,6 +122,23 @@ export function pendingOfAsked(
   return { ...asked, next, after, has };
 }
 
+/**
+ * Whether a retry goes before the backfills. Saturday 02:00 has failed, the job is moved to 04:00, and a backfill of Saturday 04:00
+ * waits. A later retry stays behind it, because a retry leaves out a period of which others have done a part. The backfill would
+ * repeat the retry's hours, and its command has warned of no repetition.
+ * @param earlier the open requests that were accepted before this one
+ */
+function goesFirst(ledger: Ledger, request: RunRequest, earlier: readonly RunRequest[]): boolean {
+  const next = request.kind === "Retry" ? nextPeriod(ledger, request) : undefined;
+  if (next === undefined) return false;
+  const span = spanOf(next);
+  return !earlier.some(({ id, kind, periods }) => {
+    const after = Math.max(span.from, backfillCursorOf(ledger, id) ?? -Infinity);
+    const period = kind === "Backfill" ? periodAfter(periods, after) : undefined;
+    return period !== undefined && overlapsOtherTime(period, span);
+  });
+}
+
 const NONE: readonly PendingBackfill[] = [];
 
 /**
@@ -133,10 +151,13 @@ export function pendingBackfills(
   schedule: Schedule | undefined,
 ): readonly PendingBackfill[] {
   if (hasNoRequests(owner, ledger)) return NONE;
-  const accepted = (ledger.requests ?? [])
-    .filter((request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request))
-    .toSorted((a, b) => Number(b.kind === "Retry") - Number(a.kind === "Retry"))
-    .flatMap((request) => pendingOfAccepted(ledger, request));
+  const open = (ledger.requests ?? []).filter(
+    (request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request),
+  );
+  const first = open.filter((request, place) => goesFirst(ledger, request, open.slice(0, place)));
+  const accepted = [...new Set([...first, ...open])].flatMap((request) =>
+    pendingOfAccepted(ledger, request),
+  );
   const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
     if (schedule === undefined) return [];
     return pendingOfAsked(one, backfillCursorOf(ledger, one.id), schedule) ?? [];

@@ -29,7 +29,7 @@ import { isRepeatable, openAt } from "../ledger/open-times.ts";
 import { linesOfTimes, stateOfLine } from "../history/outcome.ts";
 import { mayBeSkipped } from "../periods/open-times/skips.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
-import { contains, overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
+import { contains, overlapsOtherTime, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { remainingOf } from "./open.ts";
 import type { RunRequest } from "../formats/request.ts";
@@ -64,10 +64,6 @@ const hasBegunAfter = (request: RunRequest, { job = "", token = 0 }: Partial<Pas
 
 const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
   spanOf(periodAt(periods, tick) ?? { tick });
-
-/** Whether a run of another time has a part of the span. A trigger has no period, and so overlaps none. */
-const overlapsOtherTime = (run: RunPeriod, span: TimeSpan): boolean =>
-  run.previous !== undefined && run.tick !== span.to && overlaps(spanOf(run), span);
 
 export const mayHaveSucceeded = (run: PastRun): boolean =>
   run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";

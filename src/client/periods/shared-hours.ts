@@ -1,0 +1,65 @@
+/** After an edit or a skip, other times can share the hours of a period. This file finds the runs and requests that are still to do them. */
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { overlapsOtherTime, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
+import { requestName } from "../../domain/ledger/request-queue.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { newRequest, periodsOfAsked } from "../../domain/requests/accept.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { pendingBackfills, periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
+import { backfillCursorOf } from "../../domain/requests/taken.ts";
+import { bisect } from "../../base/bisect.ts";
+import type { Records } from "../facts/records.ts";
+import { writtenTimes } from "../facts/schedule.ts";
+import { commandFor } from "../text/reader.ts";
+import { spansText } from "./proof.ts";
+
+/**
+ * Saturday 02:00 is in doubt, and a backfill of Saturday 04:00 is active. A person who now does the missing hours by hand does
+ * them beside that run.
+ * @throws Refusal if an active run of another time has a part of these spans
+ */
+export function refuseSharedHours({ object, ledger }: Records, spans: readonly TimeSpan[]): void {
+  const run = runsAtWork(ledger).find((one) => spans.some((span) => overlapsOtherTime(one, span)));
+  if (run === undefined) return;
+  const stop = commandFor(object.metadata, "stop", "--run", run.jobName, "--wait");
+  throw new Refusal(
+    `Job ${run.jobName} is active, and does the work from ${spansText(object, [spanOf(run)])}. Wait for its result, or end it first: ${stop}`,
+  );
+}
+
+/** The periods that each backfill and retry has still to start, with a name such as `retry 5f1c`. */
+function waitingRequests({ object, ledger, past }: Records): [string, RunPeriod[]][] {
+  const accepted = pendingBackfills(object, ledger, undefined).flatMap(
+    ({ request }) => request ?? [],
+  );
+  const schedule = writtenTimes(object);
+  const asked =
+    schedule === undefined
+      ? []
+      : unacceptedBackfills(object, ledger).map((one): [string, RunPeriod[]] => [
+          requestName(newRequest(object, one, 0)),
+          periodsOfAsked(
+            { owner: object, ledger, past, schedule },
+            one,
+            backfillCursorOf(ledger, one.id),
+          ),
+        ]);
+  return [
+    ...accepted.map((one): [string, RunPeriod[]] => [requestName(one), periodsLeft(ledger, one)]),
+    ...asked,
+  ];
+}
+
+/**
+ * The names of the requests that have still to start another time with hours of these periods. Two requests of the same time get one
+ * success, so they do not count.
+ * @param periods oldest first
+ */
+export function requestsSharingHours(records: Records, periods: readonly RunPeriod[]): string[] {
+  function sharesHours(other: RunPeriod): boolean {
+    const span = spanOf(other);
+    const period = periods[bisect(periods, ({ tick }) => tick > span.from)];
+    return period !== undefined && overlapsOtherTime(period, span);
+  }
+  return waitingRequests(records).flatMap(([name, left]) => (left.some(sharesHours) ? name : []));
+}

@@ -1,0 +1,148 @@
+/** After an edit of the schedule, two scheduled times share hours. No order of commands does those hours twice without a word. */
+import { describe, expect, it } from "vitest";
+import { openOf, skipTo, statesOf } from "./open-times.ts";
+import { withJobs, type World } from "./world.ts";
+
+const day = (date: number, hour: string) => `2027-01-${date}T${hour}:00:00Z`;
+const backfillOf = (time: string) => `backfill load --from ${time} --to ${time}`;
+const LONG_STEPS = { stepMs: 86_400_000 };
+
+describe("Friday 02:00 has failed, and the job is moved to 04:00", () => {
+  const [FAILED, MOVED] = [day(15, "02"), day(15, "04")];
+  const [OF_FAILED, OF_MOVED] = ["02:00 01-15T02:00", "04:00 01-15T04:00"];
+  const RETRY = `retry load --run ${FAILED}`;
+
+  const withEdit = (play: (w: World) => Promise<void>) =>
+    withJobs(
+      { load: { schedule: "0 2 * * *" } },
+      async (w) => {
+        w.pods("load", { fails: true });
+        await skipTo(w, day(15, "09"));
+        w.edit("load", { schedule: "0 4 * * *" });
+        w.pods("load", {});
+        await w.wait();
+        await play(w);
+      },
+      LONG_STEPS,
+    );
+
+  it("a retry stays behind an earlier backfill of 04:00, and then leaves its period out", () =>
+    withEdit(async (w) => {
+      await w.withoutOperator(async () => {
+        await w.ask(backfillOf(MOVED));
+        expect(await w.ask(RETRY)).toMatch(/The waiting backfill \S+ has some of these hours/);
+      });
+      await w.wait();
+      expect(w.periods("load").slice(1)).toEqual([OF_MOVED]);
+      expect(openOf(w, "load")).toEqual(["02:00 InDoubt"]);
+    }));
+
+  it("that retry runs if the backfill fails", () =>
+    withEdit(async (w) => {
+      w.pods("load", { fails: true });
+      await w.withoutOperator(async () => {
+        await w.ask(backfillOf(MOVED));
+        await w.ask(RETRY);
+      });
+      await w.wait();
+      expect(w.periods("load").slice(1)).toEqual([OF_MOVED, OF_FAILED]);
+    }));
+
+  it("a retry still goes before a backfill of other hours", () =>
+    withEdit(async (w) => {
+      await w.withoutOperator(async () => {
+        await w.ask(backfillOf(day(13, "04")));
+        expect(await w.ask(RETRY)).not.toContain("these hours");
+      });
+      await w.wait();
+      expect(w.times("load").slice(1)).toEqual(["01-15T02:00", "01-13T04:00"]);
+    }));
+
+  it.each(["", " --downstream"])("a backfill%s of 04:00 warns of a retry that waits", (flag) =>
+    withEdit((w) =>
+      w.withoutOperator(async () => {
+        const line = `${backfillOf(MOVED)} --dry-run${flag}`;
+        expect(await w.ask(line)).not.toContain("hours of retry");
+        await w.ask(RETRY);
+        expect(await w.ask(line)).toMatch(/hours of retry \S+ may be repeated/);
+      }),
+    ),
+  );
+
+  it.each([`--run ${FAILED}`, `--from ${FAILED} --to ${FAILED}`])(
+    "confirm %s names an active backfill of 04:00, and works after its end",
+    (flags) =>
+      withEdit(async (w) => {
+        w.pods("load", { seconds: 600 });
+        await w.ask(backfillOf(MOVED));
+        const { code, error } = await w.run(`confirm load ${flags}`);
+        expect(code).toBe(1);
+        await w.ask(/is active.*end it first: lockedcron (.*)/.exec(error)![1]!);
+        await w.ask(`confirm load ${flags}`);
+        expect((await statesOf(w, "load"))[0]).toBe("Confirmed");
+      }),
+  );
+
+  it("retry --all asks for no work by hand on the hours that it requests itself", () =>
+    withEdit(async (w) => {
+      w.pods("load", { fails: true });
+      await w.ask(backfillOf(MOVED));
+      await w.wait();
+      // This does the two hours of 02:00 that 04:00 lacks.
+      w.pods("load", {});
+      await w.ask(backfillOf(day(14, "04")));
+      await w.wait();
+      expect(openOf(w, "load")).toEqual(["02:00 InDoubt", "04:00 Failed"]);
+      const text = await w.ask("retry load --all");
+      expect(text).toContain("wait for its result");
+      expect(text).not.toMatch(/by hand|confirm/);
+      await w.wait();
+      expect(openOf(w, "load")).toEqual([]);
+    }));
+});
+
+describe("a job without open times", () => {
+  const withDaily = (play: (w: World) => Promise<void>) =>
+    withJobs({ load: { schedule: "0 2 * * *", concurrencyPolicy: "Forbid" } }, play, LONG_STEPS);
+
+  it("a trigger puts the failed backfill of a time in doubt that an edit has added", () =>
+    withDaily(async (w) => {
+      await skipTo(w, day(15, "19"));
+      w.edit("load", { schedule: "0 2,14 * * *" });
+      w.pods("load", { fails: true });
+      await w.ask(backfillOf(day(15, "14")));
+      await w.wait();
+      w.pods("load", {});
+      await w.ask("trigger load --wait");
+      const { code, error } = await w.run(`retry load --run ${day(15, "14")}`);
+      expect(code).toBe(1);
+      expect(error).toContain("a manual run");
+    }));
+
+  it("the proof of a left-out day fails, also if only a later backfill has a row for it", () =>
+    withDaily(async (w) => {
+      await skipTo(w, day(17, "09"));
+      await w.ask(`retry load --run ${day(16, "02")} --wait`);
+      w.edit("load", { schedule: "0 2 * * 1" });
+      await skipTo(w, day(18, "09"));
+      w.pods("load", { fails: true });
+      await w.ask(`backfill load --from ${day(11, "02")} --to ${day(18, "02")}`);
+      await w.wait();
+      const check = `history load --periods --check --from ${day(15, "00")} --to ${day(17, "23")}`;
+      expect((await w.run(check)).code).toBe(1);
+    }));
+
+  it("a skipped time of which a backfill has done a part names the rest, and can be confirmed", () =>
+    withDaily(async (w) => {
+      await skipTo(w, day(15, "09"));
+      await w.ask("skip load --next");
+      await skipTo(w, day(16, "09"));
+      w.edit("load", { schedule: "0 14,20 * * *" });
+      await w.ask(backfillOf(day(15, "20")));
+      await skipTo(w, day(16, "15"));
+      const { error } = await w.run(`retry load --run ${day(16, "02")}`);
+      expect(error).toContain(`It lacks ${day(15, "02")} to ${day(15, "14")}`);
+      await w.ask(/: lockedcron (confirm .*)/.exec(error)![1]!);
+      expect((await w.run("history load --periods --check")).code).toBe(0);
+    }));
+});
