@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
 import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
 import { MAX_REQUESTS } from "../../domain/ledger/ledger.ts";
+import { RESTORED_ID } from "../../domain/ledger/request-queue.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { isResolution } from "../../domain/ledger/lines.ts";
 import type { MayHaveRun, PastRun } from "../../domain/formats/past-run.ts";
@@ -31,7 +32,6 @@ export interface Stretch extends MayHaveRun {
 
 /** The ledger keeps the id and the cursor of a backfill. With this id, they tell what it has started when the history does not. */
 export const idFor = ({ at, first, last }: MayHaveRun): string => `restored-${at}-${first}-${last}`;
-const ID = /^restored-(\d+)-(\d+)-\d+(-again)*$/;
 
 /** The oldest first. */
 export function stretchesOf(records: Records): Stretch[] {
@@ -122,7 +122,7 @@ const backfillsOf = ({ backfill, backfills = [] }: Ledger) =>
 /** The times that have had a run since a restore. */
 export function startedSince({ object, ledger, past }: Records, at: number): Span[] {
   const byId = backfillsOf(ledger).flatMap((progress) => {
-    const [, itsRestore, first] = ID.exec(progress.id) ?? [];
+    const [, itsRestore, first] = RESTORED_ID.exec(progress.id) ?? [];
     return Number(itsRestore) >= at ? [{ from: Number(first), to: lastTimeOf(progress) }] : [];
   });
   const ended = past.filter(
@@ -151,5 +151,5 @@ function unknownUntil({ ledger, past }: Records, { at, last }: MayHaveRun): numb
   if (reachesBack) return -Infinity;
   const backfills = backfillsOf(ledger);
   if (backfills.length > MAX_REQUESTS) return Infinity;
-  return Math.max(...backfills.filter(({ id }) => !ID.test(id)).map(lastTimeOf));
+  return Math.max(...backfills.filter(({ id }) => !RESTORED_ID.test(id)).map(lastTimeOf));
 }

@@ -12,6 +12,9 @@ export const MAX_FIXED_TIMES = 1_000;
 /** The bound for the open requests as JSON, and again for those that have ended. etcd limits the size of a Ledger. */
 export const MAX_REQUESTS_SIZE = 200_000;
 
+/** The id of a backfill that `restored --start` asks for. It has the time of the restore, and the first and the last scheduled time. */
+export const RESTORED_ID = /^restored-(\d+)-(\d+)-\d+(-again)*$/;
+
 /** What the runs of a request have in `manual`. That is `backfill` also for a retry, because `retry` there means an automatic try. */
 export const asManual = ({ id }: { id: string }): Manual => ({ kind: "backfill", id });
 

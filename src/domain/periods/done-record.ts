@@ -2,6 +2,7 @@
  * This file adds the results of a write to the done spans, in that same write (docs/design/scheduling.md#done-spans).
  * `spansBefore` catches up on earlier lines, and `spansAfter` adds the new ones. open-times/record.ts calls both. Pure.
  */
+import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
@@ -11,15 +12,17 @@ import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
 import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines } from "../legacy/lines.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import { needsEachTime, openAt, spanOfRange } from "../ledger/open-times.ts";
-import { findRequest } from "../ledger/request-queue.ts";
+import { needsEachTime, openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
+import type { OpenRange } from "../formats/open-times.ts";
+import { restoredAt } from "../ledger/ledger.ts";
+import { findRequest, RESTORED_ID } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
 import type { DoneSpans } from "../formats/done-spans.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import type { TimesFacts } from "./facts.ts";
-import { spanOf, within, type TimeSpan } from "../formats/span.ts";
+import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
 
 export interface DoneFacts extends TimesFacts {
   /** The lines of `before` with those of the History, if that was read. */
@@ -119,7 +122,11 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
     if (!isResult || isOfTrigger(run?.manual)) continue;
     const span = spanOfResult(line, ledger, facts);
     if (span === undefined || !isNewResult(done, line, span)) continue;
-    const untold = untoldSpans(done, line, span, facts);
+    const lost = line.outcome === "Succeeded" ? uncheckedLostTimes(run, before) : [];
+    const untold = [
+      ...untoldSpans(done, line, span, facts),
+      ...within(merged(lost.map(spanOfRange)), span),
+    ];
     done = withResult(done, line, span, intentOf(run, before));
     if (untold.length > 0) done = withUnknownSpans(done, untold);
   }
@@ -138,6 +145,25 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Done
   const past = facts.past ?? runsOfLines(before.past?.lines);
   const records = { owner, ledger: { ...before, runs: [] }, past, schedule, done };
   return within(lostSpans(records, before), span);
+}
+
+/**
+ * The times with hours of this run of a request that may have had a run whose record is lost, and that no person has checked.
+ * Saturday is `MayHaveRun`, and a backfill of it succeeds. That may be Saturday's second run, so the proof must not call it done once.
+ * @param ledger the version in which the run is active
+ */
+export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefined): OpenRange[] {
+  if (run?.manual === undefined || ledger === undefined || intentOf(run, ledger).isChecked)
+    return [];
+  // A checkpoint lists the time of each active run as `MayHaveRun`. A run from before the loss is itself the cause of that entry.
+  const isFromBeforeLoss =
+    run.formerOwner !== undefined ||
+    run.why === Reason.LedgerMissing ||
+    run.token < restoredAt(ledger);
+  if (isFromBeforeLoss) return [];
+  return overlapping(ledger.openTimes?.ranges, spanOf(run)).filter(
+    ({ state }) => state === "MayHaveRun",
+  );
 }
 
 /** The span that a new line has a result for; undefined for a manual run, which has no period, and if no record has the period. */
@@ -171,7 +197,7 @@ function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
     source,
   } = findRequest(ledger, manual.id) ?? {};
   const isOutdated = openAt(ledger.openTimes, tick)?.state === "Outdated";
-  // `retry` refuses a time in doubt without `--unfinished`.
-  const isChecked = kind === "Retry" && source !== "Upstream";
+  // `retry` refuses a time in doubt without `--unfinished`, and `restored --start` is for the times that a person has checked.
+  const isChecked = (kind === "Retry" && source !== "Upstream") || RESTORED_ID.test(manual.id);
   return { isUnasked: onlyOpen && !unfinished && !isOutdated, isChecked };
 }

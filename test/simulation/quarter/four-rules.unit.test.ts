@@ -97,6 +97,21 @@ describe("a failing check", () => {
   });
 
   it.each([
+    { isUnseen: true, flag: "", kinds: [] },
+    { isUnseen: true, flag: "--unfinished", kinds: [FALSE_ALARM] },
+    { isUnseen: false, flag: "", kinds: [FALSE_ALARM] },
+  ])(
+    "gives $kinds after a re-creation before the repair. Unseen: $isUnseen. Flag: $flag",
+    ({ isUnseen, flag, kinds }) => {
+      const { load, retry, check, verdict } = bookedDay();
+      load.recreations.push({ at: minute(7), isUnseen });
+      retry.argv.push(flag);
+      check(20, failing);
+      expect(verdict()).toEqual(kinds);
+    },
+  );
+
+  it.each([
     { outcome: "failed", isConfirmed: false, kinds: [] },
     { outcome: "failed", isConfirmed: true, kinds: [FALSE_ALARM] },
     { outcome: "succeeded", isConfirmed: false, kinds: [] },

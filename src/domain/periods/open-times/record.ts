@@ -13,7 +13,13 @@ import type { Ledger } from "../../formats/ledger.ts";
 import { isOfTrigger } from "../../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
-import { spansAfter, spansBefore, spansNeedHistory, type DoneFacts } from "../done-record.ts";
+import {
+  spansAfter,
+  spansBefore,
+  spansNeedHistory,
+  uncheckedLostTimes,
+  type DoneFacts,
+} from "../done-record.ts";
 import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import type { PeriodRecords } from "../../history/records.ts";
@@ -156,7 +162,13 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   if (isRequestWithoutJob && (listed !== undefined || !followsUpstream)) return list;
   const { periods, unknown } = openedBy(list, line, ledger, facts);
   const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
-  const state = isRequestWithoutJob ? "Outdated" : stateOfEnd(told, line, ledger, mayRepeat);
+  // Saturday may have run before a restore, and a backfill of it fails. As a failed time, `retry --all` would run it again.
+  const staysLost =
+    told !== "InDoubt" &&
+    uncheckedLostTimes(run, facts.before).some((one) => openAt({ ranges: [one] }, tick));
+  const state = isRequestWithoutJob
+    ? "Outdated"
+    : stateOfEnd(staysLost ? "MayHaveRun" : told, line, ledger, mayRepeat);
   const ranges = asRanges(periods, state).map((range) =>
     mayHaveFinished(line) ? { ...range, job } : range,
   );

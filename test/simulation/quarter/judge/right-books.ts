@@ -4,7 +4,7 @@ import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
 import { claimedFrom, RECORD_MS, recordedBy } from "../books/order.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
-import { shownSpan, spanOfTimes } from "../books/times.ts";
+import { dueTimes, shownSpan, spanOfTimes } from "../books/times.ts";
 import { ofProof } from "./violations.ts";
 
 interface Scene {
@@ -31,13 +31,37 @@ const hasUnknownEnd = ({ outages }: Books, { outcome, endedAt }: Run): boolean =
     outages.some(({ from, to }) => from < endedAt + RECORD_MS && endedAt < to));
 
 /** With `--unfinished`, a person says that the Jobs of this time have not done its work. */
-const isSaidUnfinished = ({ requests }: Scene, doubtful: Run, later: Run[]): boolean =>
+const isSaidUnfinished = (
+  { requests }: Scene,
+  doubtful: Pick<Run, "createdAt" | "time">,
+  later: Run[],
+): boolean =>
   later.some(
     (run) =>
       run.createdAt > doubtful.createdAt &&
       run.time === doubtful.time &&
       requestOfRun(requests, run)?.command.argv.includes("--unfinished") === true,
   );
+
+/**
+ * Rule 4 holds only if no data was destroyed. A job that is deleted while no replica runs loses its Ledger, and nothing shows whether its
+ * checkpoint lacks a run. So instants that were due and not booked then need a person's word: with a Redis outage in that gap, the same
+ * records would stand for a double, which rule 1 forbids to pass. What was booked before the deletion has to pass without a word.
+ */
+function awaitsWordOnLoss(scene: Scene, piece: Piece, runs: Run[], word: number): boolean {
+  const { books, proof, requests } = scene;
+  const job = jobOf(books, proof.name);
+  return job.recreations.some(({ at, isUnseen }) => {
+    if (!isUnseen || word > at || piece.bookings[0]!.at < at) return false;
+    const earlier = runs.filter(({ createdAt }) => createdAt < at);
+    const wasDue = earlier.length > 0 || piece.from < (dueTimes(books, job, at).at(-1) ?? 0);
+    const checked = runs.filter((run) => requestOfRun(requests, run)?.name === job.name);
+    const times = (earlier.length > 0 ? earlier : runs).map(({ time }) => time);
+    return (
+      wasDue && !times.every((time) => isSaidUnfinished(scene, { time, createdAt: at }, checked))
+    );
+  });
+}
 
 /** A job before this one has been asked to do this time again, so what this job has made of it is out of date. */
 const isOwed = ({ books, requests, proof }: Scene, piece: Piece, since: number): boolean =>
@@ -71,6 +95,7 @@ function isRight(scene: Scene, piece: Piece): boolean {
   if (last === undefined ? word === 0 || booking?.kind === "run" : !isOfLastJob) return false;
   if (runs.some((run) => hasUnknownEnd(books, run) && !isSaidUnfinished(scene, run, runs)))
     return false;
+  if (last !== undefined && awaitsWordOnLoss(scene, piece, runs, word)) return false;
   const isRecorded = recordedBy(books, last?.endedAt ?? word) <= proof.at;
   return isRecorded && !isOwed(scene, piece, last?.createdAt ?? word);
 }
