@@ -6,11 +6,12 @@ import { upstreamFor } from "../../domain/after/upstream.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { periodsOfAsked, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
+import { periodsOfAsked, withEditAnchored, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
 import { partOfFollower, type FollowerPart } from "../../domain/after/downstream.ts";
 import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { MAX_FIXED_TIMES } from "../../domain/ledger/request-queue.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
+import { specText } from "../../domain/schedule/spec.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../facts/records.ts";
@@ -64,7 +65,9 @@ export async function planStages(
     const { object, ledger, past } = read.get(name) ?? first;
     return resultsOf(object, ledger, timesOf(name), past.map(lineOf));
   }
-  const stages = new Map<string, Stage>([[root, firstStage(first, asked, timesOf(root), repeats)]]);
+  const stages = new Map<string, Stage>([
+    [root, firstStage(first, asked, { schedule: timesOf(root), now }, repeats)],
+  ]);
   for (const name of names.slice(1)) {
     const records = read.get(name) ?? first;
     const { object, ledger } = records;
@@ -103,11 +106,17 @@ export async function planStages(
 function firstStage(
   records: Records,
   asked: AskedBackfill,
-  schedule: Schedule,
+  { schedule, now }: { schedule: Schedule; now: number },
   { ofNextRun = 0, mayBeginEarlier = false }: RepeatRisks = {},
 ): Stage {
   const { object: owner, ledger, past } = records;
-  const periods = periodsOfAsked({ owner, ledger, past, schedule }, asked, undefined, MANY_TIMES);
+  const edited = withEditAnchored(ledger, { schedule, scheduleText: specText(owner.spec), now });
+  const periods = periodsOfAsked(
+    { owner, ledger: edited, past, schedule },
+    asked,
+    undefined,
+    MANY_TIMES,
+  );
   const begin = periods[0]?.tick ?? Infinity;
   const real =
     resultsOf(owner, ledger, schedule, past.map(lineOf)).times.next(begin - 1) ?? Infinity;

@@ -107,6 +107,9 @@ export function resultsOf(
       fixedMove: (tick: number): number => storedMovedTime(ledger, ofSpec ?? NO_TIMES, tick),
     }),
     origin: hasInheritedTimes(owner.spec) ? ofSpec?.origin : ofSpec,
+    firstTick: hasInheritedTimes(owner.spec)
+      ? ofSpec?.firstTick
+      : firstTickOf(ledger, schedule, recorded),
     intervalSeconds: null,
     // Times of different schedules may share a minute, and so would the names of their Jobs.
     subMinute: true,
@@ -121,6 +124,21 @@ export function resultsOf(
     inherited: inheritedOf(results, until),
     coverageOf: (period) => (piecesOf ??= piecesByPeriod(records))(period),
   };
+}
+
+/**
+ * The job's first scheduled time. undefined if lines are lost or not read, if the first one stands for several times, or if a CronJob
+ * or another cluster has decided earlier times.
+ */
+function firstTickOf(
+  ledger: Ledger | undefined,
+  schedule: Schedule | undefined,
+  past: readonly PastRun[],
+): number | undefined {
+  const first = past.find(isScheduled);
+  if (ledger === undefined || first === undefined || first.count !== undefined) return undefined;
+  const hasAllLines = past.length >= (ledger.past?.count ?? 0) && ledger.formerOwners === undefined;
+  return hasAllLines && first.tick <= (schedule?.next(ledger.anchor) ?? 0) ? first.tick : undefined;
 }
 
 /** The times of the schedule itself that may have no line yet. */

@@ -5,7 +5,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
-import { backlogOf, isOnlyRequested } from "../ledger/backlog.ts";
+import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
@@ -138,12 +138,27 @@ function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   if (stored !== undefined) return stored.previous;
   const written = schedule.previous(tick) ?? undefined;
   if (scheduledLines.length > 0) return beginOfOldLine({ ...facts, past }, tick) ?? written;
+  const isDropped = lines.some(({ reason }) => reason === Reason.ScheduleChanged);
+  if (isDropped && !hasTime(schedule, tick)) return beginOfDropped(facts, tick) ?? written;
   const isRequested = tick <= ledger.anchor || isOnlyRequested(schedule, tick);
   if (isRequested && written !== undefined) return written;
   // The line of this time is lost, or stands for several times. Monday 04:00 has run, and an edit moves the job to 02:00. Tuesday
   // must begin on Monday at 04:00, although the schedule says 02:00.
   const last = past.findLast((line) => line.tick < tick && isScheduled(line) && endsPeriod(line));
   return Math.max(written ?? 0, last?.tick ?? 0) || undefined;
+}
+
+/**
+ * A time that an edit has dropped begins where the run begins that gets its hours. The 1st at 22:00 is dropped by an edit to the 1st and
+ * the 16th at 18:00. A follower that skips that time passes on the whole month, and not four hours.
+ */
+function beginOfDropped(facts: PeriodFacts, tick: number): number | undefined {
+  const { ledger } = facts;
+  const next = [...linesOf(facts).filter(isScheduled), ...claimsOf(ledger)].find(
+    (run) => run.tick > tick && run.previous !== undefined,
+  );
+  const begin = next?.previous ?? cursorOfPeriods(ledger).at;
+  return begin !== undefined && begin < tick ? begin : undefined;
 }
 
 /** The period of the oldest time that is still to be decided; undefined without a schedule, or without a further time. */

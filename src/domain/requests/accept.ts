@@ -161,6 +161,13 @@ export function withAccepted(facts: AcceptFacts, asked: AskedBackfill): Ledger {
   return withAcceptedOrRefused({ ...facts, ledger: cured }, asked, ledger);
 }
 
+/** The ledger from which a request gets its periods. An edit that it does not have yet counts from now. */
+export const withEditAnchored = (
+  ledger: Ledger,
+  { schedule, scheduleText, now }: Pick<AcceptFacts, "schedule" | "scheduleText" | "now">,
+): Ledger =>
+  scheduleText === ledger.schedule ? ledger : { ...ledger, anchor: schedule.unmovedAt(now) };
+
 /** @param unchanged the ledger that gets a refusal */
 function withAcceptedOrRefused(
   facts: AcceptFacts,
@@ -168,9 +175,7 @@ function withAcceptedOrRefused(
   unchanged: Ledger,
 ): Ledger {
   const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
-  // An edit that the ledger does not have yet counts from now.
-  const anchor = facts.scheduleText === ledger.schedule ? ledger.anchor : schedule.unmovedAt(now);
-  const edited = { ...ledger, anchor };
+  const edited = withEditAnchored(ledger, facts);
   // During a rollout, a replica of a release up to 0.2.0 may have started Monday from the annotation `backfill`. With `--downstream`
   // the request has Monday all the same, or the followers would not repeat it.
   const cursor = asked.downstream ? undefined : backfillCursorOf(ledger, asked.id);

@@ -61,6 +61,8 @@ export interface Schedule {
   readonly isIncomplete?: boolean;
   /** Its ticks come from another job, through all steps, which has this schedule now. */
   readonly origin?: Schedule | undefined;
+  /** Its ticks come from another job, through all steps, whose records show that it has had none before this one. */
+  readonly firstTick?: number | undefined;
   /** Its ticks come from another job. These also have the times that only a backfill of that job has had. */
   readonly withRequested?: Schedule | undefined;
   /** Whether two ticks can be in the same minute. Then the name of a Job must have the second. */

@@ -101,7 +101,8 @@ export function withTimesNotInherited(
   if (!keepsList || isInFleet) return list;
   const from = ticksFrom(before);
   const decidesNextTime = tick > from && schedule.next(from) === tick;
-  if (!decidesNextTime) return list;
+  // Both jobs are created on Monday, and on Wednesday the weekly origin becomes daily before its first run. It has never had Tuesday.
+  if (!decidesNextTime || tick === schedule.firstTick) return list;
   const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
   const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
   if (end === undefined || end <= from) return list;

@@ -1,0 +1,47 @@
+/** A follower has no record of its origin's old schedule. It must not take the present one for the times before an edit. */
+import { expect, it } from "vitest";
+import { openOf, skipTo, statesOf } from "./open-times.ts";
+import { withJobs, type World } from "./world.ts";
+
+const withPipeline = (schedule: string, play: (w: World) => Promise<void>) =>
+  withJobs({ load: { schedule }, mail: { after: [{ name: "load" }] } }, play, {
+    stepMs: 86_400_000,
+  });
+
+it("an edit before the first run opens no time in the follower", () =>
+  withPipeline("0 2 1 * *", async (w) => {
+    await skipTo(w, "2027-01-17T09:00Z");
+    w.edit("load", { schedule: "0 2 * * *" });
+    await w.wait();
+    await skipTo(w, "2027-01-18T09:00Z");
+    expect(w.periods("mail")).toEqual(["01-17T02:00 01-18T02:00"]);
+    expect(openOf(w, "mail")).toEqual([]);
+    expect(await statesOf(w, "mail")).toEqual(["Done"]);
+  }));
+
+it("its skip of a time that an edit drops opens no time, and the next run has the whole period", () =>
+  withPipeline("0 22 * * *", async (w) => {
+    await skipTo(w, "2027-01-15T09:00Z");
+    await w.ask("skip mail --next");
+    await w.withoutOperator(async () => {
+      await w.wait(14 * 3600);
+      w.edit("load", { schedule: "0 6,18 * * *" });
+    });
+    await w.wait();
+    expect(openOf(w, "mail")).toEqual([]);
+    await skipTo(w, "2027-01-16T09:00Z");
+    expect(w.periods("mail").slice(1)).toEqual(["22:00 01-16T06:00"]);
+  }));
+
+it("the plan of --downstream warns of a repetition while the operator has not seen the edit", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    await skipTo(w, "2027-01-15T09:00Z");
+    w.pods("mail", { fails: true });
+    await skipTo(w, "2027-01-16T09:00Z");
+    await w.withoutOperator(async () => {
+      w.edit("load", { schedule: "0 4 * * *" });
+      const day = "--from 2027-01-15 --to 2027-01-15";
+      const plan = await w.ask(`backfill load ${day} --downstream --dry-run`);
+      expect(plan).toMatch(/^mail .*1 succeeded before/m);
+    });
+  }));
