@@ -59,7 +59,7 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
     ...(repeats.otherRequests ?? []).map((name) => ({
       note: `hours of ${name} may be repeated`,
       brief: `Hours of the waiting ${name} may be repeated.`,
-      full: otherRequestText(name),
+      full: `The waiting ${name} has some of these hours under another scheduled time, so they may be repeated.`,
     })),
     repeats.overlapEachOther > 0 && {
       note: "periods overlap, so hours may be repeated",
@@ -78,9 +78,6 @@ export function repeatText(repeats: Repeats): string {
   const none = repeats.succeeded + repeats.unknown === 0 ? [successText(repeats)] : [];
   return [...none, ...repeatWarnings(repeats).map(({ full }) => full)].join(" ");
 }
-
-export const otherRequestText = (name: string): string =>
-  `The waiting ${name} has some of these hours under another scheduled time, so they may be repeated.`;
 
 const FURTHER_TIMES = "After a holiday, further times may be repeated.";
 

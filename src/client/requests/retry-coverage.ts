@@ -17,7 +17,6 @@ import { recordsFrom } from "../periods/gaps.ts";
 import { coverageOf } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
 import { requestsSharingHours } from "../periods/shared-hours.ts";
-import { otherRequestText } from "./repeat-warnings.ts";
 import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
 import { hasLostPeriod } from "../../domain/legacy/lines.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -83,7 +82,10 @@ export function repeatWarning(records: Records, periods: readonly RunPeriod[]): 
       `${partly > 0 ? "Some" : "The"} work of ${some(succeeded)} has succeeded before, and runs again.`,
     unknown > 0 &&
       `Whether the work of ${some(unknown)} was done is not known, so it may run twice.`,
-    ...requestsSharingHours(records, periods).map(otherRequestText),
+    ...requestsSharingHours(records, periods).map(
+      (name) =>
+        `The waiting ${name} has some of these hours under another scheduled time. This retry leaves such a period out, unless that run fails first.`,
+    ),
   ].filter((text) => text !== false);
 }
 

@@ -10,7 +10,7 @@ import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, isLostInRestore } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
-import { isRepeatable } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import type { OpenRange } from "../../domain/formats/open-times.ts";
 import {
   isDone,
@@ -208,10 +208,15 @@ export function refuseRestored(records: Records, tick: number): void {
   const range = ledger.mayHaveRun?.findLast(({ first, last }) => first <= tick && tick <= last);
   if (range === undefined) return;
   if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
+  const run = ["--run", jobTime(object, tick)];
+  // A backfill would leave a listed time unknown.
+  const afterReview = openAt(ledger.openTimes, tick)
+    ? commandFor(object.metadata, "retry", ...run, "--unfinished")
+    : backfillOfTime(object, tick);
   const command =
     range.at > reviewedAt(object)
-      ? commandFor(object.metadata, "restored", "--start", "--run", jobTime(object, tick))
-      : backfillOfTime(object, tick);
+      ? commandFor(object.metadata, "restored", "--start", ...run)
+      : afterReview;
   throw new Refusal(lostText(object, tick, command));
 }
 

@@ -124,7 +124,8 @@ export function retryRequested(
     waiting.length > 0,
   );
   const isRemoved = !hasInheritedTimes(object.spec) && timesIn(object, tick, tick) === undefined;
-  if (!listed && row?.state === "Missed" && isPassedOn(same)) refuseLostPeriod(records, row);
+  const lacksHours = row?.state === "Missed" || row?.missing !== undefined;
+  if (!listed && row && lacksHours && isPassedOn(same)) refuseLostPeriod(records, row);
   if (listed === undefined)
     refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);

@@ -20,7 +20,7 @@ import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts"
 import { namedBackfill } from "../../domain/requests/open.ts";
 import { withOutdated } from "../../domain/after/outdated.ts";
 import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
-import { needsHistory, whyNotStarted } from "../../domain/requests/served.ts";
+import { needsHistory, whyLeftToBackfill, whyNotStarted } from "../../domain/requests/served.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
@@ -59,8 +59,10 @@ export async function passIfNeedless(
   const request = manual.kind === "backfill" ? findRequest(ledger, manual.id) : undefined;
   if (request === undefined || owner === undefined || calendar?.ok !== true) return undefined;
   const facts = { owner, ledger, schedule: calendar.schedule };
-  if (!needsHistory(facts, request, tick)) return undefined;
-  const why = whyNotStarted({ ...facts, past: await readPast(context, input) }, request, tick);
+  const served = needsHistory(facts, request, tick)
+    ? whyNotStarted({ ...facts, past: await readPast(context, input) }, request, tick)
+    : undefined;
+  const why = served ?? whyLeftToBackfill(ledger, request, tick);
   return why && passRequest(context, input, { request: asManual(request), cursor: tick, ...why });
 }
 

@@ -2,7 +2,6 @@
  * This file adds the results of a write to the done spans, in that same write (docs/design/scheduling.md#done-spans).
  * `spansBefore` catches up on earlier lines, and `spansAfter` adds the new ones. open-times/record.ts calls both. Pure.
  */
-import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
@@ -14,7 +13,6 @@ import { spannedLines } from "../legacy/lines.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { needsEachTime, openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
-import { restoredAt } from "../ledger/ledger.ts";
 import { findRequest, RESTORED_ID } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
@@ -150,17 +148,13 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Done
 /**
  * The times with hours of this run of a request that may have had a run whose record is lost, and that no person has checked.
  * Saturday is `MayHaveRun`, and a backfill of it succeeds. That may be Saturday's second run, so the proof must not call it done once.
+ * That includes a backfill that was active when its ledger was lost. A checkpoint lists its time as `MayHaveRun`, and does not show
+ * whether that doubt is older than the run.
  * @param ledger the version in which the run is active
  */
 export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefined): OpenRange[] {
   if (run?.manual === undefined || ledger === undefined || intentOf(run, ledger).isChecked)
     return [];
-  // A checkpoint lists the time of each active run as `MayHaveRun`. A run from before the loss is itself the cause of that entry.
-  const isFromBeforeLoss =
-    run.formerOwner !== undefined ||
-    run.why === Reason.LedgerMissing ||
-    run.token < restoredAt(ledger);
-  if (isFromBeforeLoss) return [];
   return overlapping(ledger.openTimes?.ranges, spanOf(run)).filter(
     ({ state }) => state === "MayHaveRun",
   );

@@ -30,7 +30,6 @@ export function timeOfManualWork(
   if (!isUsual(requested)) return undefined;
   const { owner, ledger, schedule } = facts;
   const past = runsOfLines(ledger.past?.lines);
-  const needsRun = (tick: number): boolean => !isDone(outcomeAt({ owner, ledger, past }, tick));
   const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
   // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
   const isLastTickScheduled =
@@ -46,13 +45,15 @@ export function timeOfManualWork(
     ...past.filter(isScheduled).map(({ tick }) => tick),
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
-    // A job without open times has only this line of a time that an edit has added, and whose backfill has failed.
-    ...past.flatMap((line) =>
-      hasStarted(line) && line.previous !== undefined && needsRun(line.tick) ? line.tick : [],
-    ),
   ];
   const newestRecorded = Math.max(0, ...recorded.filter((tick) => tick <= latest));
   const time =
     schedule?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
-  return time > 0 && needsRun(time) ? time : undefined;
+  // A job without open times has only these lines of a time that an edit has added, and whose backfill has failed.
+  const backfilled = past
+    .filter((line) => hasStarted(line) && line.previous !== undefined)
+    .flatMap(({ tick }) => (time < tick && tick <= latest ? tick : []));
+  return [time, Math.max(0, ...backfilled)].find(
+    (tick) => tick > 0 && !isDone(outcomeAt({ owner, ledger, past }, tick)),
+  );
 }

@@ -123,18 +123,20 @@ export function pendingOfAsked(
 }
 
 /**
- * Whether a retry goes before the backfills. Saturday 02:00 has failed, the job is moved to 04:00, and a backfill of Saturday 04:00
- * waits. A later retry stays behind it, because a retry leaves out a period of which others have done a part. The backfill would
- * repeat the retry's hours, and its command has warned of no repetition.
- * @param earlier the open requests that were accepted before this one
+ * The older backfill that has still to start another time with hours of the retry's next period. Saturday 02:00 has failed, the job is
+ * moved to 04:00, and a backfill of Saturday 04:00 waits. If a later retry went first, the backfill would repeat its hours, although
+ * its command has warned of no repetition. After the backfill, the retry leaves out a period of which a part is done.
  */
-function goesFirst(ledger: Ledger, request: RunRequest, earlier: readonly RunRequest[]): boolean {
-  const next = request.kind === "Retry" ? nextPeriod(ledger, request) : undefined;
-  if (next === undefined) return false;
+export function backfillAhead(ledger: Ledger, retry: RunRequest): RunRequest | undefined {
+  const next = nextPeriod(ledger, retry);
+  if (retry.kind !== "Retry" || retry.source === "Upstream" || next === undefined) return undefined;
   const span = spanOf(next);
-  return !earlier.some(({ id, kind, periods }) => {
-    const after = Math.max(span.from, backfillCursorOf(ledger, id) ?? -Infinity);
-    const period = kind === "Backfill" ? periodAfter(periods, after) : undefined;
+  const { requests = [] } = ledger;
+  const place = requests.findIndex(({ id }) => id === retry.id);
+  return requests.slice(0, place).find((request) => {
+    if (request.kind !== "Backfill" || !isOpenRequest(request)) return false;
+    const after = Math.max(span.from, backfillCursorOf(ledger, request.id) ?? -Infinity);
+    const period = periodAfter(request.periods, after);
     return period !== undefined && overlapsOtherTime(period, span);
   });
 }
@@ -151,13 +153,12 @@ export function pendingBackfills(
   schedule: Schedule | undefined,
 ): readonly PendingBackfill[] {
   if (hasNoRequests(owner, ledger)) return NONE;
-  const open = (ledger.requests ?? []).filter(
-    (request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request),
-  );
-  const first = open.filter((request, place) => goesFirst(ledger, request, open.slice(0, place)));
-  const accepted = [...new Set([...first, ...open])].flatMap((request) =>
-    pendingOfAccepted(ledger, request),
-  );
+  const goesFirst = (request: RunRequest): boolean =>
+    request.kind === "Retry" && backfillAhead(ledger, request) === undefined;
+  const accepted = (ledger.requests ?? [])
+    .filter((request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request))
+    .toSorted((a, b) => Number(goesFirst(b)) - Number(goesFirst(a)))
+    .flatMap((request) => pendingOfAccepted(ledger, request));
   const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
     if (schedule === undefined) return [];
     return pendingOfAsked(one, backfillCursorOf(ledger, one.id), schedule) ?? [];

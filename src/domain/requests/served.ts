@@ -31,7 +31,7 @@ import { mayBeSkipped } from "../periods/open-times/skips.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { contains, overlapsOtherTime, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { remainingOf } from "./open.ts";
+import { backfillAhead, remainingOf } from "./open.ts";
 import type { RunRequest } from "../formats/request.ts";
 
 interface Records {
@@ -228,6 +228,21 @@ export function needsHistory(
   const ownRuns = total - skipped - remainingOf(ledger, request);
   const haveOthersRun = ledger.token > tokenOf(request) + ownRuns;
   return haveOthersRun || request.kind === "Retry" || isEditedAway(request, schedule, tick);
+}
+
+/**
+ * A request that waits holds up no other one, so a retry may come to its claim while `backfillAhead` waits, as for a job in spec.after.
+ * The retry then leaves that time out, and the time stays open. undefined if no backfill is ahead of it.
+ */
+export function whyLeftToBackfill(
+  ledger: Ledger,
+  request: RunRequest,
+  tick: number,
+): { reason: Reason; message: string } | undefined {
+  const { id } = backfillAhead(ledger, request) ?? {};
+  if (id === undefined) return undefined;
+  const message = `the older backfill ${id} has still to do a part of the period of ${runText(tick)}. To retry that time, cancel the backfill first`;
+  return { reason: Reason.RequestDone, message };
 }
 
 /** The last check before the claim. Returns why this time of the request gets no Job; undefined if it still needs one. */

@@ -105,12 +105,30 @@ it.each([`${RETRY} --unfinished`, `restored load --start --run ${at(2)}`])(
     }),
 );
 
-it("a backfill that is active while its Ledger is lost is no second run of itself", () =>
-  withJobs({ load: MINUTELY }, async (w) => {
-    await failAt(w, "load", [2], 2);
+it("a further loss of the Ledger during that backfill does not end the doubt", () =>
+  withLoss("the scheduled run has succeeded", async (w) => {
     w.pods("load", { seconds: 35 });
     await w.ask(BACKFILL);
     await w.withoutOperator(() => w.api.delete("ledgers", w.keyOf("load")));
     await w.wait(120);
+    expect(await stateOf(w)).toBe("Unknown");
+  }));
+
+it("a failed backfill of those hours under another time is in doubt too", () =>
+  withLoss("the scheduled run has succeeded", async (w) => {
+    await w.until("12:03:20");
+    w.pods("load", { fails: true });
+    w.edit("load", { schedule: "@every 30s" });
+    await w.ask("backfill load --from 2027-01-14T12:01:30Z --to 2027-01-14T12:01:30Z");
+    await w.wait(5);
+    expect(openOf(w, "load")).toEqual(["12:01 InDoubt", "12:02 MayHaveRun"]);
+  }));
+
+it("after the review is dismissed, retry recommends a command that closes the time", () =>
+  withLoss("the scheduled run has succeeded", async (w) => {
+    await w.ask("restored load --dismiss");
+    const { error } = await w.run(RETRY);
+    await w.ask(/anyway: lockedcron (.*)/.exec(error)![1]!);
+    await w.wait(10);
     expect(await stateOf(w)).toBe("Done");
   }));

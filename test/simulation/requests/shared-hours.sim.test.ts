@@ -48,6 +48,20 @@ describe("Friday 02:00 has failed, and the job is moved to 04:00", () => {
       expect(w.periods("load").slice(1)).toEqual([OF_MOVED, OF_FAILED]);
     }));
 
+  it("with Allow, the retry does not start while that backfill waits for another run", () =>
+    withEdit(async (w) => {
+      w.edit("load", { concurrencyPolicy: "Allow", catchUp: { policy: "All" } });
+      w.pods("load", { seconds: 120 });
+      await w.ask(backfillOf(day(13, "04")));
+      await w.ask(backfillOf(MOVED));
+      await w.run(RETRY);
+      await w.wait(400);
+      expect(w.times("load").slice(1)).toEqual(["01-13T04:00", "01-15T04:00"]);
+      expect(w.requests("load").find(({ kind }) => kind === "Retry")!.message).toContain(
+        "cancel the backfill first",
+      );
+    }));
+
   it("a retry still goes before a backfill of other hours", () =>
     withEdit(async (w) => {
       await w.withoutOperator(async () => {
@@ -117,6 +131,18 @@ describe("a job without open times", () => {
       const { code, error } = await w.run(`retry load --run ${day(15, "14")}`);
       expect(code).toBe(1);
       expect(error).toContain("a manual run");
+    }));
+
+  it("that backfill does not take the doubt from a failed scheduled run", () =>
+    withDaily(async (w) => {
+      w.pods("load", { fails: true });
+      await skipTo(w, day(15, "19"));
+      w.edit("load", { schedule: "0 2,14 * * *" });
+      await w.ask(backfillOf(day(15, "14")));
+      await w.wait();
+      w.pods("load", {});
+      await w.ask("trigger load --wait");
+      expect((await w.run(`retry load --run ${day(15, "02")}`)).error).toContain("a manual run");
     }));
 
   it("the proof of a left-out day fails, also if only a later backfill has a row for it", () =>

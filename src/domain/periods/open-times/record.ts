@@ -161,11 +161,11 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   const isRequestWithoutJob = kind !== undefined && !hasStarted(line);
   if (isRequestWithoutJob && (listed !== undefined || !followsUpstream)) return list;
   const { periods, unknown } = openedBy(list, line, ledger, facts);
-  const mayRepeat = kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts);
-  // Saturday may have run before a restore, and a backfill of it fails. As a failed time, `retry --all` would run it again.
-  const staysLost =
-    told !== "InDoubt" &&
-    uncheckedLostTimes(run, facts.before).some((one) => openAt({ ranges: [one] }, tick));
+  // Saturday may have run before a restore, and a backfill of its hours fails. As a failed time, `retry --all` would run them again.
+  const lost = uncheckedLostTimes(run, facts.before);
+  const staysLost = told !== "InDoubt" && openAt({ ranges: lost }, tick) !== undefined;
+  const mayRepeat =
+    lost.length > 0 || (kind === "backfill" && !listed && isClosedWithoutLine(list, line, facts));
   const state = isRequestWithoutJob
     ? "Outdated"
     : stateOfEnd(staysLost ? "MayHaveRun" : told, line, ledger, mayRepeat);

@@ -4,7 +4,7 @@ import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
 import { claimedFrom, RECORD_MS, recordedBy } from "../books/order.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
-import { dueTimes, shownSpan, spanOfTimes } from "../books/times.ts";
+import { shownSpan, spanOfTimes } from "../books/times.ts";
 import { ofProof } from "./violations.ts";
 
 interface Scene {
@@ -52,13 +52,16 @@ function awaitsWordOnLoss(scene: Scene, piece: Piece, runs: Run[], word: number)
   const { books, proof, requests } = scene;
   const job = jobOf(books, proof.name);
   return job.recreations.some(({ at, isUnseen }) => {
-    if (!isUnseen || word > at || piece.bookings[0]!.at < at) return false;
+    if (!isUnseen || word > at || runs.at(-1)!.createdAt < at) return false;
     const earlier = runs.filter(({ createdAt }) => createdAt < at);
-    const wasDue = earlier.length > 0 || piece.from < (dueTimes(books, job, at).at(-1) ?? 0);
+    const due = spanOfTimes(books, job, {}, at);
+    const isRequested = runs.some(({ cause }) => cause === "request");
+    const wasOpen =
+      earlier.length > 0 || (isRequested && due !== undefined && overlaps(due, piece));
     const checked = runs.filter((run) => requestOfRun(requests, run)?.name === job.name);
     const times = (earlier.length > 0 ? earlier : runs).map(({ time }) => time);
     return (
-      wasDue && !times.every((time) => isSaidUnfinished(scene, { time, createdAt: at }, checked))
+      wasOpen && !times.every((time) => isSaidUnfinished(scene, { time, createdAt: at }, checked))
     );
   });
 }
