@@ -7,6 +7,7 @@ import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
 import { isDone, outcomeAt } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { specText } from "../schedule/spec.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { hasStarted, isScheduled, isUsual } from "../ledger/lines.ts";
@@ -47,8 +48,11 @@ export function timeOfManualWork(
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];
   const newestRecorded = Math.max(0, ...recorded.filter((tick) => tick <= latest));
+  // The run has started at 09:00, and at 09:01 an edit moves the job from 02:00 to 08:00. Until the ledger has that edit, its anchor
+  // does not show that the job has never had today's 08:00.
+  const applied = ledger.schedule === specText(owner.spec) ? schedule : undefined;
   const time =
-    schedule?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
+    applied?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
   // A job without open times has only these lines of a time that an edit has added, and whose backfill has failed.
   const backfilled = past
     .filter((line) => hasStarted(line) && line.previous !== undefined)

@@ -115,6 +115,22 @@ describe("Friday 02:00 has failed, and the job is moved to 04:00", () => {
     }));
 });
 
+it("a trigger puts the failed time in doubt, also if the operator sees its end before an edit", () =>
+  withJobs(
+    { load: { schedule: "0 2 * * *" } },
+    async (w) => {
+      w.pods("load", { fails: true });
+      await skipTo(w, day(15, "09"));
+      w.pods("load", { seconds: 10 });
+      await w.ask("trigger load");
+      await w.wait(2);
+      await w.withoutOperator(() => w.edit("load", { schedule: "0 8 * * *" }));
+      await w.wait();
+      expect(openOf(w, "load")).toEqual(["02:00 InDoubt"]);
+    },
+    LONG_STEPS,
+  ));
+
 describe("a job without open times", () => {
   const withDaily = (play: (w: World) => Promise<void>) =>
     withJobs({ load: { schedule: "0 2 * * *", concurrencyPolicy: "Forbid" } }, play, LONG_STEPS);

@@ -2,7 +2,7 @@
 import type { Violation } from "../../judge/seen.ts";
 import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
-import { claimedFrom, RECORD_MS, recordedBy } from "../books/order.ts";
+import { claimedFrom, knownBy, RECORD_MS, recordedBy } from "../books/order.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 import { shownSpan, spanOfTimes } from "../books/times.ts";
 import { ofProof } from "./violations.ts";
@@ -54,7 +54,7 @@ function awaitsWordOnLoss(scene: Scene, piece: Piece, runs: Run[], word: number)
   return job.recreations.some(({ at, isUnseen }) => {
     if (!isUnseen || word > at || runs.at(-1)!.createdAt < at) return false;
     const earlier = runs.filter(({ createdAt }) => createdAt < at);
-    const due = spanOfTimes(books, job, {}, at);
+    const due = spanOfTimes(books, job, {}, knownBy(books, at));
     const isRequested = runs.some(({ cause }) => cause === "request");
     const wasOpen =
       earlier.length > 0 || (isRequested && due !== undefined && overlaps(due, piece));
