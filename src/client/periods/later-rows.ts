@@ -1,5 +1,10 @@
 /** The rows after a span that answer for times of it. */
-import { endsPeriod, isResolution, passesPeriodOn } from "../../domain/ledger/lines.ts";
+import {
+  endsPeriod,
+  isResolution,
+  isScheduled,
+  passesPeriodOn,
+} from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { spanOf, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
@@ -67,12 +72,16 @@ function ruleFor(
   const isDropped = ({ tick, line }: PeriodRow): boolean =>
     line !== undefined &&
     (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
+  const together = records.past.filter((line) => isScheduled(line) && line.count !== undefined);
   const firstDropped = rows.slice(next).find(isDropped);
   const isOriginEdited = last !== undefined && showsEditOfOrigin(records, last);
 
   return (row, previous) => {
     if (waitsForTimeOfSpan(records, row, Math.max(previous, last?.tick ?? 0), span)) return true;
-    const hasSeveralTimes = row.line?.count !== undefined;
+    // The line of a failed or cancelled backfill may have taken the place of the one that stands for several times.
+    const hasSeveralTimes =
+      row.line?.count !== undefined ||
+      together.some(({ tick }) => previous < tick && tick <= row.tick && span.to < tick);
     // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
     if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records.object.spec))) return true;
     const hasRoomForTime =
