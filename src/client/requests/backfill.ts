@@ -54,7 +54,12 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     { ...wanted, from: fromFor(object, from), ...(isRecorded && { recorded: true }) },
     now,
   );
-  const repeats = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, change.asked);
+  const counted = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, change.asked);
+  // A job that was created again while no replica runs has no ledger yet, and its History may lack the last runs.
+  const repeats =
+    seen.ledger === undefined
+      ? { ...counted, unknown: counted.periods - counted.succeeded }
+      : counted;
   const { count = 0 } = timesIn(object, from, to) ?? {};
   const names = upstreamNames(object.spec).join(", ");
   const origin = timesFrom(object.spec);
