@@ -220,6 +220,15 @@ describe("people are told", () => {
     expect(textFor(5)).not.toContain("That is");
   });
 
+  it("that a failed period may be done, if only the History of the job is left", () => {
+    const past = [
+      { tick: NOON, previous: NOON - HOUR, outcome: "Failed", job: "report-1", replica: "a" },
+    ] as const;
+    const wanted = { id: "a", from: NOON, to: NOON, policy: "Forbid" } as const;
+    const { text } = backfillRequested({ object: aLockedCronJob(), past }, wanted, NOON);
+    expect(text).toContain("is not known, so check your own data");
+  });
+
   it("of no run that continues, if a suspension stops it before its Job", () => {
     const waiting = [{ source: "Schedule", job: "report-1", reason: "MutexBusy" }];
     const object = { ...aLockedCronJob(), status: { activeCount: 1, waiting } } as LockedCronJob;

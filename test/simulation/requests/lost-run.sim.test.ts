@@ -105,18 +105,6 @@ it.each([`${RETRY} --unfinished`, `restored load --start --run ${at(2)}`])(
     }),
 );
 
-it("a backfill says that it does not know, also before a replica has seen the new job", () =>
-  withJobs({ load: MINUTELY }, async (w) => {
-    // By then the History has the failure.
-    await failAt(w, "load", [2], 7);
-    await w.withoutOperator(async () => {
-      w.api.delete("lockedcronjobs", w.keyOf("load"));
-      await w.wait(5);
-      w.create("load", MINUTELY);
-      expect(await w.ask(BACKFILL)).toContain("is not known, so check your own data");
-    });
-  }));
-
 it("a further loss of the Ledger during that backfill does not end the doubt", () =>
   withLoss("the scheduled run has succeeded", async (w) => {
     w.pods("load", { seconds: 35 });
