@@ -340,10 +340,11 @@ function named(
   const row = tick === null ? undefined : findPeriodRow(records, tick, now);
   if (row?.span) refuseCovered(records, row, false);
   // After an edit, a backfill has done only the end of a failed period. The rest need not begin at a time of the present schedule.
+  // The rest of a period in doubt has no run of its own, which `--unfinished` could name.
   if (
     row?.line &&
     isOpenState(row.state) &&
-    row.previous !== writtenTimes(object)?.previous(row.tick)
+    (row.state === "InDoubt" || row.previous !== writtenTimes(object)?.previous(row.tick))
   )
     refuseLostPeriod(records, row);
   const other =

@@ -14,13 +14,21 @@ import {
 } from "../books/books.ts";
 import { hasManualWork } from "../books/manual-runs.ts";
 import { knownBy, RECORD_MS } from "../books/order.ts";
-import { firstPart, firstUseOf, isRequest } from "../books/requests.ts";
+import { firstPart, firstUseOf, idOf, isRequest } from "../books/requests.ts";
 import { isBookedElsewhere } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
-/** By a manual run, or by a retry that only a lost Ledger knew of. */
-const mayBeRepaired = (books: Books, run: Run, by: number): boolean =>
-  hasManualWork(books, run, by) || hasLostLedger(jobOf(books, run.name), run.createdAt, by);
+/** By a manual run, or by a retry that only a lost Ledger knew of. A backfill that has failed since says nothing of that retry. */
+function mayBeRepaired(books: Books, runs: Run[], by: number): boolean {
+  const last = runs.at(-1)!;
+  const isOfBackfill = ({ id }: Run): boolean =>
+    books.commands.some(
+      (one) => one.argv[0] === "backfill" && id !== undefined && idOf(one) === id,
+    );
+  const other = runs.findLast((run) => run.cause !== "try" && !isOfBackfill(run));
+  const since = other?.createdAt ?? last.time;
+  return hasManualWork(books, last, by) || hasLostLedger(jobOf(books, last.name), since, by);
+}
 
 function isValid(books: Books, command: Command): boolean {
   const { argv, startedAt, endedAt } = command;
@@ -33,7 +41,7 @@ function isValid(books: Books, command: Command): boolean {
     argv.includes("--run") &&
     runs.length > 0 &&
     !isBookedElsewhere(books, jobOf(books, argv[1]!), time!, endedAt) &&
-    (argv.includes("--unfinished") || !mayBeRepaired(books, runs.at(-1)!, endedAt)) &&
+    (argv.includes("--unfinished") || !mayBeRepaired(books, runs, endedAt)) &&
     closingsOf(books, argv[1]!, time!, ["confirm"]).length === 0 &&
     runs.every(
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,
