@@ -222,7 +222,13 @@ describe("people are told", () => {
 
   it("that a failed period may be done, if only the History of the job is left", () => {
     const past = [
-      { tick: NOON, previous: NOON - HOUR, outcome: "Failed", job: "report-1", replica: "a" },
+      {
+        tick: NOON,
+        previous: NOON - HOUR,
+        outcome: "Failed",
+        reason: "NeverStarted",
+        replica: "a",
+      },
     ] as const;
     const wanted = { id: "a", from: NOON, to: NOON, policy: "Forbid" } as const;
     const { text } = backfillRequested({ object: aLockedCronJob(), past }, wanted, NOON);
