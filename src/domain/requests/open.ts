@@ -153,11 +153,14 @@ export function pendingBackfills(
   schedule: Schedule | undefined,
 ): readonly PendingBackfill[] {
   if (hasNoRequests(owner, ledger)) return NONE;
-  const goesFirst = (request: RunRequest): boolean =>
-    request.kind === "Retry" && backfillAhead(ledger, request) === undefined;
-  const accepted = (ledger.requests ?? [])
-    .filter((request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request))
-    .toSorted((a, b) => Number(goesFirst(b)) - Number(goesFirst(a)))
+  const open = (ledger.requests ?? []).filter(
+    (request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request),
+  );
+  const first = new Set(
+    open.filter((request) => request.kind === "Retry" && !backfillAhead(ledger, request)),
+  );
+  const accepted = open
+    .toSorted((a, b) => Number(first.has(b)) - Number(first.has(a)))
     .flatMap((request) => pendingOfAccepted(ledger, request));
   const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
     if (schedule === undefined) return [];
