@@ -3,6 +3,8 @@ import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { HistoryContents } from "../../domain/formats/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
+import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
+import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
@@ -63,4 +65,31 @@ export async function readAllowed(
   return kept === undefined
     ? { object, ledger: await readLedger(client, object) }
     : { object: kept.object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
+}
+
+/**
+ * With the records of the job that it has its times from, through all steps. They stay absent if one of those jobs is missing, or may
+ * not be read.
+ * @param followers the names so far, which end a cycle
+ */
+export async function withSource<Read extends Seen>(
+  client: KubeClient,
+  seen: Read,
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+  followers: readonly string[] = [],
+): Promise<Read & Pick<Records, "source">> {
+  const { metadata, spec } = seen.object;
+  const name = timesFrom(spec);
+  if (name === undefined || followers.includes(name)) return seen;
+  const named = { client, namespace: metadata.namespace, name };
+  const found = await undefinedIfForbidden(find(named, resources.lockedCronJobs));
+  const read = found && (await readAllowed(client, withReference(found), historyIn));
+  const { ledger, past } = read ?? {};
+  if (read === undefined || ledger === undefined || past === undefined) return seen;
+  const source = await withSource(client, { ...read, ledger, past }, historyIn, [
+    ...followers,
+    metadata.name,
+  ]);
+  const isComplete = source.source !== undefined || !hasInheritedTimes(source.object.spec);
+  return isComplete ? { ...seen, source } : seen;
 }

@@ -3,13 +3,15 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 
-export type Readable = Seen & Partial<Pick<Records, "past">>;
+export type Readable = Seen & Partial<Pick<Records, "past" | "source">>;
 
 export interface Records {
   object: LockedCronJob;
   ledger: Ledger;
   /** The run that ended last comes last. */
   past: readonly PastRun[];
+  /** Of the job that this one has its times from. Only a backfill reads them. */
+  source?: Records | undefined;
 }
 
 /** Both ends are included, ms. */

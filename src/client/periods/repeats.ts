@@ -1,7 +1,6 @@
 /** What a backfill would do twice, in its own job and in those after it. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
-import type { Results } from "../../domain/after/results.ts";
+import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { passesPeriodOn } from "../../domain/ledger/lines.ts";
 import { backlogOf, carryOver, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import { withDroppedTime } from "../../domain/periods/edit-warning.ts";
@@ -9,9 +8,9 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../domain/formats/period-ranges.ts";
 import type { PeriodFacts } from "../../domain/periods/facts.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { lineOf } from "../../domain/formats/past-run.ts";
+import { periodsOfAsked } from "../../domain/requests/accept.ts";
 import { endOfLastPeriod, withCursorAt } from "../../domain/periods/cursor-record.ts";
-import { linesOfTimes } from "../../domain/history/outcome.ts";
 import { skipAt } from "../../domain/periods/open-times/skips.ts";
 import { firstOwnPeriod } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/history/records.ts";
@@ -19,8 +18,13 @@ import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records } from "../facts/records.ts";
-import { toldTime } from "../facts/moved.ts";
-import { hasCalendar, timesBeforeEdit, MANY_TIMES, scheduleOf } from "../facts/schedule.ts";
+import {
+  hasCalendar,
+  timesBeforeEdit,
+  MANY_TIMES,
+  scheduleOf,
+  writtenTimes,
+} from "../facts/schedule.ts";
 import { requestsSharingHours } from "./shared-hours.ts";
 
 /** The repeats that the coverage of the periods does not show. */
@@ -46,16 +50,48 @@ export interface BackfillRepeats extends Repeats {
   begin: number | undefined;
 }
 
-/** Of the newest periods, as far as they are counted. */
-export function repeatsOf(
-  { object, ledger: stored, past }: Records,
-  asked: AskedBackfill,
-): BackfillRepeats {
+export function repeatsOf(records: Records, asked: AskedBackfill): BackfillRepeats {
+  const { object, source } = records;
+  const { facts, periods, first, begin, coming } =
+    source === undefined
+      ? ownRuns(records, asked)
+      : inheritedRuns(records, resultsOfJob(source), asked);
+  const { ledger, past } = facts;
+  return {
+    ...countRepeats(facts, periods),
+    otherRequests: requestsSharingHours(records, periods),
+    mayBeginEarlier:
+      hasCalendar(object) &&
+      first <= ledger.anchor &&
+      past.some(({ tick }) => tick < first) &&
+      past.every(({ tick }) => tick !== first && tick !== begin),
+    first,
+    begin,
+    last: periods.at(-1)?.tick ?? asked.to,
+    periods: periods.length,
+    ofNextRun: countOfNextRun(coming, periods),
+  };
+}
+
+/** What a backfill is going to start. */
+interface PlannedRuns extends Pick<BackfillRepeats, "first" | "begin"> {
+  /** With the ledger as the operator will have it at the acceptance. */
+  facts: PeriodFacts & PeriodRecords;
+  /** As far as they are counted. Oldest first. */
+  periods: RunPeriod[];
+  coming: ComingRuns;
+}
+
+/** By the written schedule. Of very many periods, it has the newest ones. */
+function ownRuns({ object, ledger: stored, past }: Records, asked: AskedBackfill): PlannedRuns {
   const written = scheduleOf(object);
   const schedule = timesOfAsked(asked, written);
-  const first =
-    schedule.lastFire(asked.from - 1, asked.to, MANY_TIMES - 1) ?? schedule.next(asked.from - 1);
-  const times = listTimes(schedule, first, { to: asked.to });
+  const oldest = schedule.next(asked.from - 1);
+  const times = listTimes(
+    schedule,
+    schedule.lastFire(asked.from - 1, asked.to, MANY_TIMES - 1) ?? oldest,
+    { to: asked.to },
+  );
   const old = timesBeforeEdit({ object, ledger: stored });
   const ledger = old
     ? afterEdit(object, stored, { old, written }, asked.to)
@@ -64,27 +100,33 @@ export function repeatsOf(
         times.map((tick) => ({ tick })),
       );
   const facts = { owner: object, ledger, past, schedule: written };
-  const periods = withInheritedTimes(
-    adjacentPeriods(times, (tick) => previousTime(facts, tick)),
-    facts,
-    asked,
-  );
-  const oldest = schedule.next(asked.from - 1) ?? asked.from;
-  const begin = previousTime(facts, oldest);
+  const first = oldest ?? asked.from;
   return {
-    ...countRepeats(facts, periods),
-    otherRequests: requestsSharingHours({ object, ledger: stored, past }, periods),
-    mayBeginEarlier:
-      hasCalendar(object) &&
-      oldest <= ledger.anchor &&
-      past.some(({ tick }) => tick < oldest) &&
-      past.every(({ tick }) => tick !== oldest && tick !== begin),
-    first: oldest,
-    begin,
-    last: periods.at(-1)?.tick ?? asked.to,
-    periods: periods.length,
-    ofNextRun: countOfNextRun(comingRuns(facts), times),
+    facts,
+    periods: adjacentPeriods(times, (tick) => previousTime(facts, tick)),
+    first,
+    begin: previousTime(facts, first),
+    coming: comingRuns(facts),
   };
+}
+
+/** A follower gets each time that the job before it has had, also under an older schedule or only for a backfill. */
+function inheritedRuns(records: Records, source: Results, asked: AskedBackfill): PlannedRuns {
+  const { object: owner, ledger, past } = records;
+  const facts = { owner, ledger, past, schedule: scheduleOf(owner) };
+  const periods = periodsOfAsked(
+    { ...facts, schedule: source.inherited },
+    asked,
+    undefined,
+    MANY_TIMES,
+  );
+  const { tick: first = asked.from, previous: begin } = periods[0] ?? {};
+  return { facts, periods, first, begin, coming: comingRunsOfFollower(ledger, source, periods) };
+}
+
+function resultsOfJob({ object, ledger, past, source }: Records): Results {
+  const schedule = source === undefined ? writtenTimes(object) : resultsOfJob(source).inherited;
+  return resultsOf(object, ledger, schedule, past.map(lineOf));
 }
 
 /** The ledger as the operator will have it once it has seen the edit. */
@@ -98,23 +140,6 @@ function afterEdit(
   return withCursorAt(ledger, dropped && firstOwnPeriod(object, stored, old)?.previous);
 }
 
-/** A follower also repeats the times that it has had under an older schedule of its origin. Oldest first. */
-function withInheritedTimes(
-  written: RunPeriod[],
-  records: PeriodRecords,
-  { from, to }: AskedBackfill,
-): RunPeriod[] {
-  const { owner, ledger, past } = records;
-  if (!hasInheritedTimes(owner.spec)) return written;
-  const had = [...linesOfTimes(owner, past), ...(ledger ? runsAtWork(ledger) : [])].filter(
-    (run) => from <= run.tick && run.tick <= to && run.previous !== undefined,
-  );
-  const periods = new Map(
-    [...had, ...written].map(({ tick, previous }) => [tick, { tick, previous }]),
-  );
-  return [...periods.values()].toSorted((a, b) => a.tick - b.tick);
-}
-
 /** The scheduled runs that a job has still to start. */
 interface ComingRuns {
   /** Where the period of the first one begins. */
@@ -124,23 +149,17 @@ interface ComingRuns {
 }
 
 /** A job has run up to Thursday. Its coming runs cover all since then, so they repeat each later time that they do not leave out. */
-export const countOfNextRun = ({ begin, leave }: ComingRuns, times: readonly number[]): number =>
-  times.filter((tick) => begin < tick && !leave(tick)).length;
-
-/** The origin was moved from 02:00 to 08:00 after today's run. Only the status shows that its follower has no time at 08:00 today. */
-function isAnnounced(owner: LockedCronJob, tick: number): boolean {
-  if (!hasInheritedTimes(owner.spec)) return true;
-  const first = toldTime(owner);
-  return first > 0 && tick >= first;
-}
+export const countOfNextRun = (
+  { begin, leave }: ComingRuns,
+  periods: readonly RunPeriod[],
+): number => periods.filter(({ tick }) => begin < tick && !leave(tick)).length;
 
 /** A backfill gets the times that wait, and takes skipped ones back. A new time between two of them lies in the period of the later one. */
 function comingRuns(facts: PeriodFacts & PeriodRecords): ComingRuns {
   const skipped = new Set(facts.past.filter(passesPeriodOn).map(({ tick }) => tick));
   const { from, schedule } = backlogOf(facts.ledger, facts.schedule);
   const next = schedule.next(from);
-  const waits = (tick: number): boolean =>
-    tick > from && isAnnounced(facts.owner, tick) && schedule.lastFire(from, tick) === tick;
+  const waits = (tick: number): boolean => tick > from && schedule.lastFire(from, tick) === tick;
   return {
     begin: (next === null ? undefined : previousTime(facts, next)) ?? Infinity,
     leave: (tick) => skipped.has(tick) || waits(tick),

@@ -37,7 +37,7 @@ export const LARGE_BACKFILL = 100;
  * @throws Refusal when it has no run to start
  */
 export function backfillRequested(seen: Readable, wanted: WantedRuns, now: number): RunsChange {
-  const { object, past } = seen;
+  const { object, past, source } = seen;
   const { id, from, to } = wanted;
   const outcome = outcomeText(seen, id);
   if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
@@ -54,12 +54,16 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     { ...wanted, from: fromFor(object, from), ...(isRecorded && { recorded: true }) },
     now,
   );
-  const counted = repeatsOf({ object, ledger: knownLedger(seen), past: past ?? [] }, change.asked);
+  const counted = repeatsOf(
+    { object, ledger: knownLedger(seen), past: past ?? [], source },
+    change.asked,
+  );
   // A job that was created again while no replica runs has no ledger yet, and its History may lack the last runs.
-  const repeats =
-    seen.ledger === undefined
-      ? { ...counted, unknown: counted.periods - counted.succeeded }
-      : counted;
+  const lacksRecords =
+    seen.ledger === undefined || (hasInheritedTimes(object.spec) && source === undefined);
+  const repeats = lacksRecords
+    ? { ...counted, unknown: counted.periods - counted.succeeded }
+    : counted;
   const { count = 0 } = timesIn(object, from, to) ?? {};
   const names = upstreamNames(object.spec).join(", ");
   const origin = timesFrom(object.spec);

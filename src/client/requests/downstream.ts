@@ -87,10 +87,7 @@ export async function planStages(
     stages.set(name, {
       ...part,
       records,
-      ofNextRun: countOfNextRun(
-        comingRunsOfFollower(ledger, origin, part.periods),
-        part.periods.map(({ tick }) => tick),
-      ),
+      ofNextRun: countOfNextRun(comingRunsOfFollower(ledger, origin, part.periods), part.periods),
       mayHaveMore: earlier.some(
         ({ job, periods, mayHaveMore }) =>
           mayHaveMore === true ||

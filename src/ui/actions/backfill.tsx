@@ -13,7 +13,7 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
-import { readAllowed } from "../../client/cluster/records.ts";
+import { readAllowed, withSource } from "../../client/cluster/records.ts";
 import type { Readable } from "../../client/facts/records.ts";
 import { periodText } from "../periods/texts.ts";
 import { StillOpen } from "../requests/notes.tsx";
@@ -36,10 +36,10 @@ export function Backfill({ object, ...given }: Props) {
   const { client, now } = useCluster();
   const [records, setRecords] = useState<Readable>();
   const [failure, setFailure] = useState<string>();
+  const read = async (job: LockedCronJob): Promise<Readable> =>
+    withSource(client, await readAllowed(client, job, historyIn), historyIn);
   useEffect(() => {
-    readAllowed(client, object, historyIn).then(setRecords, (error: unknown) =>
-      setFailure(messageOf(error)),
-    );
+    read(object).then(setRecords, (error: unknown) => setFailure(messageOf(error)));
   }, []);
   const [id] = useState(newId);
   const [from, setFrom] = useState(given.from ? fieldTime(object, given.from) : "");
@@ -69,7 +69,7 @@ export function Backfill({ object, ...given }: Props) {
     refusal,
   } = records && isComplete ? tryOut(() => changeOf(records)) : {};
   const request = changing(client, object, async (newest) => {
-    const { repeats, ...change } = changeOf(await readAllowed(client, newest, historyIn));
+    const { repeats, ...change } = changeOf(await read(newest));
     if (repeats && shown && repeats.succeeded > shown.succeeded) {
       throw new Refusal(
         "A run of these times has succeeded since this dialog was opened, so nothing is requested. Close it, and look at the runs again.",

@@ -18,6 +18,8 @@ import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { retryOfBatch, type Batch } from "../actions/batches.ts";
 import { changing } from "../actions/steps.ts";
+import { withSource } from "../../client/cluster/records.ts";
+import { historyIn } from "../cluster/histories.ts";
 import { readRecords } from "./records.ts";
 
 export interface Wanted {
@@ -57,7 +59,7 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     if (object === undefined) throw new Refusal(`${job} was deleted`);
     return readRecords(client, withReference(object));
   }
-  const first = await recordsOf(name);
+  const first = await withSource(client, await recordsOf(name), historyIn);
   const { asked, repeats, ...change } = changeOf(first, wanted, now);
   if (asked === undefined) throw new Refusal(change.text);
   const all = await planStages(first, { asked, repeats }, { objects, recordsOf }, now);

@@ -45,3 +45,35 @@ it("the plan of --downstream warns of a repetition while the operator has not se
       expect(plan).toMatch(/^mail .*1 succeeded before/m);
     });
   }));
+
+it("its backfill warns of a time that only a backfill of the origin has had", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    await skipTo(w, "2027-01-16T19:00Z");
+    const day = "--from 2027-01-16 --to 2027-01-16";
+    w.edit("load", { schedule: "0 18 * * *" });
+    await w.wait();
+    await w.ask(`backfill load ${day}`);
+    await w.wait();
+    w.edit("load", { schedule: "0 2 * * *" });
+    await w.wait();
+    const told = await w.ask(`backfill mail ${day}`);
+    await w.wait();
+    expect(w.periods("mail").slice(2)).toEqual([
+      "01-15T02:00 01-16T02:00",
+      "01-15T18:00 01-16T18:00",
+    ]);
+    expect(told).toContain("2 of these 2 periods have succeeded before");
+    expect(told).toContain("from different schedules and overlap");
+    expect(told).toContain("next scheduled run overlaps 1 of them");
+  }));
+
+it("its backfill says that nothing is known while the job before it is missing", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    w.pods("mail", { fails: true });
+    await skipTo(w, "2027-01-15T09:00Z");
+    await w.withoutOperator(async () => {
+      w.api.delete("lockedcronjobs", w.keyOf("load"), {});
+      const told = await w.ask("backfill mail --from 2027-01-15 --to 2027-01-15");
+      expect(told).toContain("Whether this period has been done is not known");
+    });
+  }));
