@@ -130,7 +130,6 @@ export function retryRequested(
     refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
-  if (!listed && !isUnfinished) refuseRepaired(records, tick, row);
   const { policy, waits } = startOf(records, runs, tick, isEnding);
   const from = fromFor(object, tick);
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
@@ -150,6 +149,8 @@ export function retryRequested(
     tokenBefore(records, row ?? { tick }),
   );
   if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
+  // ORDER: this refusal advises `--unfinished`, which the one above would refuse.
+  if (!listed && !isUnfinished) refuseRepaired(records, tick, row);
   return { ...change, id, job, tick, text, notes };
 }
 

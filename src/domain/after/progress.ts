@@ -201,7 +201,7 @@ function repeatedPart(
 }
 
 /** After an edit, a backfill may have a time whose period begins before the first run of this job. */
-const periodOf = ({ times }: Upstream, tick: number): RunPeriod => periodBySchedule(times, tick);
+const periodOf = ({ times }: Results, tick: number): RunPeriod => periodBySchedule(times, tick);
 
 /**
  * Whether the period of a time without a result of its own is closed. Its line is lost or in another cluster, or runs of an earlier
@@ -217,10 +217,14 @@ function isClosedAt(upstream: Upstream, time: number): boolean {
 }
 
 /** Whether a backfill of this time, which has no Job of its own, would repeat hours that other times have done. */
-export const isPartlyDone = (upstream: Upstream, time: number): boolean =>
-  hasNoJob(upstream, time) && upstream.coverageOf(periodOf(upstream, time)).some(mayBeDone);
+export const isPartlyDone = (job: Results, time: number): boolean =>
+  hasNoJob(job, time) && job.coverageOf(periodOf(job, time)).some(mayBeDone);
 
-function hasNoJob({ lines }: Upstream, time: number): boolean {
+/** Whether no run has had any hour of this time. */
+const isUnstarted = (job: Results, time: number): boolean =>
+  hasNoJob(job, time) && !isPartlyDone(job, time);
+
+function hasNoJob({ lines }: Results, time: number): boolean {
   const line = lines.get(time);
   return line === undefined || !hasStarted(line);
 }
@@ -311,8 +315,11 @@ export function resultOfAll(
       .map(([from, to]) => ({ first: rfc3339(from), last: rfc3339(to) })),
   };
   if (lost.length === 0) return { ...first, text, lacking: facts };
+  // The advice begins in the origin if that lacks the first time too. It must then end before a time that the origin has done.
+  const originLacks = ({ time }: Progress): boolean =>
+    isUnstarted(upstream.origin ?? upstream, time);
   const needsBackfill = (one: Progress): boolean =>
-    isLost(one) && hasNoJob(upstream, one.time) && !isPartlyDone(upstream, one.time);
+    isLost(one) && isUnstarted(upstream, one.time) && originLacks(one) === originLacks(first);
   // The advised backfill must repeat no work. If 03:00 and 04:00 were missed, and 09:00 has failed, it ends at 04:00.
   const backfillRange = needsBackfill(first) ? rangesOf(results, needsBackfill)[0] : undefined;
   const through = backfillRange?.[1];

@@ -16,6 +16,16 @@ export const spanOf = ({ tick, previous = tick - 1 }: RunPeriod): TimeSpan => ({
   to: tick,
 });
 
+/** The span of `count` equal periods in a row, of which this one is the last. One line can stand for them all. */
+export const spanOfEqual = ({
+  tick,
+  previous = tick - 1,
+  count = 1,
+}: RunPeriod & { count?: number | undefined }): TimeSpan => ({
+  from: tick - count * (tick - previous),
+  to: tick,
+});
+
 export const overlaps = (one: TimeSpan, other: TimeSpan): boolean =>
   one.from < other.to && other.from < one.to;
 

@@ -23,7 +23,7 @@ import {
   openAt,
   periodsOf,
 } from "../ledger/open-times.ts";
-import type { OpenRange } from "../formats/open-times.ts";
+import type { OpenRange, OpenTimes } from "../formats/open-times.ts";
 
 /**
  * - `Skipped`: by a person, or because a job in spec.after has left it out.
@@ -133,7 +133,7 @@ export function outcomesOf(
     // Saturday's line says `Failed`. If Saturday is still open, the next loop takes its state from the list. Otherwise it was
     // closed, and that line is lost or in another cluster.
     const wasListed = isOpenState(told) && (hasStarted(line) || line.job === undefined);
-    const state = wasListed && isCompleteAt(list, line.tick) ? "Unknown" : told;
+    const state = wasListed && wouldBeListed(list, line) ? "Unknown" : told;
     for (const one of isResolution(line) ? linesOfResolution(line, outcomes, window) : [line]) {
       const successes = (outcomes.get(one.tick)?.successes ?? 0) + Number(state === "Done");
       outcomes.set(one.tick, { state, line: one, successes });
@@ -160,6 +160,10 @@ export function outcomesOf(
   return outcomes;
 }
 
+/** The list also gets a time from before its own begin, if a backfill of that time has failed since. */
+const wouldBeListed = (list: OpenTimes | undefined, { tick, startedAt = 0 }: PastRun): boolean =>
+  isCompleteAt(list, tick) || (list?.unknown === undefined && isCompleteAt(list, startedAt));
+
 export const outcomeAt = (facts: OutcomeFacts, tick: number): TimeOutcome | undefined =>
   outcomesOf(facts, { from: tick, to: tick }).get(tick);
 
@@ -177,12 +181,13 @@ export function linesOfTimes(owner: LockedCronJob, past: readonly PastRun[]): Pa
 /**
  * Whether a later line of a time takes the place of its outcome so far. The newest Job counts, because it may have overwritten
  * what an earlier Job had made. If Monday has succeeded and its backfill fails, the failure counts. A backfill that gets no Job
- * leaves Monday done.
+ * leaves Monday done, and leaves a time that may have run in doubt.
  */
 function replaces(line: PastRun, { line: old, state }: TimeOutcome): boolean {
   if (hasStarted(line) || isResolution(line)) return true;
-  const isRequestOfSkippedTime = state === "Skipped" && line.job !== undefined;
-  return !hasStarted(old) && state !== "PassedOn" && !isRequestOfSkippedTime;
+  const isRequestOfDecidedTime =
+    (state === "Skipped" || state === "MayHaveRun") && line.job !== undefined;
+  return !hasStarted(old) && state !== "PassedOn" && !isRequestOfDecidedTime;
 }
 
 /** The times of a range that get an outcome: the newest ones of the window, and those that have an outcome already. */

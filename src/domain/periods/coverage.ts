@@ -17,7 +17,7 @@ import { hasAllLines, withUncountedLines } from "../legacy/done.ts";
 import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
 import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
-import { isOpenState, stateOfLine } from "../history/outcome.ts";
+import { isOpenState, linesOfTimes, stateOfLine } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
 import { isDoubtful } from "../history/done-lines.ts";
@@ -147,10 +147,13 @@ function evidenceOfLines(records: PeriodRecords, lines: readonly SpannedLine[]):
   // Saturday 02:00 has failed, and a trigger has succeeded at 09:00. It may have done Saturday, so a retry could be the second
   // run.
   const repairs = manualRepairs(records.past);
-  const doubts = lines
-    .filter(({ line }) => repairs.has(line.tick))
-    .filter(({ line }) => looksUndone(stateOfLine(line)) || isDoubtful(line))
-    .map(({ line }): Evidence => ({
+  // After an edit, only the line of a request that got no Job may have the period of that time.
+  const doubts = linesOfTimes(
+    records.owner,
+    records.past.filter(({ tick }) => repairs.has(tick)),
+  )
+    .filter((line) => looksUndone(stateOfLine(line)) || isDoubtful(line))
+    .map((line): Evidence => ({
       ...spanOf(line),
       apply(tally) {
         if (tally.is === "notDone" || tally.is === "givenUp") tally.mayBeRepaired = true;

@@ -20,7 +20,7 @@ import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans
 import type { DoneSpans } from "../formats/done-spans.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import type { TimesFacts } from "./facts.ts";
-import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
+import { merged, spanOf, spanOfEqual, within, type TimeSpan } from "../formats/span.ts";
 
 export interface DoneFacts extends TimesFacts {
   /** The lines of `before` with those of the History, if that was read. */
@@ -162,8 +162,8 @@ export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefi
 
 /** The span that a new line has a result for; undefined for a manual run, which has no period, and if no record has the period. */
 function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
-  const { tick, spanFrom, previous = spanFrom, count = 1 } = line;
-  if (previous !== undefined) return { from: tick - count * (tick - previous), to: tick };
+  const { tick, spanFrom, previous = spanFrom, count } = line;
+  if (previous !== undefined) return spanOfEqual({ tick, previous, count });
   if (kindOfRun(line) === "trigger") return undefined;
   // The line of a run from a lost version of the ledger may lack its period. The checkpoint lists the period of each active run.
   const listed = openAt(ledger.openTimes, tick);

@@ -188,3 +188,34 @@ describe("a job without open times", () => {
       expect((await w.run("history load --periods --check")).code).toBe(0);
     }));
 });
+
+it.each([
+  ["the skipped day", ["01-16"], []],
+  ["the second of two skipped days", ["01-16", "01-17"], ["02:00 Missed"]],
+])("the next run of a follower leaves out %s once a person has confirmed it", (_, days, open) =>
+  withJobs(
+    { load: { schedule: "0 2 * * *" }, mail: { after: [{ name: "load" }] } },
+    async (w) => {
+      await skipTo(w, "2027-01-15T09:00Z");
+      for (const day of days) await w.ask(`skip mail --run 2027-${day}T02:00:00Z`);
+      const last = `2027-${days.at(-1)}T02:00:00Z`;
+      await skipTo(w, `2027-${days.at(-1)}T09:00Z`);
+      w.pods("load", { fails: true });
+      await w.ask(`backfill load --from ${last} --to ${last} --downstream`);
+      await w.wait();
+      w.pods("load", {});
+      expect(openOf(w, "mail")).toEqual(["02:00 Outdated"]);
+      await w.ask(`confirm mail --run ${last}`);
+      await w.wait();
+      expect(openOf(w, "mail")).toEqual(open);
+      await skipTo(w, new Date(Date.parse(last) + 25 * 3_600_000).toISOString());
+      expect(
+        w
+          .periods("mail")
+          .slice(1)
+          .map((period) => period.split(" ")[0]),
+      ).toEqual([`${days.at(-1)}T02:00`]);
+    },
+    LONG_STEPS,
+  ),
+);

@@ -24,7 +24,7 @@ import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import type { PeriodRecords } from "../../history/records.ts";
 import type { TimesFacts } from "../facts.ts";
-import { contains, spanOf, without } from "../../formats/span.ts";
+import { contains, spanOf, spanOfEqual, without } from "../../formats/span.ts";
 import { findRequest } from "../../ledger/request-queue.ts";
 import {
   asRanges,
@@ -98,6 +98,9 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     const records = { owner, past, done: done ?? doneOf({ owner, past, ledger }) };
     const earlier = { owner, past: past.slice(0, -fresh.length), done: doneBefore };
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);
+    // The time that a manual run may have done can share its hours with other open times.
+    if (fresh.some(({ mayHaveDone }) => mayHaveDone !== undefined))
+      list = withDoubts(list, records);
     list = withManualRepairs(list, past);
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
@@ -120,9 +123,8 @@ function withOverlapJudged(
   records: PeriodRecords,
   earlier: PeriodRecords,
 ): OpenTimes {
-  const { tick, previous, count = 1 } = line;
-  if (previous === undefined) return list;
-  const span = { from: tick - count * (tick - previous), to: tick };
+  if (line.previous === undefined) return list;
+  const span = spanOfEqual(line);
   const closes = line.outcome === "Succeeded" || isResolution(line);
   return withDoubts(
     closes ? closeTimesDoneByOthers(list, records, earlier, span) : list,

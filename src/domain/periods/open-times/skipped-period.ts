@@ -7,14 +7,16 @@ import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { cursorOfPeriods, endOfLastPeriod, backfillsSkippedPeriod } from "../cursor-record.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
+import { confirmsSkippedPeriod } from "../../history/cursor-lines.ts";
+import { newIn } from "../../ledger/lines.ts";
 import { withDoubts } from "./covered.ts";
 import type { TimesFacts } from "../facts.ts";
-import { spanOf } from "../../formats/span.ts";
+import { spanOf, spanOfEqual } from "../../formats/span.ts";
 import { asRanges, withTimesOpen, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 
 /**
- * Opens the part of a skipped period that lies before its backfill. A month is skipped, the job becomes weekly, and a backfill of
+ * Opens the part of a skipped period that lies before its backfill or confirmation. A month is skipped, the job becomes weekly, and a backfill of
  * the skipped time does the last week. The next run then begins after that week, so the rest of the month is open.
  */
 export function withRestOfSkipped(
@@ -25,7 +27,12 @@ export function withRestOfSkipped(
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const end = runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
+  const word = runsOfLines(newIn(before.past, past)).find((line) =>
+    confirmsSkippedPeriod(line, skipped),
+  );
+  const end = word
+    ? spanOfEqual(word).from
+    : runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
   if (end === undefined || end <= skipped.previous) return list;
   // The next run has got the whole month already.
   if (endOfLastPeriod(before) !== skipped.previous) return list;
