@@ -1,4 +1,5 @@
 /** The rows of the times that have a record of their own, or are due. */
+import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import { isOfTrigger, manualOfTry, runsAtWork } from "../../domain/ledger/retries.ts";
@@ -9,6 +10,10 @@ import { outcomesOf } from "../../domain/history/outcome.ts";
 import { shownRanges } from "../../domain/requests/open-times-status.ts";
 import { withCoveredOutcomes } from "../../domain/periods/open-times/covered.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { catchUpOf } from "../../domain/gates/lateness.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
+import { scheduledWait } from "../facts/coming-times.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { dueUpTo, toldTime } from "../facts/moved.ts";
 import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../facts/schedule.ts";
@@ -78,6 +83,12 @@ function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number 
   return written === null ? begin : Math.max(written, begin ?? written);
 }
 
+/** After an outage from Friday to Monday, the status of a job that starts only its latest time names Monday. The weekend was no holiday. */
+const namesFirstDueTime = (object: LockedCronJob, ledger: Ledger, now: number): boolean =>
+  scheduledWait(object) === undefined ||
+  catchUpOf(object.spec) === "All" ||
+  isStopped(object, ledger, now);
+
 /** The times that have come, and that the schedule has not decided. */
 function dueRows(
   { object, ledger }: Records,
@@ -86,7 +97,8 @@ function dueRows(
   now: number,
 ): PeriodRow[] {
   const { from, schedule } = backlogOf(ledger, written);
-  const told = hasHiddenTimes(object) ? toldTime(object) : 0;
+  const told =
+    hasHiddenTimes(object) && namesFirstDueTime(object, ledger, now) ? toldTime(object) : 0;
   const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
   const first = told > after ? told : schedule.next(after);
   // The first one after the span may answer for times of it.

@@ -2,13 +2,14 @@
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { overlapsOtherTime, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
 import { requestName } from "../../domain/ledger/request-queue.ts";
-import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { newRequest, periodsOfAsked } from "../../domain/requests/accept.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { pendingBackfills, periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
 import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import { bisect } from "../../base/bisect.ts";
 import type { Records } from "../facts/records.ts";
+import { waitingTries } from "../facts/runs.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { commandFor } from "../text/reader.ts";
 import { spansText } from "./proof.ts";
@@ -16,14 +17,19 @@ import { spansText } from "./proof.ts";
 /**
  * Saturday 02:00 is in doubt, and a backfill of Saturday 04:00 is active. A person who now does the missing hours by hand does
  * them beside that run.
- * @throws Refusal if an active run of another time has a part of these spans
+ * @throws Refusal if an active run or a waiting try of another time has a part of these spans
  */
 export function refuseSharedHours({ object, ledger }: Records, spans: readonly TimeSpan[]): void {
-  const run = runsAtWork(ledger).find((one) => spans.some((span) => overlapsOtherTime(one, span)));
-  if (run === undefined) return;
-  const stop = commandFor(object.metadata, "stop", "--run", run.jobName, "--wait");
+  const work = workUnderWay(ledger).find((one) =>
+    spans.some((span) => overlapsOtherTime(one, span)),
+  );
+  if (work === undefined) return;
+  const active = runsAtWork(ledger).find(({ tick }) => tick === work.tick)?.jobName;
+  const job =
+    active ?? waitingTries({ object, ledger }).find(({ tick }) => tick === work.tick)?.job ?? "";
+  const stop = commandFor(object.metadata, "stop", "--run", job, "--wait");
   throw new Refusal(
-    `Job ${run.jobName} is active, and does the work from ${spansText(object, [spanOf(run)])}. Wait for its result, or end it first: ${stop}`,
+    `Job ${job} ${active ? "is active, and does" : "is a try that waits, and is going to do"} the work from ${spansText(object, [spanOf(work)])}. Wait for its result, or end it first: ${stop}`,
   );
 }
 

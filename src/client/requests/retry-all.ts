@@ -14,7 +14,7 @@ import {
 import { MAX_LISTED_TIMES, type OpenRange } from "../../domain/formats/open-times.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { overlapsOtherTime } from "../../domain/formats/span.ts";
-import { runsAtWork } from "../../domain/ledger/retries.ts";
+import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { isOpenState } from "../../domain/history/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/ledger/missed-text.ts";
@@ -172,7 +172,7 @@ function adviceOnDoubt(
 ): string {
   const { object, ledger } = records;
   const span = spanOfRange(doubt);
-  if ([...requested, ...runsAtWork(ledger)].some((run) => overlapsOtherTime(run, span)))
+  if ([...requested, ...workUnderWay(ledger)].some((run) => overlapsOtherTime(run, span)))
     return `A run of another time is about to do hours of ${jobTime(object, doubt.first)}, so wait for its result.`;
   const row = findPeriodRow(records, doubt.first, now);
   const next = (row && missingText(object, row)) ?? "Check the results.";

@@ -154,8 +154,14 @@ export function refuseCovered(records: Records, row: PeriodRow, isChecked: boole
     throw new Refusal(
       `${time} was skipped, so its period belongs to the next run. ${toListPeriods(object)}`,
     );
+  refuseDonePeriod(records, row);
+}
+
+export function refuseDonePeriod({ object }: Records, { tick, state }: PeriodRow): void {
   if (state === "Done" || state === "Repeated" || state === "Confirmed")
-    throw new Refusal(`the whole period of ${time} is done. ${toListPeriods(object)}`);
+    throw new Refusal(
+      `the whole period of ${shownJobTime(object, tick)} is done. ${toListPeriods(object)}`,
+    );
 }
 
 /** Without the list of open times, the history and the schedule have to show that the time needs a run. */

@@ -22,6 +22,7 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
+import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../periods/rows.ts";
@@ -47,6 +48,7 @@ import {
   refuseActive,
   refuseCovered,
   refuseDone,
+  refuseDonePeriod,
   refuseDoubt,
   refuseInDoubt,
   refuseRepaired,
@@ -108,6 +110,8 @@ export function retryRequested(
     (listed ? !isRepeatable(listed) : mayHaveFinished(run) || row?.state === "InDoubt") &&
     (!hasStarted(run) || run === same.findLast(hasStarted));
   refuseActive(object, same);
+  // The list has closed this time without a line of its own, and the spans show why.
+  if (known?.state === "Unknown" && row) refuseDonePeriod(records, row);
   if (known) refuseDone(object, known, same, hasDownstream === true || isChecked);
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
   const earlier = waiting.find(
@@ -117,6 +121,8 @@ export function retryRequested(
     const text = `the run of ${shownJobTime(object, tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
     return { id: earlier.id, job: earlier.job, tick, text };
   }
+  // Neither way out of a doubt is open while a run of another time has some of its hours.
+  if (row?.state === "InDoubt" && !isUnfinished) refuseSharedHours(records, [spanOf(row)]);
   refuseDoubt(
     object,
     same,

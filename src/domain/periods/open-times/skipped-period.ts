@@ -9,6 +9,7 @@ import { cursorOfPeriods, endOfLastPeriod, backfillsSkippedPeriod } from "../cur
 import { skippedPeriod } from "../../ledger/cursor.ts";
 import { confirmsSkippedPeriod } from "../../history/cursor-lines.ts";
 import { newIn } from "../../ledger/lines.ts";
+import { coverage, isClosed } from "../coverage.ts";
 import { withDoubts } from "./covered.ts";
 import type { TimesFacts } from "../facts.ts";
 import { spanOf, spanOfEqual } from "../../formats/span.ts";
@@ -37,7 +38,9 @@ export function withRestOfSkipped(
   // The next run has got the whole month already.
   if (endOfLastPeriod(before) !== skipped.previous) return list;
   const rest = { tick: end, previous: skipped.previous };
-  const records = { owner, past: runsOfLines(past?.lines) };
+  const records = { owner, past: runsOfLines(past?.lines), done: list.done };
+  // The backfill has done its earlier times before the skipped one came.
+  if (coverage(records, spanOf(rest)).every(isClosed)) return list;
   return withDoubts(withTimesOpen(list, asRanges([rest], "Missed")), records, spanOf(rest));
 }
 
