@@ -9,7 +9,8 @@ import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import type { Change } from "../../src/domain/requests/change.ts";
 import { dismissed, startRequested } from "../../src/client/requests/restored.ts";
 import { retryRequested } from "../../src/client/requests/retry.ts";
-import { idFor, stretchesOf } from "../../src/client/view/may-have-run.ts";
+import { restoredId } from "../../src/domain/ledger/request-queue.ts";
+import { stretchesOf } from "../../src/client/view/may-have-run.ts";
 import {
   aLedger,
   aLockedCronJob,
@@ -86,7 +87,7 @@ describe("the list", () => {
     ["knows a backfill that waits", { annotations: pending(4, 7) }, "1-3 Open, 4-5 Requested"],
     [
       "knows what it has started, also when the history does not",
-      { ledger: { ...LONG, backfills: [{ id: idFor(range(2, 5)), cursor: hour(3) }] } },
+      { ledger: { ...LONG, backfills: [{ id: restoredId(range(2, 5)), cursor: hour(3) }] } },
       "1-1 Open, 2-3 Started, 4-5 Open",
     ],
     [
@@ -115,7 +116,7 @@ describe("the list", () => {
     ],
     [
       "does not count what was started for an earlier restore",
-      { ledger: { backfill: { id: idFor(range(1, 5, hour(6))), cursor: hour(5) } } },
+      { ledger: { backfill: { id: restoredId(range(1, 5, hour(6))), cursor: hour(5) } } },
       "1-5 Open",
     ],
     ["joins ranges in a row", { ledger: { mayHaveRun: [range(3, 5), range(1, 2)] } }, "1-5 Open"],
@@ -185,7 +186,7 @@ describe("--start", () => {
   it("asks for nothing when it is repeated, before and after the runs", () => {
     const annotations = start({}).body?.annotations as Record<string, string>;
     expect(start({ annotations }).body).toBeUndefined();
-    const backfill = { id: idFor(range(1, 5)), cursor: hour(5) };
+    const backfill = { id: restoredId(range(1, 5)), cursor: hour(5) };
     expect(start({ ledger: { backfill } }).body).toBeUndefined();
   });
 

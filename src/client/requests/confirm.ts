@@ -6,15 +6,13 @@ import { hasStarted } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
-import { notesOnConfirm } from "../periods/manual-runs.ts";
+import { notesOnConfirm, repeatOfManualRun } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { outcomeIn, toListPeriods } from "../periods/rows.ts";
 import { lacksQueue, openBackfills } from "../facts/requests.ts";
 import { openRuns } from "../facts/runs.ts";
-import { waitingTriggers } from "../view/waiting.ts";
 import { commandFor } from "../text/reader.ts";
 import { closeRequested, oneTime, resolutionBody, type Word, type WordChange } from "./close.ts";
 
@@ -98,11 +96,7 @@ function repeatOf(records: Records, run: PastRun, now: number): string | undefin
   const started = past.slice(past.indexOf(run) + 1).filter(({ outcome }) => outcome !== "Missed");
   const later = [...started, ...open];
   const triggered = jobsOfTriggers(name, [...past, ...open]);
-  if (triggered.has(job)) {
-    const repeat = triggeredJob(name, job);
-    const isWaiting = waitingTriggers(records).some(({ id }) => id === job);
-    return isWaiting || later.some((one) => one.job === repeat) ? repeat : undefined;
-  }
+  if (triggered.has(job)) return repeatOfManualRun(records, job);
   const backfill = openBackfills(records, now).find(({ next }) => next === tick);
   return (
     backfill?.job ??

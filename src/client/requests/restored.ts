@@ -5,7 +5,8 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { MayHaveRun } from "../../domain/formats/past-run.ts";
 import type { Backfill } from "../../domain/formats/request.ts";
 import { jobTime } from "../time/local.ts";
-import { idFor, stretchesOf, within, type Stretch, type TimeState } from "../view/may-have-run.ts";
+import { restoredId } from "../../domain/ledger/request-queue.ts";
+import { stretchesOf, within, type Stretch, type TimeState } from "../view/may-have-run.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { needsReview, restoreStatus } from "../../domain/restore/review.ts";
 import { restoredAt } from "../../domain/ledger/ledger.ts";
@@ -49,7 +50,7 @@ export function startRequested(
     restoreStatus(object, ledger)?.problem === undefined;
   const { policy } = choice;
   const range = { from: beginFor(schedule, next.first), to: next.last };
-  let id = idFor(next);
+  let id = restoredId(next);
   // A request for these times was cancelled, and its id stays used.
   while (outcomeText(records, id) !== undefined) id += "-again";
   const { body } = queueRequested(records, { id, ...range, policy }, now);

@@ -5,7 +5,7 @@ import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
-import { isExternal, triggeredJob } from "../../domain/ledger/run-kind.ts";
+import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, isLostInRestore } from "../../domain/ledger/lines.ts";
@@ -27,6 +27,7 @@ import { Refusal } from "../../domain/requests/change.ts";
 import { choicesAt } from "../advice/open-times.ts";
 import { belongsToNextRun, findPeriodRow, toListPeriods } from "../periods/rows.ts";
 import type { PeriodRow } from "../periods/row.ts";
+import { repeatOfManualRun } from "../periods/manual-runs.ts";
 import { missingText } from "../periods/proof.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spanOf } from "../../domain/formats/span.ts";
@@ -53,8 +54,7 @@ export function refuseTriggered(records: Records, run: Run, now: number): void {
   if (!run.isTriggered) return;
   const { object, ledger } = records;
   // After the trigger that this doubt recommends, `confirm` refuses the older Job.
-  const repeat = triggeredJob(object.metadata.name, run.job ?? "");
-  const isRepeated = records.past.some(({ job }) => job === repeat);
+  const isRepeated = repeatOfManualRun(records, run.job ?? "") !== undefined;
   if (!isConfirmed(object, run) && !isRepeated) refuseDoubt(object, [run], undefined);
   // A repair of the night was stopped, and may have finished. One more trigger would bill that day again.
   const time = timeOfManualWork({ owner: object, ledger, schedule: writtenTimes(object) }, run);

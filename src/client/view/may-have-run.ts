@@ -30,9 +30,6 @@ export interface Stretch extends MayHaveRun {
   state: TimeState;
 }
 
-/** The ledger keeps the id and the cursor of a backfill. With this id, they tell what it has started when the history does not. */
-export const idFor = ({ at, first, last }: MayHaveRun): string => `restored-${at}-${first}-${last}`;
-
 /** The oldest first. */
 export function stretchesOf(records: Records): Stretch[] {
   const { object, ledger } = records;

@@ -2,6 +2,7 @@
  * These functions find and store the backfills and retries that the operator has accepted (docs/design/launch.md#requests). The cursor
  * of a request is in `backfill` or `backfills` of the ledger, where checkpoints, fleets and releases up to 0.2.0 know it. Pure.
  */
+import type { MayHaveRun } from "../formats/past-run.ts";
 import type { Manual } from "../formats/run.ts";
 import type { RequestQueue, RunRequest } from "../formats/request.ts";
 
@@ -12,7 +13,14 @@ export const MAX_FIXED_TIMES = 1_000;
 /** The bound for the open requests as JSON, and again for those that have ended. etcd limits the size of a Ledger. */
 export const MAX_REQUESTS_SIZE = 200_000;
 
-/** The id of a backfill that `restored --start` asks for. It has the time of the restore, and the first and the last scheduled time. */
+/**
+ * The id of a backfill that `restored --start` asks for. The ledger keeps the id and the cursor of a backfill, so they tell what it has
+ * started when the history does not.
+ */
+export const restoredId = ({ at, first, last }: MayHaveRun): string =>
+  `restored-${at}-${first}-${last}`;
+
+/** Reads such an id: the time of the restore, and the first scheduled time. */
 export const RESTORED_ID = /^restored-(\d+)-(\d+)-\d+(-again)*$/;
 
 /** What the runs of a request have in `manual`. That is `backfill` also for a retry, because `retry` there means an automatic try. */
