@@ -88,6 +88,14 @@ describe("confirm", () => {
   ])("refuses a run whose repetition is %s", (_, records) => {
     expect(() => confirm(records)).toThrow(/^Job \S+ repeats Job/);
   });
+
+  it.each(["Missed", "Skipped"] as const)(
+    "takes a run whose repetition was %s without a Job",
+    (outcome) => {
+      const records = recordsOf([doubt("first"), failed("again", { outcome })]);
+      expect(confirm(records).text).toContain("confirmed that Job first has done its work");
+    },
+  );
 });
 
 describe("retry of a run that may have finished", () => {
@@ -157,5 +165,12 @@ describe("retry of a run that may have finished", () => {
     expect(() => retry(recordsOf([failed(TRIGGERED), doubt(job)]), job)).toThrow(
       `lockedcron trigger report -n team --id ${job}`,
     );
+  });
+
+  it("does not advise the confirmation of a trigger that confirm would refuse", () => {
+    const repeat = aStartedRun({ tick: NOW, jobName: triggeredJob("report", TRIGGERED) });
+    const records = recordsOf([doubt(TRIGGERED)], {}, { runs: [repeat] });
+    expect(() => confirm(records)).toThrow("repeats Job");
+    expect(() => retry(records, TRIGGERED)).toThrow("was started by trigger");
   });
 });

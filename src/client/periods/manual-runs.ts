@@ -2,9 +2,6 @@
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { openManualRuns, type OpenManualRun } from "../../domain/periods/manual-runs.ts";
 import { spanOf } from "../../domain/formats/span.ts";
-import { triggeredJob } from "../../domain/ledger/run-kind.ts";
-import { openRuns } from "../facts/runs.ts";
-import { waitingTriggers } from "../view/waiting.ts";
 import { commandFor } from "../text/reader.ts";
 import { shownJobTime } from "../time/local.ts";
 import type { Records } from "../facts/records.ts";
@@ -33,13 +30,3 @@ export const notesOnRetry = (records: Records, periods: readonly RunPeriod[]): s
       ? withStop(records, run)
       : `Job ${run.job}, a manual run, is active. If it succeeds, ${shownJobTime(records.object, run.time)} is in doubt, and its retry does not start.`,
   );
-
-/** The Job of `trigger --id JOB`, which repeats a manual run in doubt; undefined until a person has asked for it. */
-export function repeatOfManualRun(records: Records, job: string): string | undefined {
-  const repeat = triggeredJob(records.object.metadata.name, job);
-  const started = records.past.filter(({ outcome }) => outcome !== "Missed");
-  const isAsked =
-    waitingTriggers(records).some(({ id }) => id === job) ||
-    [...started, ...openRuns(records)].some((one) => one.job === repeat);
-  return isAsked ? repeat : undefined;
-}

@@ -8,7 +8,8 @@ import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
-import { notesOnConfirm, repeatOfManualRun } from "../periods/manual-runs.ts";
+import { notesOnConfirm } from "../periods/manual-runs.ts";
+import { repeatOfManualRun } from "./manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { outcomeIn, toListPeriods } from "../periods/rows.ts";
 import { lacksQueue, openBackfills } from "../facts/requests.ts";
@@ -93,7 +94,7 @@ function repeatOf(records: Records, run: PastRun, now: number): string | undefin
   const { name } = object.metadata;
   const { job = "", tick } = run;
   const open = openRuns(records);
-  const started = past.slice(past.indexOf(run) + 1).filter(({ outcome }) => outcome !== "Missed");
+  const started = past.slice(past.indexOf(run) + 1).filter(hasStarted);
   const later = [...started, ...open];
   const triggered = jobsOfTriggers(name, [...past, ...open]);
   if (triggered.has(job)) return repeatOfManualRun(records, job);

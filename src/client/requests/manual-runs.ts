@@ -10,6 +10,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { refusalOf } from "../../domain/job/container-changes.ts";
 import type { Changes } from "../../domain/formats/changes.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
+import { hasStarted } from "../../domain/ledger/lines.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { MAX_QUEUED, parseTrigger, queuedTriggers } from "../../domain/requests/annotations.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
@@ -19,7 +20,8 @@ import { runsAtWork, tryOf } from "../../domain/ledger/retries.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualJobAt, manualWorkText } from "../advice/actions.ts";
 import { openText, openTimesCommand } from "../advice/open-times.ts";
-import { waitingTries } from "../facts/runs.ts";
+import type { Records } from "../facts/records.ts";
+import { openRuns, waitingTries } from "../facts/runs.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
@@ -187,4 +189,14 @@ export function refuseStuck(object: LockedCronJob): void {
   if (schedule?.status === "False" && schedule.observedGeneration === generation) {
     throw new Refusal(`${name}: no run can start. ${schedule.message}`);
   }
+}
+
+/** The Job of `trigger --id JOB`, which repeats a manual run in doubt; undefined until a person has asked for it. */
+export function repeatOfManualRun(records: Records, job: string): string | undefined {
+  const repeat = triggeredJob(records.object.metadata.name, job);
+  const started = records.past.filter(hasStarted);
+  const isAsked =
+    waitingTriggers(records).some(({ id }) => id === job) ||
+    [...started, ...openRuns(records)].some((one) => one.job === repeat);
+  return isAsked ? repeat : undefined;
 }

@@ -27,7 +27,7 @@ import { Refusal } from "../../domain/requests/change.ts";
 import { choicesAt } from "../advice/open-times.ts";
 import { belongsToNextRun, findPeriodRow, toListPeriods } from "../periods/rows.ts";
 import type { PeriodRow } from "../periods/row.ts";
-import { repeatOfManualRun } from "../periods/manual-runs.ts";
+import { repeatOfManualRun } from "./manual-runs.ts";
 import { missingText } from "../periods/proof.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spanOf } from "../../domain/formats/span.ts";

@@ -5,7 +5,7 @@ import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
 import { MAX_REQUESTS } from "../../domain/ledger/ledger.ts";
 import { RESTORED_ID } from "../../domain/ledger/request-queue.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
-import { isResolution } from "../../domain/ledger/lines.ts";
+import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
 import type { MayHaveRun, PastRun } from "../../domain/formats/past-run.ts";
 import { beginFor, MANY_TIMES, hasCalendar, writtenTimes } from "../facts/schedule.ts";
 import { specText, type Schedule } from "../../domain/schedule/index.ts";
@@ -125,7 +125,7 @@ export function startedSince({ object, ledger, past }: Records, at: number): Spa
   const ended = past.filter(
     (run) =>
       run.job !== undefined &&
-      run.outcome !== "Missed" &&
+      hasStarted(run) &&
       kindOfRun(run, object.metadata.name) !== "trigger" &&
       // At a restore, the tokens leap to the clock.
       Math.max(run.token ?? 0, endOf(run) ?? 0) >= at,

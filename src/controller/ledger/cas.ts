@@ -10,9 +10,8 @@ import {
   passesPeriodOn,
 } from "../../domain/ledger/lines.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
-import { withMissedInterval } from "../../domain/periods/missed-lines.ts";
+import { withMissedLines } from "../../domain/periods/missed-lines.ts";
 import { writeNeedsHistory, withOpenTimes } from "../../domain/periods/open-times/record.ts";
-import { withFirstTimeApart } from "../../domain/periods/first.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
@@ -48,11 +47,7 @@ export async function writeLedger<S extends StepInput>(
   const past = writeNeedsHistory(named, { owner, before, schedule })
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
-  const recorded = withMissedInterval(
-    withFirstTimeApart(owner, named, before, schedule),
-    before,
-    schedule,
-  );
+  const recorded = withMissedLines(named, { owner, before, schedule });
   const facts = { owner, before, schedule, past, now: context.correctedClock.now() };
   const ledger = withOpenTimes(withCursor(recorded, facts), facts);
   try {

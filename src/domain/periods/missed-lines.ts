@@ -5,9 +5,12 @@
 import type { Ledger } from "../formats/ledger.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import { Reason } from "../../api/reasons.ts";
-import { withLastLine, newIn, isResolution } from "../ledger/lines.ts";
+import { withLastLine, newIn, isResolution, isScheduled } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { backlogOf } from "../ledger/backlog.ts";
+import type { TimesFacts } from "./facts.ts";
+import { withFirstTimeApart } from "./first.ts";
+import { beginBeforeWrite } from "./open-times/missed.ts";
 
 /**
  * Stores the period in the newest line, if its time was missed, or left out beside an active run. Saturday 02:00 is missed, and
@@ -19,11 +22,29 @@ export function withMissedPeriod(ledger: Ledger, previous: number | undefined): 
   return previous !== undefined && keepsPeriod ? withLastLine(ledger, { previous }) : ledger;
 }
 
+/** Completes the lines of missed times that this write adds. */
+export function withMissedLines(ledger: Ledger, facts: TimesFacts & { before: Ledger }): Ledger {
+  const { owner, before, schedule } = facts;
+  const apart = withFirstTimeApart(owner, withHeldPeriod(ledger, facts), before, schedule);
+  return withMissedInterval(apart, before, schedule);
+}
+
+/**
+ * Stores the period in a new line of times that a restore holds back. A job's first time was a holiday, so its second has two periods.
+ * The proof reads no calendar, and would let a person confirm only the last one.
+ */
+function withHeldPeriod(ledger: Ledger, facts: TimesFacts): Ledger {
+  const line = runsOfLines(newIn(facts.before?.past, ledger.past).slice(-1)).at(0);
+  const isHeld =
+    line?.reason === Reason.MayHaveRun && isScheduled(line) && line.previous === undefined;
+  return isHeld ? withMissedPeriod(ledger, beginBeforeWrite(ledger, facts, line.tick)) : ledger;
+}
+
 /**
  * Stores the interval of `@every` in a new line of several missed times. After an edit, nothing else tells these times from those
  * of a backfill, which followers must not inherit.
  */
-export function withMissedInterval(ledger: Ledger, before: Ledger, schedule?: Schedule): Ledger {
+function withMissedInterval(ledger: Ledger, before: Ledger, schedule?: Schedule): Ledger {
   const intervalSeconds = schedule?.intervalSeconds;
   if (!schedule || !intervalSeconds || ledger.schedule !== before.schedule) return ledger;
   const line = runsOfLines(newIn(before.past, ledger.past)).at(-1);

@@ -27,6 +27,7 @@ import {
   withOwnTimes,
   withRestoredJobs,
 } from "./succession.ts";
+import { withMissedLines } from "../periods/missed-lines.ts";
 import { withCursor } from "../periods/cursor-record.ts";
 import { isFromVelero } from "../objects/velero.ts";
 
@@ -111,7 +112,7 @@ export function firstLedger(o: Origins, scene: RestoreFacts): Ledger {
   ledger = withCoordinated(withoutTries(ledger, scene), owner);
   // Only the lines that were added since the rebuild open times. The earlier lines are older than the list, and must raise no alert.
   const facts = { ...scene, before: rebuilt };
-  ledger = withOpenTimes(withCursor(ledger, facts), facts);
+  ledger = withOpenTimes(withCursor(withMissedLines(ledger, facts), facts), facts);
   return { ...ledger, token: tokenFromClock(ledger.token, Math.max(now, declaredAt)) };
 }
 
