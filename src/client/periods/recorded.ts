@@ -97,16 +97,16 @@ function dueRows(
   now: number,
 ): PeriodRow[] {
   const { from, schedule } = backlogOf(ledger, written);
-  const told =
-    hasHiddenTimes(object) && namesFirstDueTime(object, ledger, now) ? toldTime(object) : 0;
+  const told = hasHiddenTimes(object) ? toldTime(object) : 0;
   const after = schedule.lastFire(from, Math.max(from, span.from - 1)) ?? from;
-  const first = told > after ? told : schedule.next(after);
+  const mayFollowOthers = hasTime(schedule, told) && !namesFirstDueTime(object, ledger, now);
+  const first = told > after && !mayFollowOthers ? told : schedule.next(after);
   // The first one after the span may answer for times of it.
   const to = Math.min(Math.max(span.to, first ?? 0), dueUpTo(object, now));
   return listTimes(schedule, first, { to, most: MOST_ROWS }).map((tick) => ({
     tick,
     // The written schedule may have times before it that the job has never had.
-    previous: tick === told ? endOfLastPeriod(ledger) : undefined,
+    previous: tick === told && tick === first ? endOfLastPeriod(ledger) : undefined,
     state: "Waiting",
     successes: 0,
   }));

@@ -1,5 +1,6 @@
 /** What a backfill would do twice, in its own job and in those after it. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { passesPeriodOn } from "../../domain/ledger/lines.ts";
 import { backlogOf, carryOver, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
@@ -51,13 +52,12 @@ export interface BackfillRepeats extends Repeats {
 }
 
 export function repeatsOf(records: Records, asked: AskedBackfill): BackfillRepeats {
-  const { object, source } = records;
+  const { object } = records;
+  const source = records.source && resultsOfJob(records.source);
   const { facts, periods, first, begin, coming } =
-    source === undefined
-      ? ownRuns(records, asked)
-      : inheritedRuns(records, resultsOfJob(source), asked);
+    source === undefined ? ownRuns(records, asked) : inheritedRuns(records, source, asked);
   const { ledger, past } = facts;
-  return {
+  const repeats = {
     ...countRepeats(facts, periods),
     otherRequests: requestsSharingHours(records, periods),
     mayBeginEarlier:
@@ -71,6 +71,16 @@ export function repeatsOf(records: Records, asked: AskedBackfill): BackfillRepea
     periods: periods.length,
     ofNextRun: countOfNextRun(coming, periods),
   };
+  // The job before it cannot be read, or its edit is not applied yet. The backfill may then get times that are not counted here.
+  const mayLackTimes =
+    hasInheritedTimes(object.spec) && (source === undefined || source.times.isIncomplete);
+  return mayLackTimes ? withRestUnknown(repeats) : repeats;
+}
+
+/** For records that may be incomplete: of no period without a success is it known that it has none. */
+export function withRestUnknown(repeats: BackfillRepeats): BackfillRepeats {
+  const periods = Math.max(1, repeats.periods);
+  return { ...repeats, periods, unknown: periods - repeats.succeeded };
 }
 
 /** What a backfill is going to start. */

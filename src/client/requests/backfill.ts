@@ -27,7 +27,7 @@ import {
 } from "../facts/schedule.ts";
 import { refuseStuck, usedIdText } from "./manual-runs.ts";
 import { cancelCommand, queueRequested, type RunsChange, type WantedRuns } from "./queue.ts";
-import { repeatsOf } from "../periods/repeats.ts";
+import { repeatsOf, withRestUnknown } from "../periods/repeats.ts";
 
 /** A backfill with more runs may have a mistyped date. */
 export const LARGE_BACKFILL = 100;
@@ -59,11 +59,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     change.asked,
   );
   // A job that was created again while no replica runs has no ledger yet, and its History may lack the last runs.
-  const lacksRecords =
-    seen.ledger === undefined || (hasInheritedTimes(object.spec) && source === undefined);
-  const repeats = lacksRecords
-    ? { ...counted, unknown: counted.periods - counted.succeeded }
-    : counted;
+  const repeats = seen.ledger === undefined ? withRestUnknown(counted) : counted;
   const { count = 0 } = timesIn(object, from, to) ?? {};
   const names = upstreamNames(object.spec).join(", ");
   const origin = timesFrom(object.spec);

@@ -32,6 +32,8 @@ import { missingText } from "../periods/proof.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { writtenTimes } from "../facts/schedule.ts";
+import { openBackfills } from "../facts/requests.ts";
+import { cancelCommand } from "./queue.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../advice/fleet.ts";
 import { commandFor } from "../text/reader.ts";
@@ -135,6 +137,12 @@ export function refuseInDoubt(
   const doubt =
     manualWorkText(object, { tick: open.first, manualJob }) ??
     `a run may have done the work of ${shownJobTime(object, open.first)}.`;
+  // `confirm` refuses a Job that a request is about to repeat.
+  const request = openBackfills(records, Infinity).find(({ next }) => next === open.first);
+  if (request !== undefined)
+    throw new Refusal(
+      `${doubt} Job ${request.job} is requested, and runs that time again. To cancel it: ${cancelCommand(object, request.id)}`,
+    );
   const choices = choicesAt({ ...open, ...present({ manualJob }) }, row?.missing !== undefined);
   throw new Refusal(`${doubt} ${next}${actionsText(object, choices)}`);
 }

@@ -6,6 +6,7 @@ import { present } from "../../base/present.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
+import { hasTime } from "../../domain/ledger/backlog.ts";
 import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import {
@@ -121,7 +122,7 @@ export function retryRequested(
     const text = `the run of ${shownJobTime(object, tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
     return { id: earlier.id, job: earlier.job, tick, text };
   }
-  // Neither way out of a doubt is open while a run of another time has some of its hours.
+  // The refusals below advise a confirmation or `--unfinished`. Both should wait for a run of another time that has some of these hours.
   if (row?.state === "InDoubt" && !isUnfinished) refuseSharedHours(records, [spanOf(row)]);
   refuseDoubt(
     object,
@@ -351,7 +352,7 @@ function named(
   if (
     row?.line &&
     isOpenState(row.state) &&
-    (row.state === "InDoubt" || row.previous !== writtenTimes(object)?.previous(row.tick))
+    (row.state === "InDoubt" || !isWrittenPeriod(object, row))
   )
     refuseLostPeriod(records, row);
   const other =
@@ -360,6 +361,11 @@ function named(
       : `To run another time of the schedule: ${backfillOfTime(object, tick)}${hasDownstream ? " --downstream" : ""}`;
   const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
+}
+
+function isWrittenPeriod(object: LockedCronJob, { tick, previous }: RunPeriod): boolean {
+  const schedule = writtenTimes(object);
+  return schedule !== undefined && hasTime(schedule, tick) && schedule.previous(tick) === previous;
 }
 
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {

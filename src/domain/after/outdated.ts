@@ -9,6 +9,7 @@ import { backfillsWith, type Upstream } from "./progress.ts";
 import { jobsBeforeByName, pairOf, type Upstreams } from "./upstream.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
+import { goesToComingRun } from "../periods/cursor-record.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import type { Rerun, RunRequest } from "../formats/request.ts";
 import { cancellationOf } from "../requests/queued-request.ts";
@@ -36,9 +37,9 @@ export function withOutdated(
   );
   const olderJobAt = (time: number): string | undefined =>
     olderRuns.find(({ tick }) => tick === time)?.jobName;
-  const doneOrAtWork = periods.filter(
-    ({ tick }) => openAt(list, tick) === undefined || olderJobAt(tick),
-  );
+  const doneOrAtWork = periods
+    .filter((period) => !goesToComingRun(ledger, period))
+    .filter(({ tick }) => openAt(list, tick) === undefined || olderJobAt(tick));
   // While spec.after has a mistake, it is not known which results were replaced.
   if (!upstream.ok)
     return { ...ledger, openTimes: withTimesOpen(list, asRanges(doneOrAtWork, "InDoubt")) };

@@ -3,14 +3,14 @@ import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
-import { contains, spanOf } from "../formats/span.ts";
+import { spanOf, spanOfEqual } from "../formats/span.ts";
 import { knownUpTo, movedTo, skippedPeriod, withSkip } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
 
 /**
  * The cursor after this line. If Friday has run, was missed or was left out by a policy, Saturday begins on Friday. If a person
  * has skipped Friday or an edit has dropped it, the cursor stays on Thursday, so that Saturday does both days. The lines of
- * requests and tries do not move the cursor, and a person's word only with `confirmsSkippedPeriod`.
+ * requests and tries do not move the cursor, and a person's word only past skipped hours.
  */
 export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
   if (confirmsSkippedPeriod(line, skippedPeriod(cursor))) return movedTo(cursor, line.tick);
@@ -22,11 +22,11 @@ export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
 }
 
 /**
- * Whether a person has done hours that the next scheduled run was to get. A follower has skipped Friday, and Friday is open all the
- * same, because a backfill with `--downstream` could not start it. Once Friday is confirmed, Saturday must not do it again.
+ * Whether a person has done the first hours that the next run was to get. A follower has skipped Monday, and its origin becomes weekly.
+ * A backfill with `--downstream` then leaves the week up to Monday open. Once that is confirmed, no run may do Monday again.
  */
-export const confirmsSkippedPeriod = (line: PastRun, skipped: RunPeriod | undefined): boolean =>
+const confirmsSkippedPeriod = (line: PastRun, skipped: RunPeriod | undefined): boolean =>
   line.reason === Reason.Confirmed &&
-  line.previous !== undefined &&
   skipped !== undefined &&
-  contains(spanOf(skipped), spanOf({ tick: line.tick }));
+  spanOfEqual(line).from <= spanOf(skipped).from &&
+  line.tick <= skipped.tick;

@@ -9,6 +9,7 @@ import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { storedCursor, withLearnedSkip, withStoredCursor } from "../legacy/cursor.ts";
@@ -138,6 +139,12 @@ const withClaimedPeriod = (line: PastRun, before: Ledger): PastRun => ({
   ...line,
 });
 
+/** The cursor from before this write, with what the write has learned from a checkpoint or the fleet. */
+export function cursorBeforeLines(ledger: Ledger, before: Ledger): PeriodCursor {
+  const learned = ledger.cursor === before.cursor ? undefined : ledger.cursor;
+  return withLearnedSkip(mergedCursor(storedCursor(before), learned), ledger, before);
+}
+
 /**
  * The ledger with its cursor after this write. The new lines, the Jobs of scheduled runs and the backfills of skipped times move
  * it.
@@ -155,12 +162,10 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
       ? movedPastUnrecorded(cursor, version, schedule)
       : cursor;
   }
-  const learned = ledger.cursor === before.cursor ? undefined : ledger.cursor;
-  const known = withLearnedSkip(mergedCursor(storedCursor(before), learned), ledger, before);
   const lines = runsOfLines(newIn(before.past, ledger.past));
   const isDropped = ({ reason }: PastRun): boolean => reason === Reason.ScheduleChanged;
 
-  let cursor = caughtUp(known, before);
+  let cursor = caughtUp(cursorBeforeLines(ledger, before), before);
   for (const line of lines)
     cursor = afterLine(cursor, isDropped(line) ? withClaimedPeriod(line, before) : line);
   cursor = ledger.runs.reduce(afterBackfill, movedTo(cursor, ledger.lastLaunched));
@@ -187,3 +192,10 @@ export function withPeriodsDoneUntil(ledger: Ledger, schedule: Schedule, until: 
   const next = until > 0 ? schedule.next(until) : null;
   return withCursorAt(ledger, (next === null ? null : schedule.previous(next)) ?? undefined);
 }
+
+/**
+ * Whether a coming scheduled run gets all of this period, as after a skip. A request that leaves such a period out must not open it:
+ * a person would repair it by hand, and that run would do it again.
+ */
+export const goesToComingRun = (ledger: Ledger, { previous = 0 }: RunPeriod): boolean =>
+  previous >= (endOfLastPeriod(ledger) ?? Infinity);

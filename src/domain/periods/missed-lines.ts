@@ -3,11 +3,14 @@
  * `@every`. Pure.
  */
 import type { Ledger } from "../formats/ledger.ts";
-import { runsOfLines } from "../formats/past-run.ts";
+import { present } from "../../base/present.ts";
+import { lineOf, runOfLine, runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withLastLine, newIn, isResolution, isScheduled } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { backlogOf } from "../ledger/backlog.ts";
+import { withStoredCursor } from "../legacy/cursor.ts";
+import { cursorBeforeLines } from "./cursor-record.ts";
 import type { TimesFacts } from "./facts.ts";
 import { withFirstTimeApart } from "./first.ts";
 import { beginBeforeWrite } from "./open-times/missed.ts";
@@ -25,19 +28,33 @@ export function withMissedPeriod(ledger: Ledger, previous: number | undefined): 
 /** Completes the lines of missed times that this write adds. */
 export function withMissedLines(ledger: Ledger, facts: TimesFacts & { before: Ledger }): Ledger {
   const { owner, before, schedule } = facts;
-  const apart = withFirstTimeApart(owner, withHeldPeriod(ledger, facts), before, schedule);
+  const apart = withFirstTimeApart(owner, withHeldPeriods(ledger, facts), before, schedule);
   return withMissedInterval(apart, before, schedule);
 }
 
+const lacksHeldPeriod = (line: PastRun): boolean =>
+  line.reason === Reason.MayHaveRun && isScheduled(line) && line.previous === undefined;
+
 /**
- * Stores the period in a new line of times that a restore holds back. A job's first time was a holiday, so its second has two periods.
- * The proof reads no calendar, and would let a person confirm only the last one.
+ * Stores the period in each new line of times that a restore holds back. A job's first time was a holiday, so its second has two
+ * periods. The proof reads no calendar, and would let a person confirm only the last one.
  */
-function withHeldPeriod(ledger: Ledger, facts: TimesFacts): Ledger {
-  const line = runsOfLines(newIn(facts.before?.past, ledger.past).slice(-1)).at(0);
-  const isHeld =
-    line?.reason === Reason.MayHaveRun && isScheduled(line) && line.previous === undefined;
-  return isHeld ? withMissedPeriod(ledger, beginBeforeWrite(ledger, facts, line.tick)) : ledger;
+function withHeldPeriods(ledger: Ledger, facts: TimesFacts & { before: Ledger }): Ledger {
+  const { past } = ledger;
+  const fresh = newIn(facts.before.past, past);
+  if (past === undefined || !runsOfLines(fresh).some(lacksHeldPeriod)) return ledger;
+  // The backup may have a skip that a backfill has taken back since. Only the checkpoint shows that.
+  const before = withStoredCursor(facts.before, cursorBeforeLines(ledger, facts.before));
+  const completed = fresh.map((text) => {
+    const line = runOfLine(text);
+    if (line === undefined || !lacksHeldPeriod(line)) return text;
+    const previous = beginBeforeWrite(ledger, { ...facts, before }, line.tick);
+    return lineOf({ ...line, ...present({ previous }) });
+  });
+  return {
+    ...ledger,
+    past: { ...past, lines: [...past.lines.slice(0, -fresh.length), ...completed] },
+  };
 }
 
 /**

@@ -1,10 +1,11 @@
 /** The cursor of periods, and the fields in which release 0.3.0 has the same facts. */
 import { describe, expect, it } from "vitest";
 import { addPast } from "../../../src/domain/ledger/lines.ts";
-import type { PastRun } from "../../../src/domain/formats/past-run.ts";
+import { runsOfLines, type PastRun } from "../../../src/domain/formats/past-run.ts";
 import { putBack } from "../../../src/domain/ledger/backlog.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { withCursor } from "../../../src/domain/periods/cursor-record.ts";
+import { withMissedLines } from "../../../src/domain/periods/missed-lines.ts";
 import { previousTime } from "../../../src/domain/periods/period.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import { markText, parseMark } from "../../../src/domain/formats/mark.ts";
@@ -64,6 +65,26 @@ describe("the next period begins", () => {
     const reopened = written(before, putBack({ ...before, runs: [] }, hour(3)));
     expect([beginOf(reopened, 3), beginOf(reopened, 5)]).toEqual([hour(1), hour(4)]);
   });
+});
+
+describe("the line of a time that a restore holds back", () => {
+  const backup = missed(STARTED, 2, SKIP);
+  const held = (to: number) =>
+    ({ tick: hour(to), outcome: "Missed", reason: "MayHaveRun", replica: "a" }) as const;
+  function beginsAfter(cursor: Ledger["cursor"]) {
+    const past = addPast(addPast(backup.past, held(3)), held(4));
+    const restored = withMissedLines(
+      { ...backup, lastTick: hour(4), past, cursor: cursor! },
+      { ...facts, before: backup },
+    );
+    return runsOfLines(restored.past!.lines.slice(-2)).map(({ previous }) => previous);
+  }
+
+  it("has the period of a skipped time before it", () =>
+    expect(beginsAfter(backup.cursor)).toEqual([hour(1), hour(3)]));
+
+  it("lacks that period if the checkpoint shows its backfill", () =>
+    expect(beginsAfter(written(backup, { runs: [BACKFILL] }).cursor)).toEqual([hour(2), hour(3)]));
 });
 
 describe("release 0.3.0", () => {

@@ -67,13 +67,39 @@ it("its backfill warns of a time that only a backfill of the origin has had", ()
     expect(told).toContain("next scheduled run overlaps 1 of them");
   }));
 
-it("its backfill says that nothing is known while the job before it is missing", () =>
+it.each([
+  [
+    "the job before it is missing",
+    "02",
+    (w: World) => w.api.delete("lockedcronjobs", w.keyOf("load")),
+  ],
+  [
+    "the edit of the job before it is not applied",
+    "18",
+    (w: World) => w.edit("load", { schedule: "0 19 * * *" }),
+  ],
+])("its backfill gives no all-clear while %s", (_, hour, change) =>
   withPipeline("0 2 * * *", async (w) => {
-    w.pods("mail", { fails: true });
-    await skipTo(w, "2027-01-15T09:00Z");
+    await skipTo(w, "2027-01-15T20:00Z");
+    w.edit("load", { schedule: "0 18 * * *" });
+    await w.wait();
     await w.withoutOperator(async () => {
-      w.api.delete("lockedcronjobs", w.keyOf("load"), {});
-      const told = await w.ask("backfill mail --from 2027-01-15 --to 2027-01-15");
+      change(w);
+      const told = await w.ask(
+        `backfill mail --from 2027-01-15T${hour}:00:00Z --to 2027-01-15T${hour}:30:00Z`,
+      );
       expect(told).toContain("Whether this period has been done is not known");
     });
+  }),
+);
+
+it("with the default policies, its proof has the time that it waits for after an edit of the origin", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    w.edit("mail", { concurrencyPolicy: "Forbid" });
+    await skipTo(w, "2027-01-15T09:00Z");
+    w.pods("load", { fails: true });
+    await skipTo(w, "2027-01-16T09:00Z");
+    w.edit("load", { schedule: "0 2 * * 1" });
+    await w.wait();
+    expect(await statesOf(w, "mail")).toEqual(["Done", "Waiting"]);
   }));

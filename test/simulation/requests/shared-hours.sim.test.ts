@@ -189,33 +189,54 @@ describe("a job without open times", () => {
     }));
 });
 
-it.each([
-  ["the skipped day", ["01-16"], []],
-  ["the second of two skipped days", ["01-16", "01-17"], ["02:00 Missed"]],
-])("the next run of a follower leaves out %s once a person has confirmed it", (_, days, open) =>
-  withJobs(
-    { load: { schedule: "0 2 * * *" }, mail: { after: [{ name: "load" }] } },
-    async (w) => {
-      await skipTo(w, "2027-01-15T09:00Z");
-      for (const day of days) await w.ask(`skip mail --run 2027-${day}T02:00:00Z`);
-      const last = `2027-${days.at(-1)}T02:00:00Z`;
-      await skipTo(w, `2027-${days.at(-1)}T09:00Z`);
-      w.pods("load", { fails: true });
-      await w.ask(`backfill load --from ${last} --to ${last} --downstream`);
+describe("a follower has skipped Saturday and Sunday, and a backfill with --downstream fails before it", () => {
+  const SATURDAY = day(16, "02");
+  const withFailure = (
+    { schedule, from }: { schedule: string; from: string },
+    play: (w: World) => Promise<void>,
+  ) =>
+    withJobs(
+      { load: { schedule: "0 2 * * *" }, mail: { after: [{ name: "load" }] } },
+      async (w) => {
+        await skipTo(w, day(15, "09"));
+        for (const date of [16, 17]) await w.ask(`skip mail --run ${day(date, "02")}`);
+        await skipTo(w, day(17, "09"));
+        w.edit("load", { schedule });
+        await w.wait();
+        w.pods("load", { fails: true });
+        await w.ask(`backfill load --from ${from} --to ${SATURDAY} --downstream`);
+        await w.wait();
+        w.pods("load", {});
+        await play(w);
+      },
+      LONG_STEPS,
+    );
+  const periodsSince = (w: World) => w.periods("mail").slice(1);
+
+  it("no time is open, because the next run gets both days", () =>
+    withFailure({ schedule: "0 2 * * *", from: SATURDAY }, async (w) => {
+      expect(openOf(w, "mail")).toEqual([]);
+      await skipTo(w, day(18, "09"));
+      expect(periodsSince(w)).toEqual(["01-15T02:00 01-18T02:00"]);
+    }));
+
+  // Saturday's period then has Friday too, which has used the old result.
+  const LONGER = { schedule: "0 2 14,16,17,18 * *", from: day(14, "02") };
+
+  it("after an edit to a longer period, the next run leaves out what a person has confirmed", () =>
+    withFailure(LONGER, async (w) => {
+      await w.ask(`confirm mail --run ${SATURDAY}`);
+      await skipTo(w, day(18, "09"));
+      expect(periodsSince(w)).toEqual(["01-16T02:00 01-18T02:00"]);
+    }));
+
+  it("a backfill of Sunday leaves that open time as it is", () =>
+    withFailure(LONGER, async (w) => {
+      await w.ask(`backfill mail --from ${day(17, "02")} --to ${day(17, "02")}`);
       await w.wait();
-      w.pods("load", {});
-      expect(openOf(w, "mail")).toEqual(["02:00 Outdated"]);
-      await w.ask(`confirm mail --run ${last}`);
-      await w.wait();
-      expect(openOf(w, "mail")).toEqual(open);
-      await skipTo(w, new Date(Date.parse(last) + 25 * 3_600_000).toISOString());
-      expect(
-        w
-          .periods("mail")
-          .slice(1)
-          .map((period) => period.split(" ")[0]),
-      ).toEqual([`${days.at(-1)}T02:00`]);
-    },
-    LONG_STEPS,
-  ),
-);
+      expect(periodsSince(w)).toEqual(["01-16T02:00 01-17T02:00"]);
+      expect(await statesOf(w, "mail", `--from ${SATURDAY} --to ${SATURDAY}`)).toEqual([
+        "Outdated",
+      ]);
+    }));
+});

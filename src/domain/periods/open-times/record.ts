@@ -12,6 +12,7 @@ import { runsOfLines, type PastRun } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { isOfTrigger } from "../../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../coverage.ts";
+import { goesToComingRun } from "../cursor-record.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
 import {
   spansAfter,
@@ -161,7 +162,8 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   // part of `--downstream`, without which the follower's Monday is outdated.
   const followsUpstream = findRequest(ledger, run?.manual?.id ?? "")?.source === "Upstream";
   const isRequestWithoutJob = kind !== undefined && !hasStarted(line);
-  if (isRequestWithoutJob && (listed !== undefined || !followsUpstream)) return list;
+  const isOutdated = followsUpstream && listed === undefined && !goesToComingRun(ledger, line);
+  if (isRequestWithoutJob && !isOutdated) return list;
   const { periods, unknown } = openedBy(list, line, ledger, facts);
   // Saturday may have run before a restore, and a backfill of its hours fails. As a failed time, `retry --all` would run them again.
   const lost = uncheckedLostTimes(run, facts.before);

@@ -7,17 +7,15 @@ import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { cursorOfPeriods, endOfLastPeriod, backfillsSkippedPeriod } from "../cursor-record.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
-import { confirmsSkippedPeriod } from "../../history/cursor-lines.ts";
-import { newIn } from "../../ledger/lines.ts";
 import { coverage, isClosed } from "../coverage.ts";
 import { withDoubts } from "./covered.ts";
 import type { TimesFacts } from "../facts.ts";
-import { spanOf, spanOfEqual } from "../../formats/span.ts";
-import { asRanges, withTimesOpen, withList } from "../../ledger/open-times.ts";
+import { without } from "../../formats/span.ts";
+import { asRanges, spanOfRange, withTimesOpen, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 
 /**
- * Opens the part of a skipped period that lies before its backfill or confirmation. A month is skipped, the job becomes weekly, and a backfill of
+ * Opens the part of a skipped period that lies before its backfill. A month is skipped, the job becomes weekly, and a backfill of
  * the skipped time does the last week. The next run then begins after that week, so the rest of the month is open.
  */
 export function withRestOfSkipped(
@@ -28,20 +26,17 @@ export function withRestOfSkipped(
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const word = runsOfLines(newIn(before.past, past)).find((line) =>
-    confirmsSkippedPeriod(line, skipped),
-  );
-  const end = word
-    ? spanOfEqual(word).from
-    : runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
+  const end = runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
   if (end === undefined || end <= skipped.previous) return list;
   // The next run has got the whole month already.
   if (endOfLastPeriod(before) !== skipped.previous) return list;
-  const rest = { tick: end, previous: skipped.previous };
+  const span = { from: skipped.previous, to: end };
   const records = { owner, past: runsOfLines(past?.lines), done: list.done };
-  // The backfill has done its earlier times before the skipped one came.
-  if (coverage(records, spanOf(rest)).every(isClosed)) return list;
-  return withDoubts(withTimesOpen(list, asRanges([rest], "Missed")), records, spanOf(rest));
+  // The backfill may have done its earlier times before the skipped one came, and earlier skipped times may be open already.
+  const rest = without(span, (list.ranges ?? []).map(spanOfRange))
+    .filter((part) => !coverage(records, part).every(isClosed))
+    .map(({ from, to }) => ({ tick: to, previous: from }));
+  return withDoubts(withTimesOpen(list, asRanges(rest, "Missed")), records, span);
 }
 
 /** The ledger without the planned skips whose times are decided. */
