@@ -51,11 +51,11 @@ export interface BackfillRepeats extends Repeats {
   begin: number | undefined;
 }
 
-export function repeatsOf(records: Records, asked: AskedBackfill): BackfillRepeats {
+export function repeatsOf(records: Records, asked: AskedBackfill, now: number): BackfillRepeats {
   const { object } = records;
   const source = records.source && resultsOfJob(records.source);
   const { facts, periods, first, begin, coming } =
-    source === undefined ? ownRuns(records, asked) : inheritedRuns(records, source, asked);
+    source === undefined ? ownRuns(records, asked, now) : inheritedRuns(records, source, asked);
   const { ledger, past } = facts;
   const repeats = {
     ...countRepeats(facts, periods),
@@ -71,9 +71,11 @@ export function repeatsOf(records: Records, asked: AskedBackfill): BackfillRepea
     periods: periods.length,
     ofNextRun: countOfNextRun(coming, periods),
   };
-  // The job before it cannot be read, or its edit is not applied yet. The backfill may then get times that are not counted here.
+  // The backfill may get further times if the job before it cannot be read, or if its edit is not applied yet. Without any time, it
+  // runs only what a colleague backfills there in the meantime.
   const mayLackTimes =
-    hasInheritedTimes(object.spec) && (source === undefined || source.times.isIncomplete);
+    hasInheritedTimes(object.spec) &&
+    (source === undefined || source.times.isIncomplete === true || periods.length === 0);
   return mayLackTimes ? withRestUnknown(repeats) : repeats;
 }
 
@@ -93,7 +95,11 @@ interface PlannedRuns extends Pick<BackfillRepeats, "first" | "begin"> {
 }
 
 /** By the written schedule. Of very many periods, it has the newest ones. */
-function ownRuns({ object, ledger: stored, past }: Records, asked: AskedBackfill): PlannedRuns {
+function ownRuns(
+  { object, ledger: stored, past }: Records,
+  asked: AskedBackfill,
+  now: number,
+): PlannedRuns {
   const written = scheduleOf(object);
   const schedule = timesOfAsked(asked, written);
   const oldest = schedule.next(asked.from - 1);
@@ -104,7 +110,7 @@ function ownRuns({ object, ledger: stored, past }: Records, asked: AskedBackfill
   );
   const old = timesBeforeEdit({ object, ledger: stored });
   const ledger = old
-    ? afterEdit(object, stored, { old, written }, asked.to)
+    ? afterEdit(object, stored, { old, written }, now)
     : withDroppedTime(
         stored,
         times.map((tick) => ({ tick })),

@@ -57,6 +57,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   const counted = repeatsOf(
     { object, ledger: knownLedger(seen), past: past ?? [], source },
     change.asked,
+    now,
   );
   // A job that was created again while no replica runs has no ledger yet, and its History may lack the last runs.
   const repeats = seen.ledger === undefined ? withRestUnknown(counted) : counted;

@@ -4,7 +4,7 @@ import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { isCompleteAt, spanOfRange } from "../../domain/ledger/open-times.ts";
 import { isOpenState, stateOfLine } from "../../domain/history/outcome.ts";
-import { isClosed, type Piece } from "../../domain/periods/coverage.ts";
+import { isClosed, mayBeDone, type Piece } from "../../domain/periods/coverage.ts";
 import { withCheckedList } from "../../domain/periods/open-times/covered.ts";
 import { countDone, wasDone } from "../../domain/periods/repeats.ts";
 import { merged, spanOf, within, without } from "../../domain/formats/span.ts";
@@ -48,7 +48,8 @@ function refuseUnknownPeriod(records: Records, tick: number): never {
 
 /**
  * Checks the period that the run of a time would get which is not listed as open. If none is stored, it follows the present schedule,
- * so after an edit it may have other hours than the row. A given-up or cancelled time may have hours that others have done since.
+ * so after an edit it may have other hours than the row. A given-up or cancelled time may have hours that others have done since,
+ * or that are in doubt under another time.
  * @param isChecked `--unfinished` allows a repetition
  */
 export function refuseWrongPeriod(
@@ -66,9 +67,13 @@ export function refuseWrongPeriod(
   const isExact = !hasHiddenTimes(object) || period.tick <= ledger.anchor;
   if (isExact && row?.previous !== undefined && row.previous !== period.previous)
     refuseLostPeriod(records, row);
-  if (isChecked || !within(coverageOf(records), spanOf(period)).some(wasDone)) return;
+  const pieces = isChecked ? [] : within(coverageOf(records), spanOf(period));
+  const isDoubtOfOther = (piece: Piece): boolean =>
+    mayBeDone(piece) && piece.line?.tick !== period.tick;
+  if (!pieces.some((piece) => wasDone(piece) || isDoubtOfOther(piece))) return;
+  const [have, would] = pieces.some(wasDone) ? ["have", "would"] : ["may have", "could"];
   throw new Refusal(
-    `other runs or a person have done work of the period from ${spansText(object, [spanOf(period)])}, so a retry would do it twice. ${toListPeriods(object)}`,
+    `other runs or a person ${have} done work of the period from ${spansText(object, [spanOf(period)])}, so a retry ${would} do it twice. ${toListPeriods(object)}`,
   );
 }
 

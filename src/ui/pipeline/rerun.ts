@@ -46,7 +46,7 @@ function changeOf(records: Records, { id, ticks, isRetry }: Wanted, now: number)
   // The plan checks the time. backfillRequested would refuse one that is inherited from a trigger.
   const range = { from: fromFor(records.object, tick), to: tick };
   const change = queueRequested(records, { id, ...range, policy: "Forbid", downstream: true }, now);
-  return { ...change, repeats: repeatsOf(records, change.asked), text: "backfill requested" };
+  return { ...change, repeats: repeatsOf(records, change.asked, now), text: "backfill requested" };
 }
 
 /** Reads everything anew, because the page of a phone may be hours behind. @throws Refusal */
