@@ -61,11 +61,13 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   );
   // A job that was created again while no replica runs has no ledger yet, and its History may lack the last runs.
   const repeats = seen.ledger === undefined ? withRestUnknown(counted) : counted;
-  const { count = 0 } = timesIn(object, from, to) ?? {};
+  const { count: written = 0 } = timesIn(object, from, to) ?? {};
+  // The present schedule lacks the times that a follower inherits from before an edit.
+  const [begin, count] = source === undefined ? [first, written] : [repeats.first, repeats.periods];
   const names = upstreamNames(object.spec).join(", ");
   const origin = timesFrom(object.spec);
   const lines = [
-    `backfill requested for the runs ${onwards(object, first)} (id ${id})`,
+    `backfill requested for the runs ${onwards(object, begin)} (id ${id})`,
     past === undefined ? WITHOUT_HISTORY : repeatText(repeats),
     count > LARGE_BACKFILL &&
       `That is ${count}${count < MANY_TIMES ? "" : " or more"} runs. To cancel them: ${cancelCommand(object, id)}`,

@@ -242,8 +242,13 @@ export function spansConfirmed(
   const { object } = records;
   const spans = all.slice(0, MAX_CONFIRMED_SPANS);
   const begin = spans[0]?.from ?? 0;
+  // A span that begins with a double has had runs, so its date is no slip.
+  const isRepeated = within(coverageOf(records), { from: begin, to: begin + 1 }).some(
+    ({ is }) => is === "doneAgain",
+  );
+  const early = isRepeated ? "" : earlyNote(records, writtenTimes(object)?.next(begin) ?? begin);
   const text = [
-    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${earlyNote(records, writtenTimes(object)?.next(begin) ?? begin)}`,
+    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${early}`,
     all.length > spans.length &&
       `One request has room for ${spans.length} spans. Confirm again for the other ${all.length - spans.length}.`,
   ];

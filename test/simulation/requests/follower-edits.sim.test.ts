@@ -103,3 +103,16 @@ it("with the default policies, its proof has the time that it waits for after an
     await w.wait();
     expect(await statesOf(w, "mail")).toEqual(["Done", "Waiting"]);
   }));
+
+it("after an edit, its backfill names the first time that runs, and the confirmation of the double doubts no date", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    await skipTo(w, "2027-01-15T09:00Z");
+    w.edit("load", { schedule: "0 6 * * *" });
+    await w.wait();
+    const day = "--from 2027-01-15 --to 2027-01-15";
+    expect(await w.ask(`backfill mail ${day}`)).toContain("runs from 2027-01-15T02:00:00Z on");
+    await w.wait();
+    const confirmed = await w.ask(`confirm mail ${day}`);
+    expect(confirmed).toContain("confirmed that the work from 2027-01-14T02:00:00Z");
+    expect(confirmed).not.toContain("Check the date");
+  }));
