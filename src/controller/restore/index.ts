@@ -155,9 +155,10 @@ async function recordRestore(
   ledger: Ledger,
   scene: RestoreFacts,
 ): Promise<StepResult> {
-  const { lost } = await writeLedger(context, input, ledger);
+  const { written, lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
-  context.history.add(input.key, ledger);
+  // The write completes the new lines, and the History would keep both forms of a line.
+  context.history.add(input.key, written.ledger);
   warn(context, input, EventReason.Restored, restoredText(ledger, scene));
   return decideAgain("moved forward");
 }
