@@ -208,7 +208,12 @@ const periodOf = ({ times }: Results, tick: number): RunPeriod => periodBySchedu
  * schedule have done its hours.
  */
 function isClosedAt(upstream: Upstream, time: number): boolean {
-  const period = periodOf(upstream, time);
+  const { previous = time } = periodOf(upstream, time);
+  // The job has left Monday 22:00 out, and is moved to 18:00. Its schedule then gives that time four hours, and the follower has all 24 open.
+  const open = upstream.hasSameTimes
+    ? openAt(upstream.follower().ledger?.openTimes, time)
+    : undefined;
+  const period = { tick: time, previous: Math.min(previous, time - (open?.ms || 1)) };
   if (overlapping(upstream.ledger?.openTimes?.ranges, spanOf(period)).length > 0) return false;
   // A job with the same times must not start for a time that was given up.
   return upstream
