@@ -8,6 +8,8 @@ import {
   specOfText,
 } from "../../domain/schedule/index.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { hasTime } from "../../domain/ledger/backlog.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { keyOf } from "../../api/names.ts";
 import type { Seen } from "./records.ts";
@@ -60,6 +62,12 @@ export const parseWritten = (object: LockedCronJob): ParseScheduleResult =>
 export function writtenTimes(object: LockedCronJob): Schedule | undefined {
   const parsed = parseWritten(object);
   return parsed.ok ? parsed.schedule : undefined;
+}
+
+/** Whether the written schedule has this time, and gives it this period. */
+export function isWrittenPeriod(object: LockedCronJob, { tick, previous }: RunPeriod): boolean {
+  const schedule = writtenTimes(object);
+  return schedule !== undefined && hasTime(schedule, tick) && schedule.previous(tick) === previous;
 }
 
 /** undefined unless the operator has still to see an edit of the schedule. */

@@ -10,7 +10,7 @@ import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { toldTime } from "../facts/moved.ts";
-import { scheduleSpecOf, writtenTimes } from "../facts/schedule.ts";
+import { isWrittenPeriod, scheduleSpecOf, writtenTimes } from "../facts/schedule.ts";
 import type { PeriodRow } from "./row.ts";
 import { timesWithin } from "./spans.ts";
 
@@ -24,11 +24,8 @@ export function oldScheduleUntil(records: Records): number {
 }
 
 /** A follower learns of the times that an edit has dropped only when it gets to them. Until then, only its last period shows the edit. */
-export function showsEditOfOrigin(records: Records, { tick, previous }: PeriodRow): boolean {
-  if (!hasInheritedTimes(records.object.spec)) return false;
-  const schedule = writtenTimes(records.object) ?? NO_TIMES;
-  return !hasTime(schedule, tick) || schedule.previous(tick) !== previous;
-}
+export const showsEditOfOrigin = ({ object }: Records, row: PeriodRow): boolean =>
+  hasInheritedTimes(object.spec) && !isWrittenPeriod(object, row);
 
 /**
  * A follower waits for Sunday, which its origin has missed together with Saturday. Only the origin knows that Saturday was no holiday.

@@ -6,7 +6,6 @@ import { present } from "../../base/present.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasTime } from "../../domain/ledger/backlog.ts";
 import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import {
@@ -28,7 +27,13 @@ import { notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../periods/rows.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../facts/requests.ts";
-import { hasCalendar, hasHiddenTimes, writtenTimes, fromFor, timesIn } from "../facts/schedule.ts";
+import {
+  hasCalendar,
+  hasHiddenTimes,
+  isWrittenPeriod,
+  fromFor,
+  timesIn,
+} from "../facts/schedule.ts";
 import { openRuns, waitingTries } from "../facts/runs.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { Refusal, refusalOf } from "../../domain/requests/change.ts";
@@ -361,11 +366,6 @@ function named(
       : `To run another time of the schedule: ${backfillOfTime(object, tick)}${hasDownstream ? " --downstream" : ""}`;
   const none = `"${wanted}" is no run of ${name}${here(object)}. ${commandFor(object.metadata, "history")} lists its runs`;
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
-}
-
-function isWrittenPeriod(object: LockedCronJob, { tick, previous }: RunPeriod): boolean {
-  const schedule = writtenTimes(object);
-  return schedule !== undefined && hasTime(schedule, tick) && schedule.previous(tick) === previous;
 }
 
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {

@@ -323,8 +323,9 @@ export function resultOfAll(
   // The advice begins in the origin if that lacks the first time too. It must then end before a time that the origin has done.
   const originLacks = ({ time }: Progress): boolean =>
     isUnstarted(upstream.origin ?? upstream, time);
+  const beginsInOrigin = originLacks(first);
   const needsBackfill = (one: Progress): boolean =>
-    isLost(one) && isUnstarted(upstream, one.time) && originLacks(one) === originLacks(first);
+    isLost(one) && isUnstarted(upstream, one.time) && originLacks(one) === beginsInOrigin;
   // The advised backfill must repeat no work. If 03:00 and 04:00 were missed, and 09:00 has failed, it ends at 04:00.
   const backfillRange = needsBackfill(first) ? rangesOf(results, needsBackfill)[0] : undefined;
   const through = backfillRange?.[1];

@@ -9,6 +9,7 @@ import { parseTime } from "../../base/text.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { hasStarted, isResolution, isScheduled, isLostInRestore } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
+import { spanOfEqual } from "../formats/span.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { linesOfTimes } from "../history/outcome.ts";
@@ -39,7 +40,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     // Dropped times have one period, which the next run gets.
     if (previous !== undefined && line.reason === Reason.ScheduleChanged) return previous;
     if (previous !== undefined && (count === 1 || isResolution(line)))
-      return tick - count * (tick - previous);
+      return spanOfEqual(line).from;
     if (isScheduled(line)) return beginOfScheduled(line);
     // A request or a try without a stored period has that of the earlier line of its time. A line of several times has the period
     // of its last time in `previous`.
@@ -113,7 +114,7 @@ function beginsByNeighbors(
     const isUnedited = tick > editedAt;
     const written = isUnedited ? writtenBegin(schedule, line) : undefined;
     if (hasStarted(line)) return written;
-    const begin = written ?? tick - count * (tick - previous);
+    const begin = written ?? spanOfEqual({ tick, previous, count }).from;
     const created = parseTime(owner.metadata.creationTimestamp);
     const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
     if (!hasAllLines || begin <= created) return begin < tick ? begin : undefined;

@@ -7,6 +7,7 @@ import { addPast, endsPeriod, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
+import { spanOfEqual } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
 
@@ -63,7 +64,7 @@ export function withFirstTimeApart(
   const { tick = Infinity, previous } = nextPeriod(before, schedule) ?? {};
   if (tick >= line.tick || previous === undefined) return ledger;
   const beginThatReadersInfer = isBeforeFirstTime(owner, before)
-    ? line.tick - count * (line.tick - line.previous)
+    ? spanOfEqual(line).from
     : schedule.previous(tick);
   if (previous === beginThatReadersInfer) return ledger;
   const withFirst = addPast(before.past, { ...single, tick, previous });
