@@ -9,7 +9,12 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 import { spanOf, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
-import { oldScheduleUntil, showsEditOfOrigin, waitsForTimeOfSpan } from "./followers.ts";
+import {
+  mayHideTimesOfOrigin,
+  oldScheduleUntil,
+  showsEditOfOrigin,
+  waitsForTimeOfSpan,
+} from "./followers.ts";
 import { recordsFrom } from "./gaps.ts";
 import type { PeriodRow } from "./row.ts";
 import { partIn } from "./spans.ts";
@@ -73,15 +78,17 @@ function ruleFor(
     line !== undefined &&
     (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
   const together = records.past.filter((line) => isScheduled(line) && line.count !== undefined);
+  const hiding = records.past.filter((line) => mayHideTimesOfOrigin(records, line));
   const firstDropped = rows.slice(next).find(isDropped);
   const isOriginEdited = last !== undefined && showsEditOfOrigin(records, last);
 
   return (row, previous) => {
     if (waitsForTimeOfSpan(records, row, Math.max(previous, last?.tick ?? 0), span)) return true;
+    const isInRow = ({ tick }: PastRun): boolean =>
+      previous < tick && tick <= row.tick && span.to < tick;
+    if (hiding.some(isInRow)) return true;
     // The line of a failed or cancelled backfill may have taken the place of the one that stands for several times.
-    const hasSeveralTimes =
-      row.line?.count !== undefined ||
-      together.some(({ tick }) => previous < tick && tick <= row.tick && span.to < tick);
+    const hasSeveralTimes = row.line?.count !== undefined || together.some(isInRow);
     // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
     if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records.object.spec))) return true;
     const hasRoomForTime =
