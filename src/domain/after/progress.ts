@@ -270,12 +270,11 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
  * Whether a success is from before the request that repeats its time. The command of release 0.2.0 names only a range, without `periods`.
  * That range may also have times of an earlier schedule, which the request does not repeat.
  */
-function isOutdated(
-  { hasSameTimes, origin, schedule }: Upstream,
-  { tick, token = 0 }: PastRun,
-  rerun: Rerun,
-): boolean {
-  if (tick < rerun.from || tick > rerun.to || token > rerun.token) return false;
+function isOutdated(upstream: Upstream, line: PastRun, rerun: Rerun): boolean {
+  const { hasSameTimes, origin, schedule } = upstream;
+  const { tick } = line;
+  if (tick < rerun.from || tick > rerun.to || oldestToken(upstream, line) > rerun.token)
+    return false;
   if (rerun.periods !== undefined) return periodAt(rerun.periods, tick) !== undefined;
   const presentSchedule = origin?.schedule ?? schedule;
   return (
@@ -284,6 +283,16 @@ function isOutdated(
     presentSchedule === undefined ||
     hasTime(presentSchedule, tick)
   );
+}
+
+/**
+ * A time whose hours other times have done is as old as the oldest of their runs. After an edit, a request repeats 02:00, and leaves
+ * 06:00 out. The last four hours of 06:00 still have their old result.
+ */
+function oldestToken({ outcomes, coverageOf }: Results, line: PastRun): number {
+  const { token = 0 } = line;
+  if (outcomes.get(line.tick)?.successes !== 0) return token;
+  return Math.min(token, ...coverageOf(line).map((piece) => piece.line?.token ?? 0));
 }
 
 /** So many ranges fit into a message. */
