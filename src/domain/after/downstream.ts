@@ -99,12 +99,7 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
     return listTimes(times, times.next(from), { to, most: MAX_PERIOD_TIMES + 1 });
   const open = carriedOrClaimed(ledger);
   const own = known.filter((tick) => scheduled.has(tick) || open.has(tick));
-  // Before the first record, the present schedule stands in for the one that the job had.
-  const { tick: first = 0, previous = first } =
-    scheduled.get(own[0] ?? 0) ?? ledger?.runs.find(({ tick }) => tick === own[0]) ?? {};
-  return timesBetween({ ...job, known: own }, from, to).filter(
-    (tick) => tick <= previous || tick >= first,
-  );
+  return timesBetween({ ...job, known: own }, from, to);
 }
 
 /** The first of the job's own times after an instant; Infinity when there is none. */

@@ -6,6 +6,8 @@ import { ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
+import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
+import { claimsOf, cursorOfPeriods } from "../periods/cursor-record.ts";
 import type { PastRun } from "../formats/past-run.ts";
 
 /** One run may need so many times of another job. A month has up to 745 hours. */
@@ -55,6 +57,9 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   ]);
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
+  const joined = spansOfOneTime(job, ledger);
+  const isInside = (time: number): boolean =>
+    within(joined, { from: time - 1, to: time }).length > 0;
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
   for (const [index, tick] of own.entries()) {
     const before = own[index - 1];
@@ -65,24 +70,33 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
     const hasNoGap = before !== undefined && isSingle && !mayLackLines(job, before, tick);
     const floor = Math.max(from, before ?? from, hasNoGap ? ledger.anchor : from);
     if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;
-    for (const time of timesUpTo(schedule, tick, floor, to)) found.add(time);
+    for (const time of timesUpTo(schedule, tick, floor, to)) if (!isInside(time)) found.add(time);
   }
   return [...found].toSorted((a, b) => a - b);
 }
 
 /**
- * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
- * left of its predecessor, Tuesday's line may be lost, unless Thursday's period begins on Monday.
+ * The instants before a scheduled time that its stored period has, and those after the cursor. No time without a line can lie there,
+ * whatever the present schedule says. Monday's run has the weekend, because Sunday was a holiday that has been removed since.
  */
-function mayLackLines(job: Results, before: number, tick: number): boolean {
-  const { owner, ledger, schedule, scheduled, times } = job;
+function spansOfOneTime({ scheduled }: Results, ledger: Ledger): TimeSpan[] {
+  const { at, lastTick } = cursorOfPeriods(ledger);
+  const periods = [...scheduled.values(), ...claimsOf(ledger)].map(spanOf);
+  return merged([
+    ...periods.map(({ from, to }) => ({ from, to: to - 1 })),
+    ...(at !== undefined && lastTick >= ledger.lastTick ? [{ from: at, to: Infinity }] : []),
+  ]);
+}
+
+/**
+ * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
+ * left of its predecessor, Tuesday's line may be lost.
+ */
+function mayLackLines({ owner, ledger, schedule }: Results, before: number, tick: number): boolean {
   if (ledger?.formerOwners === undefined || schedule === undefined) return false;
   const created = schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const recreated = Math.min(created, ledger.anchor);
-  if (recreated <= before || tick <= recreated) return false;
-  const line = scheduled.get(tick);
-  const begin = line === undefined ? times.previous(tick) : line.previous;
-  return (begin ?? Infinity) > before;
+  return before < recreated && recreated < tick;
 }
 
 /** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */

@@ -1,5 +1,6 @@
 /** A follower has no record of its origin's old schedule. It must not take the present one for the times before an edit. */
 import { expect, it } from "vitest";
+import { resources } from "../../../src/kube/kinds.ts";
 import { openOf, skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -116,3 +117,45 @@ it("after an edit, its backfill names the first time that runs, and the confirma
     expect(confirmed).toContain("confirmed that the work from 2027-01-14T02:00:00Z");
     expect(confirmed).not.toContain("Check the date");
   }));
+
+it("its proof fails for a dropped time that only the line of its later skip has", () =>
+  withPipeline("0 2 1,16 * *", async (w) => {
+    await skipTo(w, "2027-02-16T09:00Z");
+    await w.ask("suspend load");
+    await skipTo(w, "2027-03-10T09:00Z");
+    await w.ask("skip mail --next");
+    await skipTo(w, "2027-03-17T09:00Z");
+    w.edit("load", { schedule: "0 6 1,16 * *" });
+    await w.wait();
+    const check = "history mail --periods --check --from 2027-02-15 --to 2027-03-01T02:00Z";
+    expect(w.times("mail").at(-1)).toBe("02-16T02:00");
+    expect((await w.run(check)).code).toBe(1);
+  }));
+
+it("--downstream gives a follower no run on a holiday that has been removed since", () =>
+  withJobs(
+    { load: { schedule: "0 2 * * *" } },
+    async (w) => {
+      const calendar = { namespace: "lockedcron-system", name: "holidays" };
+      w.api.create(resources.configMaps, {
+        metadata: { ...calendar, labels: { "lockedcron.io/calendar": "true" } },
+        data: { dates: "2027-01-16" },
+      } as never);
+      w.create("mail", {
+        schedule: "0 6 * * *",
+        excludes: [{ calendar: "holidays" }],
+        after: [{ name: "load" }],
+      });
+      await w.wait();
+      await skipTo(w, "2027-01-17T09:00Z");
+      w.api.patch("configmaps", calendar, { data: { dates: "2027-12-25" } });
+      await w.wait();
+      await w.ask("backfill load --from 2027-01-16 --to 2027-01-16 --downstream");
+      await w.wait();
+      expect(w.periods("mail").slice(1)).toEqual([
+        "01-15T06:00 01-17T06:00",
+        "01-15T06:00 01-17T06:00",
+      ]);
+    },
+    { stepMs: 86_400_000 },
+  ));
