@@ -218,18 +218,22 @@ function linesOfResolution(
   return timesIn(range, known, window).map((tick) => ({ ...line, tick, previous: tick - ms }));
 }
 
-/** The line of an open time: its own if that shows an open state, and otherwise one that is made from the list. */
+/**
+ * The line of an open time: its own if that shows an open state, and otherwise one that is made from the list. That keeps the end of
+ * the listed Job, from which the followers count their wait. They can see a confirmation of that Job before the list is closed.
+ */
 function lineOfOpen(
   { first: tick, ms, state, job }: OpenRange,
   line: PastRun | undefined,
 ): PastRun {
   if (line !== undefined && isOpenState(stateOfLine(line))) return line;
+  const { startedAt, seconds } = job !== undefined && line?.job === job ? line : {};
   return {
     tick,
     outcome: outcomeOfOpen(state),
     reason: state,
     replica: "",
-    ...present({ job, previous: ms > 0 ? tick - ms : undefined }),
+    ...present({ job, startedAt, seconds, previous: ms > 0 ? tick - ms : undefined }),
   };
 }
 
