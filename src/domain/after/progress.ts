@@ -18,6 +18,7 @@ import {
 } from "../ledger/open-times.ts";
 import { isLeftOut, isOpenState, stateOfLine } from "../history/outcome.ts";
 import { isClosed, mayBeDone } from "../periods/coverage.ts";
+import { wasDone } from "../periods/repeats.ts";
 import { spanOf, within } from "../formats/span.ts";
 import { pendingBackfills, type PendingBackfill } from "../requests/open.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -221,9 +222,9 @@ function isClosedAt(upstream: Upstream, time: number): boolean {
     .every((piece) => isClosed(piece) && !(upstream.hasSameTimes && piece.is === "givenUp"));
 }
 
-/** Whether a backfill of this time, which has no Job of its own, would repeat hours that other times have done. */
+/** Whether a run of this time, which has no success, would repeat hours that other times have done. A doubt may be that of its own Job. */
 export const isPartlyDone = (job: Results, time: number): boolean =>
-  hasNoJob(job, time) && job.coverageOf(periodOf(job, time)).some(mayBeDone);
+  job.coverageOf(periodOf(job, time)).some(hasNoJob(job, time) ? mayBeDone : wasDone);
 
 /** Whether no run has had any hour of this time. */
 const isUnstarted = (job: Results, time: number): boolean =>
