@@ -11,7 +11,11 @@ import type { PeriodFacts } from "../../domain/periods/facts.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
 import { periodsOfAsked } from "../../domain/requests/accept.ts";
-import { endOfLastPeriod, withCursorAt } from "../../domain/periods/cursor-record.ts";
+import {
+  cursorOfPeriods,
+  endOfLastPeriod,
+  withCursorAt,
+} from "../../domain/periods/cursor-record.ts";
 import { skipAt } from "../../domain/periods/open-times/skips.ts";
 import { firstOwnPeriod } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/history/records.ts";
@@ -189,9 +193,12 @@ export function comingRunsOfFollower(
   periods: readonly RunPeriod[],
 ): ComingRuns {
   const cured = origin.ledger && withDroppedTime(origin.ledger, periods).carried;
+  const { skipped = 0 } = cursorOfPeriods(ledger);
+  const isSkipped = (tick: number): boolean =>
+    tick <= skipped || skipAt(ledger, tick) !== undefined;
   return {
     begin: endOfLastPeriod(ledger) ?? ledger.anchor,
     leave: (tick) =>
-      (hasTime(origin.inherited, tick) || cured?.includes(tick) === true) && !skipAt(ledger, tick),
+      (hasTime(origin.inherited, tick) || cured?.includes(tick) === true) && !isSkipped(tick),
   };
 }
