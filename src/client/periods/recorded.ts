@@ -12,6 +12,8 @@ import { withCoveredOutcomes } from "../../domain/periods/open-times/covered.ts"
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
+import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { scheduledWait } from "../facts/coming-times.ts";
 import type { Records, Span } from "../facts/records.ts";
@@ -22,17 +24,24 @@ import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 /** Oldest first, and also those outside of the span. Each has the state of its own runs. */
 export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
   const rows = recordedRows(records, span);
-  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
-  const mayBeBehind = !hasHiddenTimes(records.object) || toldTime(records.object) > 0;
   // Until the operator has seen an edit, the times of the old schedule wait too.
   for (const schedule of [writtenTimes(records.object), timesBeforeEdit(records)].filter(
     (one) => one !== undefined,
   ))
     for (const row of dueRows(records, schedule, span, now))
-      // A follower that is behind may have a backfill here, and still has to run the times of an older schedule around it.
-      if (!rows.has(row.tick) || (mayBeBehind && rows.get(row.tick)?.state === "Done"))
+      if (!rows.has(row.tick) || (rows.get(row.tick)?.state === "Done" && mayWait(records, row)))
         rows.set(row.tick, row);
   return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
+}
+
+/** Whether the schedule may still have to start a time that a backfill has done, or times of an older schedule around it. */
+function mayWait({ object, ledger }: Records, { tick }: PeriodRow): boolean {
+  if (!hasHiddenTimes(object)) return true;
+  const told = toldTime(object);
+  // A follower that waits for an earlier time has a row for that one, and only its origin knows the times after it.
+  if (hasInheritedTimes(object.spec) && ticksFrom(ledger) < told && told < tick) return false;
+  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
+  return told > 0;
 }
 
 function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
