@@ -5,7 +5,7 @@ import { withJobs } from "./world.ts";
 
 const LONG_STEPS = { stepMs: 86_400_000 };
 
-it("it starts when a person confirms a long run within its wait", () =>
+it("the follower starts when a person confirms a long run within its wait", () =>
   withJobs(
     {
       load: { schedule: "1 * * * *", retry: { limit: 1 } },
@@ -31,7 +31,7 @@ it("the plan warns that its next run may repeat a time that it has skipped", () 
     expect(plan).toMatch(/^mail .*1 may be repeated by a scheduled run/m);
   }));
 
-it("it advises no retry of a failed time of which a backfill has done a part", () =>
+it("its status advises no retry of a failed time of which a backfill has done a part", () =>
   withJobs(
     {
       load: { schedule: "0 2 * * *", concurrencyPolicy: "Forbid" },
