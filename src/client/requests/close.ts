@@ -3,6 +3,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { passesPeriodOn } from "../../domain/ledger/lines.ts";
 import type { Requested, TimeRange } from "../../domain/formats/past-run.ts";
+import { skippedPeriod } from "../../domain/ledger/cursor.ts";
+import { cursorOfPeriods } from "../../domain/periods/cursor-record.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
@@ -87,12 +89,23 @@ export function resolutionBody(
 
 type Closing = "Confirm" | "GiveUp";
 
-const TEXTS: Readonly<Record<Closing, (times: string) => string>> = {
-  Confirm: (times) =>
-    `confirmed ${times}. That counts as a success, also for the jobs after this one`,
-  GiveUp: (times) =>
-    `gave up ${times}. No run gets that period, and the jobs after this one treat it as skipped`,
-};
+function closedText(
+  { object, ledger }: Records,
+  action: Closing,
+  times: string,
+  periods: readonly TimeSpan[],
+): string {
+  if (action === "Confirm")
+    return `confirmed ${times}. That counts as a success, also for the jobs after this one`;
+  // Saturday was skipped, and after an edit it is open with Friday's hours too. Giving it up does not take Saturday from the next run.
+  const skipped = skippedPeriod(cursorOfPeriods(ledger));
+  const kept = skipped ? within(merged(periods), spanOf(skipped)) : [];
+  const rest =
+    kept.length > 0
+      ? `The jobs after this one treat it as skipped. After an earlier skip, the next run still gets the work from ${spansText(object, kept)}`
+      : "No run gets that period, and the jobs after this one treat it as skipped";
+  return `gave up ${times}. ${rest}`;
+}
 
 /** @throws Refusal if a run has done the work, or may still do it */
 export function closeRequested(
@@ -131,7 +144,7 @@ export function closeRequested(
   const period =
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
-    text: TEXTS[action](`the time ${time}`) + period + early,
+    text: closedText(records, action, `the time ${time}`, [spanOf(row)]) + period + early,
     closed: [row],
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
     isRecorded(after) {
@@ -208,7 +221,12 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       ? `\nA run may have done the work of ${rangesText(object, doubts)}. If so, confirm each with --run.`
       : "";
   return {
-    text: TEXTS[action](times) + periods + doubt + (beside ? `\nAlso ${beside.text}` : "") + rest,
+    text:
+      closedText(records, action, times, ranges.map(spanOfRange)) +
+      periods +
+      doubt +
+      (beside ? `\nAlso ${beside.text}` : "") +
+      rest,
     closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
     body: resolutionBody(
       records,

@@ -230,6 +230,15 @@ describe("a follower has skipped Saturday and Sunday, and a backfill with --down
       expect(periodsSince(w)).toEqual(["01-16T02:00 01-18T02:00"]);
     }));
 
+  it("giving that time up names the hours that the next run still gets", () =>
+    withFailure(LONGER, async (w) => {
+      const told = await w.ask(`skip mail --run ${SATURDAY}`);
+      await skipTo(w, day(18, "09"));
+      expect(periodsSince(w)).toEqual(["01-15T02:00 01-18T02:00"]);
+      expect(told).not.toContain("No run gets");
+      expect(told).toContain(`next run still gets the work from ${day(15, "02")} to ${SATURDAY}`);
+    }));
+
   it("a backfill of Sunday leaves that open time as it is", () =>
     withFailure(LONGER, async (w) => {
       await w.ask(`backfill mail --from ${day(17, "02")} --to ${day(17, "02")}`);
