@@ -79,7 +79,10 @@ function ruleFor(
     (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
   const together = records.past.filter((line) => isScheduled(line) && line.count !== undefined);
   const hiding = records.past.filter((line) => mayHideTimesOfOrigin(records, line));
-  const firstDropped = rows.slice(next).find(isDropped);
+  const isFollower = hasInheritedTimes(records.object.spec);
+  const ofSeveral = dropped.find(
+    ({ tick, count }) => span.to < tick && (count !== undefined || isFollower),
+  );
   const isOriginEdited = last !== undefined && showsEditOfOrigin(records, last);
 
   return (row, previous) => {
@@ -90,19 +93,24 @@ function ruleFor(
     // The line of a failed or cancelled backfill may have taken the place of the one that stands for several times.
     const hasSeveralTimes = row.line?.count !== undefined || together.some(isInRow);
     // The dropped times may be those of a denser schedule that never had a run. A follower's line does not have their number.
-    if (isDropped(row) && (hasSeveralTimes || hasInheritedTimes(records.object.spec))) return true;
+    if (isDropped(row) && (hasSeveralTimes || isFollower)) return true;
+    if (ofSeveral !== undefined && hasWaitedWith(records, row, ofSeveral)) return true;
     const hasRoomForTime =
       next === 0 ||
       hasSeveralTimes ||
       rows.slice(0, next).some((one) => one.tick - (one.previous ?? 0) <= span.to - previous);
     const hasUnnamedTimes = row.state === "Unknown" || hasSeveralTimes;
-    // A run that has waited with the dropped times has started after them.
-    const hasWaitedWithDropped =
-      firstDropped !== undefined && firstDropped.tick <= (row.line?.startedAt ?? Infinity);
-    const mayLackTimes =
-      (hasUnnamedTimes && previous < records.ledger.anchor) ||
-      isOriginEdited ||
-      hasWaitedWithDropped;
+    const mayLackTimes = (hasUnnamedTimes && previous < records.ledger.anchor) || isOriginEdited;
     return hasRoomForTime && mayLackTimes;
   };
 }
+
+/**
+ * Whether the time of the row was still waiting when an edit dropped those of this line. A suspended job with 08:00 and 20:00 loses its
+ * evenings. Tuesday 08:00 starts on resume, and has the hours of Monday 20:00, although only the last evening has a line.
+ */
+const hasWaitedWith = ({ past }: Records, row: PeriodRow, dropped: PastRun): boolean =>
+  !past.some(
+    (line) =>
+      line.tick >= row.tick && (line.startedAt ?? Infinity) < dropped.tick && isScheduled(line),
+  );

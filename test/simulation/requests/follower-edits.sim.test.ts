@@ -159,3 +159,26 @@ it("--downstream gives a follower no run on a holiday that has been removed sinc
     },
     { stepMs: 86_400_000 },
   ));
+
+it("the proofs fail for a dropped evening whose hours a failed run of the next morning has", () =>
+  withPipeline("0 8 * * *", async (w) => {
+    await skipTo(w, "2027-01-15T09:00Z");
+    await w.ask("suspend load");
+    w.edit("load", { schedule: "0 8,20 * * *" });
+    await w.wait();
+    await skipTo(w, "2027-01-17T21:00Z");
+    w.edit("load", { schedule: "0 8 * * *" });
+    await w.wait();
+    w.pods("load", { seconds: 10 });
+    await w.ask("resume load");
+    await w.wait(5);
+    w.pods("load", { fails: true });
+    await w.wait();
+    await skipTo(w, "2027-01-18T23:00Z");
+    for (const name of ["load", "mail"]) {
+      expect(await statesOf(w, name, "--from 2027-01-16 --to 2027-01-16")).toEqual([
+        "Done",
+        name === "load" ? "Failed" : "Missed",
+      ]);
+    }
+  }));
