@@ -5,12 +5,12 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
-import { isDone, outcomeAt } from "../history/outcome.ts";
+import { isDone, outcomeAt, type TimeOutcome } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { hasStarted, isScheduled, isUsual } from "../ledger/lines.ts";
+import { endsPeriod, hasStarted, isScheduled, isUsual, passesPeriodOn } from "../ledger/lines.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 
 interface Facts {
@@ -57,7 +57,15 @@ export function timeOfManualWork(
   const backfilled = past
     .filter((line) => hasStarted(line) && line.previous !== undefined)
     .flatMap(({ tick }) => (time < tick && tick <= latest ? tick : []));
-  return [time, Math.max(0, ...backfilled)].find(
-    (tick) => tick > 0 && !isDone(outcomeAt({ owner, ledger, past }, tick)),
+  const outcomeOf = (tick: number): TimeOutcome | undefined =>
+    outcomeAt({ owner, ledger, past }, tick);
+  const undone = [time, Math.max(0, ...backfilled)].filter(
+    (tick) => tick > 0 && !isDone(outcomeOf(tick)),
   );
+  // No doubt keeps the next run from the hours of a skipped or dropped time, but it keeps a retry from those of the failed backfill.
+  const isPassedOn = (tick: number): boolean => {
+    const { line } = outcomeOf(tick) ?? {};
+    return line !== undefined && (passesPeriodOn(line) || !endsPeriod(line));
+  };
+  return undone.find((tick) => !isPassedOn(tick)) ?? undone[0];
 }

@@ -149,6 +149,19 @@ describe("a job without open times", () => {
       expect(error).toContain("a manual run");
     }));
 
+  it("the trigger does so too if the scheduled time before it was skipped", () =>
+    withDaily(async (w) => {
+      await w.ask("skip load --next");
+      await skipTo(w, day(15, "19"));
+      w.edit("load", { schedule: "0 2,14 * * *" });
+      w.pods("load", { fails: true });
+      await w.ask(backfillOf(day(15, "14")));
+      await w.wait();
+      w.pods("load", {});
+      await w.ask("trigger load --wait");
+      expect((await w.run(`retry load --run ${day(15, "14")}`)).error).toContain("a manual run");
+    }));
+
   it("that backfill does not take the doubt from a failed scheduled run", () =>
     withDaily(async (w) => {
       w.pods("load", { fails: true });
