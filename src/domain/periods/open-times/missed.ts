@@ -94,15 +94,15 @@ export function withTimesNotInherited(
   ledger: Ledger,
   { owner, before, schedule }: TimesFacts,
 ): OpenTimes {
-  const { lastTick: tick, runs, turn } = ledger;
+  const { lastTick, runs, turn } = ledger;
   if (!owner || !before || !schedule?.origin) return list;
   const keepsList = list.since !== undefined;
   const isInFleet = turn !== undefined;
   if (!keepsList || isInFleet) return list;
   const from = ticksFrom(before);
-  const decidesNextTime = tick > from && schedule.next(from) === tick;
+  const tick = schedule.next(from) ?? Infinity;
   // Both jobs are created on Monday, and on Wednesday the weekly origin becomes daily before its first run. It has never had Tuesday.
-  if (!decidesNextTime || tick === schedule.firstTick) return list;
+  if (tick > lastTick || tick === schedule.firstTick) return list;
   const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
   const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
   if (end === undefined || end <= from) return list;
@@ -118,5 +118,7 @@ export function withTimesNotInherited(
   const unlisted = periods.filter(
     (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
   );
-  return withTimesOpen(list, asRanges(unlisted, "Missed"));
+  // A lost ledger that may have decided the next time may have listed these too, and a person may have retried them.
+  const isHeldBack = openAt(list, tick)?.state === "MayHaveRun";
+  return withTimesOpen(list, asRanges(unlisted, isHeldBack ? "MayHaveRun" : "Missed"));
 }
