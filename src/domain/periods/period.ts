@@ -10,6 +10,9 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
 import type { PeriodFacts } from "./facts.ts";
+import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
+import { isDoubtful } from "../history/done-lines.ts";
+import { doneParts } from "../ledger/done-spans.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { beginOfOldLine } from "../legacy/lines.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
@@ -100,18 +103,34 @@ function beginOfFirst(facts: FactsWithoutOwner, tick: number): number | undefine
  * @param end where the follower's last period ends
  */
 function inheritedBegin(
-  { ledger, schedule }: FactsWithoutOwner,
+  facts: FactsWithoutOwner,
   cursor: PeriodCursor,
   end: number,
   tick: number,
 ): number {
+  const { ledger, schedule } = facts;
   const inherited = schedule.previous(tick) ?? end;
   // The origin has missed Friday and Saturday together, so the follower never got Friday. That stays open, with its own period.
   if (inherited > Math.max(end, newestTime(cursor), ledger.anchor)) return inherited;
   // Only the follower has skipped Friday. Its Saturday begins on Thursday, or none of its runs would do Friday.
   if (inherited >= end || end <= ledger.anchor) return end;
   // The follower has waited for Friday in vain. An edit then drops Friday in the origin, so only Saturday's run can do that work.
-  return Math.max(inherited, ledger.lastLaunched ?? 0, lastClaimBefore(ledger, tick));
+  // But a retry or a person may have done Friday since.
+  const repaired = lastWorkIn(facts, { from: inherited, to: end });
+  return Math.max(repaired, ledger.lastLaunched ?? 0, lastClaimBefore(ledger, tick));
+}
+
+/** Where the last work of the span ends that is done, or may be; the begin of the span if it has none. */
+function lastWorkIn(facts: FactsWithoutOwner, span: TimeSpan): number {
+  const { done = {} } = facts.ledger.openTimes ?? {};
+  const lines = linesOf(facts).filter(
+    (line) => line.previous !== undefined && (line.outcome === "Succeeded" || isDoubtful(line)),
+  );
+  const parts = [
+    ...doneParts(done, span),
+    ...within(merged([...(done.inDoubt ?? []), ...lines.map(spanOf)]), span),
+  ];
+  return Math.max(span.from, ...parts.map(({ to }) => to));
 }
 
 /**
