@@ -5,7 +5,8 @@ import { ticksFrom } from "../../ledger/ledger.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts";
 import { backlogOfOldLine } from "../../legacy/missed.ts";
-import { endOfLastPeriod } from "../cursor-record.ts";
+import { skippedPeriod } from "../../ledger/cursor.ts";
+import { cursorOfPeriods, endOfLastPeriod } from "../cursor-record.ts";
 import { previousTime } from "../period.ts";
 import type { TimesFacts } from "../facts.ts";
 import { asRanges, between, openAt, withTimesOpen, periodsOf } from "../../ledger/open-times.ts";
@@ -105,7 +106,9 @@ export function withTimesNotInherited(
   if (tick > lastTick || tick === schedule.firstTick) return list;
   const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
   const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
-  if (end === undefined || end <= from) return list;
+  // The follower has skipped Friday, an edit has dropped Saturday, and the origin has backfilled that day. Sunday then gets neither.
+  const { previous: decidedUpTo = from } = skippedPeriod(cursorOfPeriods(before)) ?? {};
+  if (end === undefined || end <= decidedUpTo) return list;
   const { origin } = schedule;
   const times = listTimes(origin, origin.next(from), { to: end - 1, most: MAX_LISTED_TIMES });
   const periods = adjacentPeriods(
