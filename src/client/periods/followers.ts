@@ -7,7 +7,6 @@ import { hasTime } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
-import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../facts/records.ts";
@@ -26,15 +25,20 @@ export function oldScheduleUntil(records: Records): number {
 }
 
 /** A follower learns of the times that an edit has dropped only when it gets to them. Until then, only its last period shows the edit. */
-export const showsEditOfOrigin = ({ object }: Records, period: RunPeriod): boolean =>
-  hasInheritedTimes(object.spec) && !isWrittenPeriod(object, period);
+export const showsEditOfOrigin = ({ object }: Records, row: PeriodRow): boolean =>
+  hasInheritedTimes(object.spec) && !isWrittenPeriod(object, row);
 
 /**
  * Of the times that its origin has missed or dropped together, a follower gets only the last, and its line does not have their number.
  * The 1st and the 16th are dropped by an edit, and a person has skipped the 16th in the follower. Only that skip has the 1st.
  */
-export const mayHideTimesOfOrigin = (records: Records, line: PastRun): boolean =>
-  isScheduled(line) && !hasStarted(line) && showsEditOfOrigin(records, line);
+export function linesHidingTimes({ object, past }: Records): PastRun[] {
+  if (!hasInheritedTimes(object.spec)) return [];
+  return past.filter(isScheduled).filter((line, index, all) => {
+    const followsGap = (line.previous ?? 0) > (all[index - 1]?.tick ?? Infinity);
+    return !hasStarted(line) && (followsGap || !isWrittenPeriod(object, line));
+  });
+}
 
 /**
  * A follower waits for Sunday, which its origin has missed together with Saturday. Only the origin knows that Saturday was no holiday.

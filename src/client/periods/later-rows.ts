@@ -10,7 +10,7 @@ import { spanOf, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
 import {
-  mayHideTimesOfOrigin,
+  linesHidingTimes,
   oldScheduleUntil,
   showsEditOfOrigin,
   waitsForTimeOfSpan,
@@ -78,7 +78,7 @@ function ruleFor(
     line !== undefined &&
     (isResolution(line) ? dropped.some((one) => one.tick === tick) : isOfDropped(line));
   const together = records.past.filter((line) => isScheduled(line) && line.count !== undefined);
-  const hiding = records.past.filter((line) => mayHideTimesOfOrigin(records, line));
+  const hiding = linesHidingTimes(records);
   const isFollower = hasInheritedTimes(records.object.spec);
   const ofSeveral = dropped.find(
     ({ tick, count }) => span.to < tick && (count !== undefined || isFollower),
