@@ -68,7 +68,7 @@ export function repeatsOf(records: Records, asked: AskedBackfill, now: number): 
       hasCalendar(object) &&
       first <= ledger.anchor &&
       past.some(({ tick }) => tick < first) &&
-      past.every(({ tick }) => tick !== first && tick !== begin),
+      past.every(({ tick }) => tick !== first),
     first,
     begin,
     last: periods.at(-1)?.tick ?? asked.to,
