@@ -77,7 +77,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
     past.find(isScheduled)?.tick ?? Infinity,
   );
   // Of a predecessor, only the History may be left. This ledger then has no `lastLaunched`, and the runs before its creation count.
-  const to = Math.min(ledger.lastLaunched ?? created, completeFrom(records, ledger));
+  const to = Math.min(ledger.lastLaunched ?? created, completeFrom(records, ledger, created));
   // An active backfill says nothing of what was done before it.
   const runs = ledger.runs.filter(({ manual }) => manual?.kind !== "backfill");
   return coverage({ ...records, ledger: { ...ledger, runs } }, { from, to }).filter(
@@ -91,8 +91,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
  * After an edit or a holiday, a first period may begin days after the creation. No run is lost in those days if this ledger has
  * all its lines, and has kept its list since before the first time.
  */
-export function completeFrom({ owner, past, schedule }: PeriodRecords, ledger: Ledger): number {
-  const created = parseTime(owner.metadata.creationTimestamp);
+function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created: number): number {
   const { since = Infinity } = ledger.openTimes ?? {};
   if ((ledger.past?.count ?? 0) > past.length || ledger.turn !== undefined) return Infinity;
   return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;

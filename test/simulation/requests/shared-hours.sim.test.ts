@@ -262,19 +262,3 @@ describe("a follower has skipped Saturday and Sunday, and a backfill with --down
       ]);
     }));
 });
-
-it("a failed backfill of a job that was edited before its first run can be retried", () =>
-  withJobs(
-    { load: { schedule: "0 2 1 * *" } },
-    async (w) => {
-      await skipTo(w, "2027-01-18T09:00Z");
-      w.edit("load", { schedule: "0 2 * * *" });
-      w.pods("load", { fails: true });
-      await w.wait();
-      const day = "--from 2027-01-16 --to 2027-01-16";
-      await w.ask(`backfill load ${day}`);
-      await w.wait();
-      expect(await statesOf(w, "load", day)).toEqual(["Failed"]);
-    },
-    LONG_STEPS,
-  ));

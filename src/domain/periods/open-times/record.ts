@@ -11,11 +11,10 @@ import { hasStarted, isResolution, newIn, passesPeriodOn } from "../../ledger/li
 import { runsOfLines, type PastRun } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { isOfTrigger } from "../../ledger/retries.ts";
-import { coverage, doneOf, isClosed, type Piece } from "../coverage.ts";
+import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { goesToComingRun } from "../cursor-record.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
 import {
-  completeFrom,
   spansAfter,
   spansBefore,
   spansNeedHistory,
@@ -26,7 +25,7 @@ import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import type { PeriodRecords } from "../../history/records.ts";
 import type { TimesFacts } from "../facts.ts";
-import { contains, overlaps, spanOf, spanOfEqual, without } from "../../formats/span.ts";
+import { contains, spanOf, spanOfEqual, without } from "../../formats/span.ts";
 import { findRequest } from "../../ledger/request-queue.ts";
 import {
   asRanges,
@@ -212,23 +211,10 @@ function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts):
   const { owner, before: ledger, schedule } = facts;
   if (owner === undefined) return true;
   const since = Math.min(list.since ?? 0, parseTime(owner.metadata.creationTimestamp));
-  const records = {
-    owner,
-    ledger: ledger && { ...ledger, runs: [] },
-    past: olderLines(facts),
-    schedule,
-  };
-  // A new job is edited before its first run, so no scheduled time has had its first days. With all its lines, it has not run them.
-  const isFirstLedger = ledger?.restore === undefined && ledger?.formerOwners === undefined;
-  const complete = ledger && isFirstLedger ? completeFrom(records, ledger) : Infinity;
-  const stored = ledger?.openTimes?.done?.unknown ?? [];
-  const mayBeLost = (piece: Piece): boolean =>
-    Math.max(piece.from, since) < complete ||
-    piece.line !== undefined ||
-    stored.some((span) => overlaps(span, piece));
-  return coverage(records, spanOf(line)).some(
-    (piece) => piece.is === "unknown" && piece.to > since && mayBeLost(piece),
-  );
+  return coverage(
+    { owner, ledger: ledger && { ...ledger, runs: [] }, past: olderLines(facts), schedule },
+    spanOf(line),
+  ).some(({ is, to }) => is === "unknown" && to > since);
 }
 
 /**
