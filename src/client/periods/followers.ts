@@ -5,7 +5,7 @@
 import { hasInheritedTimes, isManual } from "../../domain/schedule/spec.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
+import { isScheduled } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { NO_TIMES } from "../../domain/schedule/schedule.ts";
@@ -36,7 +36,7 @@ export function linesHidingTimes({ object, past }: Records): PastRun[] {
   if (!hasInheritedTimes(object.spec)) return [];
   return past.filter(isScheduled).filter((line, index, all) => {
     const followsGap = (line.previous ?? 0) > (all[index - 1]?.tick ?? Infinity);
-    return !hasStarted(line) && (followsGap || !isWrittenPeriod(object, line));
+    return line.outcome === "Skipped" && (followsGap || !isWrittenPeriod(object, line));
   });
 }
 

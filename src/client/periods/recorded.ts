@@ -23,25 +23,28 @@ import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 
 /** Oldest first, and also those outside of the span. Each has the state of its own runs. */
 export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
+  const { object, ledger } = records;
   const rows = recordedRows(records, span);
+  const told = toldTime(object);
+  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
+  const mayBeBehind = !hasHiddenTimes(object) || told > 0;
+  // The proof of a follower has a row for the time that it waits for, and only its origin knows the times after that one.
+  const followsWait = (tick: number): boolean =>
+    hasInheritedTimes(object.spec) &&
+    ticksFrom(ledger) < told &&
+    told < tick &&
+    (told < span.from || rows.get(told)?.state === "Waiting");
   // Until the operator has seen an edit, the times of the old schedule wait too.
-  for (const schedule of [writtenTimes(records.object), timesBeforeEdit(records)].filter(
+  for (const schedule of [writtenTimes(object), timesBeforeEdit(records)].filter(
     (one) => one !== undefined,
   ))
-    for (const row of dueRows(records, schedule, span, now))
-      if (!rows.has(row.tick) || (rows.get(row.tick)?.state === "Done" && mayWait(records, row)))
-        rows.set(row.tick, row);
+    for (const row of dueRows(records, schedule, span, now)) {
+      // A follower that is behind may have a backfill here, and still has to run the times of an older schedule around it.
+      const hidesWait =
+        mayBeBehind && rows.get(row.tick)?.state === "Done" && !followsWait(row.tick);
+      if (!rows.has(row.tick) || hidesWait) rows.set(row.tick, row);
+    }
   return [...rows.values()].toSorted((a, b) => a.tick - b.tick);
-}
-
-/** Whether the schedule may still have to start a time that a backfill has done, or times of an older schedule around it. */
-function mayWait({ object, ledger }: Records, { tick }: PeriodRow): boolean {
-  if (!hasHiddenTimes(object)) return true;
-  const told = toldTime(object);
-  // A follower that waits for an earlier time has a row for that one, and only its origin knows the times after it.
-  if (hasInheritedTimes(object.spec) && ticksFrom(ledger) < told && told < tick) return false;
-  // A suspended job names no next time. If none waits either, the written schedule has times that the job has never had.
-  return told > 0;
 }
 
 function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {

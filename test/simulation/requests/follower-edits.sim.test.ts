@@ -182,3 +182,16 @@ it("the proofs fail for a dropped evening whose hours a failed run of the next m
       ]);
     }
   }));
+
+it("a later edit of the origin does not put its missed Saturday into the proof of Friday", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    await skipTo(w, "2027-01-15T09:00Z");
+    w.pods("load", { fails: true });
+    await skipTo(w, "2027-01-16T09:00Z");
+    w.pods("load", {});
+    await skipTo(w, "2027-01-18T09:00Z");
+    w.edit("load", { schedule: "0 3 * * *" });
+    await w.wait();
+    expect(await statesOf(w, "mail")).toEqual(["Done", "Missed", "Done", "Done"]);
+    expect(await statesOf(w, "mail", "--from 2027-01-15 --to 2027-01-15")).toEqual(["Done"]);
+  }));
