@@ -102,8 +102,11 @@ export function withTimesNotInherited(
   if (!keepsList || isInFleet) return list;
   const from = ticksFrom(before);
   const tick = schedule.next(from) ?? Infinity;
+  // A lost ledger that may have decided the next times may have listed these too, and a person may have retried them.
+  const isHeldBack = openAt(list, tick)?.state === "MayHaveRun";
+  const decidesNextTime = tick === lastTick || (tick < lastTick && isHeldBack);
   // Both jobs are created on Monday, and on Wednesday the weekly origin becomes daily before its first run. It has never had Tuesday.
-  if (tick > lastTick || tick === schedule.firstTick) return list;
+  if (!decidesNextTime || tick === schedule.firstTick) return list;
   const decided = [...runs, ...fresh, ...periodsOf(between(list.ranges, tick, tick))];
   const end = decided.find((one) => one.tick === tick && one.previous !== undefined)?.previous;
   // The follower has skipped Friday, an edit has dropped Saturday, and the origin has backfilled that day. Sunday then gets neither.
@@ -121,7 +124,5 @@ export function withTimesNotInherited(
   const unlisted = periods.filter(
     (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
   );
-  // A lost ledger that may have decided the next time may have listed these too, and a person may have retried them.
-  const isHeldBack = openAt(list, tick)?.state === "MayHaveRun";
   return withTimesOpen(list, asRanges(unlisted, isHeldBack ? "MayHaveRun" : "Missed"));
 }
