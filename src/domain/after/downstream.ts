@@ -2,6 +2,7 @@
  * For `--downstream`, this file tells which times of a follower depend on the times that run again in the jobs before it. The operator and
  * `--dry-run` share the rule. Pure.
  */
+import { Reason } from "../../api/reasons.ts";
 import { lastTimeNotNeeding, MAX_PERIOD_TIMES, timesBetween } from "./needs.ts";
 import type { Upstream } from "./progress.ts";
 import { carriedOrClaimed, type Results } from "./results.ts";
@@ -98,7 +99,10 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
   if (!hasCronSchedule)
     return listTimes(times, times.next(from), { to, most: MAX_PERIOD_TIMES + 1 });
   const open = carriedOrClaimed(ledger);
-  const own = known.filter((tick) => scheduled.has(tick) || open.has(tick));
+  // A time that an edit has dropped stays none of them if a person confirms it.
+  const wasDecided = (tick: number): boolean =>
+    scheduled.has(tick) && scheduled.get(tick)?.reason !== Reason.ScheduleChanged;
+  const own = known.filter((tick) => wasDecided(tick) || open.has(tick));
   return timesBetween({ ...job, known: own }, from, to);
 }
 

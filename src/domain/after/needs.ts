@@ -57,9 +57,9 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   ]);
   // A time has no record if it was missed with others, or is older than the job or its History.
   const claimed = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
-  const joined = spansOfOneTime(job, ledger);
+  let spans: TimeSpan[] | undefined;
   const isInside = (time: number): boolean =>
-    within(joined, { from: time - 1, to: time }).length > 0;
+    within((spans ??= spansOfOneTime(job, ledger)), spanOf({ tick: time })).length > 0;
   const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
   for (const [index, tick] of own.entries()) {
     const before = own[index - 1];
@@ -81,7 +81,8 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
  */
 function spansOfOneTime({ scheduled }: Results, ledger: Ledger): TimeSpan[] {
   const { at, lastTick } = cursorOfPeriods(ledger);
-  const periods = [...scheduled.values(), ...claimsOf(ledger)].map(spanOf);
+  const single = [...scheduled.values()].filter(({ count }) => count === undefined);
+  const periods = [...single, ...claimsOf(ledger)].map(spanOf);
   return merged([
     ...periods.map(({ from, to }) => ({ from, to: to - 1 })),
     ...(at !== undefined && lastTick >= ledger.lastTick ? [{ from: at, to: Infinity }] : []),
