@@ -262,3 +262,19 @@ describe("a follower has skipped Saturday and Sunday, and a backfill with --down
       ]);
     }));
 });
+
+it("a failed backfill is in doubt if the CronJob has run that day beside its suspended copy", () =>
+  withJobs(
+    { load: { schedule: "0 2 * * *", suspend: true } },
+    async (w) => {
+      await skipTo(w, day(17, "09"));
+      w.annotate("load", { "lockedcron.io/done-until": day(17, "09") });
+      await w.ask("resume load");
+      await skipTo(w, day(18, "09"));
+      w.pods("load", { fails: true });
+      await w.ask(backfillOf(day(16, "02")));
+      await w.wait();
+      expect(openOf(w, "load")).toEqual(["02:00 InDoubt"]);
+    },
+    LONG_STEPS,
+  ));
