@@ -1,4 +1,5 @@
 /** What a backfill would do twice, in its own job and in those after it. */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
@@ -194,8 +195,10 @@ export function comingRunsOfFollower(
 ): ComingRuns {
   const cured = origin.ledger && withDroppedTime(origin.ledger, periods).carried;
   const { skipped = 0 } = cursorOfPeriods(ledger);
+  // If the origin has skipped the time too, it runs the backfill before its next run or not at all.
   const isSkipped = (tick: number): boolean =>
-    tick <= skipped || skipAt(ledger, tick) !== undefined;
+    skipAt(ledger, tick) !== undefined ||
+    (tick <= skipped && origin.scheduled.get(tick)?.reason !== Reason.SkipRequested);
   return {
     begin: endOfLastPeriod(ledger) ?? ledger.anchor,
     leave: (tick) =>
