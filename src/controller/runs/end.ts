@@ -320,11 +320,17 @@ function withRemovedPods(
   evidence: Evidence,
 ): Evidence | undefined {
   if ((evidence.exit ?? evidence.work) !== undefined) return evidence;
+  const isDeletionUnseen = (): boolean =>
+    job.outcome === undefined &&
+    !jobs.sawDeleted(job.uid) &&
+    jobs.cached(input.key).every(({ uid }) => uid !== job.uid);
   if (!opensTime(input, how)) {
     // `stop` recommends a retry, also for a job without a list of open times.
     if (how.why === Reason.StopRequested && !isOfTrigger(run.manual)) {
       const stopped = jobs.podEnds.removedExitOf(job);
-      return stopped && { exit: stopped.exit };
+      return stopped?.isForgotten && isDeletionUnseen()
+        ? stopped
+        : stopped && { exit: stopped.exit };
     }
     const mayBeEvicted = how.outcome === "Failed" && POD_FAILURES.includes(how.why);
     return mayBeEvicted ? evictionIn(jobs, job) : evidence;
@@ -332,10 +338,7 @@ function withRemovedPods(
   const found = jobs.podEnds.removedExitOf(job);
   if (found?.isForgotten !== true) return found;
   // The pods of a Job whose deletion this replica has watched would still be in the watch cache, so it had none.
-  const mayHaveHadPods =
-    job.outcome === undefined
-      ? !jobs.sawDeleted(job.uid) && jobs.cached(input.key).every(({ uid }) => uid !== job.uid)
-      : !job.podless;
+  const mayHaveHadPods = job.outcome === undefined ? isDeletionUnseen() : !job.podless;
   return mayHaveHadPods && how.why !== Reason.NeverStarted && !isOfTrigger(run.manual) ? found : {};
 }
 
