@@ -60,7 +60,10 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   let spans: TimeSpan[] | undefined;
   const isInside = (time: number): boolean =>
     within((spans ??= spansOfOneTime(job, ledger)), spanOf({ tick: time })).length > 0;
-  const own = [...scheduled.keys(), ...claimed, first ?? to + 1].toSorted((a, b) => a - b);
+  const carried = (ledger.carried ?? []).filter((tick) => tick > ledger.lastTick);
+  const own = [...scheduled.keys(), ...claimed, ...carried, first ?? to + 1].toSorted(
+    (a, b) => a - b,
+  );
   for (const [index, tick] of own.entries()) {
     const before = own[index - 1];
     const line = scheduled.get(tick);
