@@ -1,5 +1,5 @@
 /** A row of the proof. */
-import { Reason } from "../../api/reasons.ts";
+import { leavesPeriod } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { MAX_LISTED_TIMES } from "../../domain/formats/open-times.ts";
@@ -31,11 +31,7 @@ export interface PeriodRow extends RunPeriod {
 /** One more than a report may have, so that a cut shows. */
 export const MOST_ROWS = MAX_LISTED_TIMES + 1;
 
-/** The time got no run because of a skip or an edit, here or in a job before this one. A later run may have its period. */
-export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean =>
-  line?.reason === Reason.SkipRequested ||
-  line?.reason === Reason.ScheduleChanged ||
-  line?.reason === Reason.UpstreamSkipped;
+export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean => leavesPeriod(line);
 
 /** Its own run is active, or has still to start. */
 export const isUnderWay = (row: PeriodRow): boolean =>

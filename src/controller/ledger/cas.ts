@@ -2,13 +2,7 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { serializeLedger } from "../../domain/formats/ledger-json.ts";
 import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
-import {
-  endsPeriod,
-  isBatch,
-  isResolution,
-  newIn,
-  passesPeriodOn,
-} from "../../domain/ledger/lines.ts";
+import { isBatch, isResolution, newIn, leavesPeriod } from "../../domain/ledger/lines.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { withMissedLines } from "../../domain/periods/missed-lines.ts";
 import { writeNeedsHistory, withOpenTimes } from "../../domain/periods/open-times/record.ts";
@@ -106,7 +100,7 @@ export function reportPast(
       kindOfRun(run, splitKey(key).name) === "backfill",
   );
   // Only its line shows that a time has passed its period on. Without it, the proof of that day would have no row.
-  const passesOn = runs.some((run) => passesPeriodOn(run) || !endsPeriod(run));
+  const passesOn = runs.some(leavesPeriod);
   if (isRepair || passesOn || isBatch(before.past, after.past)) context.history.add(key, after);
 }
 

@@ -328,9 +328,8 @@ function withRemovedPods(
     // `stop` recommends a retry, also for a job without a list of open times.
     if (how.why === Reason.StopRequested && !isOfTrigger(run.manual)) {
       const stopped = jobs.podEnds.removedExitOf(job);
-      return stopped?.isForgotten && isDeletionUnseen()
-        ? stopped
-        : stopped && { exit: stopped.exit };
+      if (stopped?.isForgotten && isDeletionUnseen()) return stopped;
+      return stopped && { exit: stopped.exit };
     }
     const mayBeEvicted = how.outcome === "Failed" && POD_FAILURES.includes(how.why);
     return mayBeEvicted ? evictionIn(jobs, job) : evidence;

@@ -2,7 +2,6 @@
  * For `--downstream`, this file tells which times of a follower depend on the times that run again in the jobs before it. The operator and
  * `--dry-run` share the rule. Pure.
  */
-import { Reason } from "../../api/reasons.ts";
 import { lastTimeNotNeeding, MAX_PERIOD_TIMES, timesBetween } from "./needs.ts";
 import type { Upstream } from "./progress.ts";
 import { carriedOrClaimed, type Results } from "./results.ts";
@@ -14,7 +13,7 @@ import type { PeriodRecords } from "../history/records.ts";
 import { withOwnPeriods } from "../periods/repeats.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isManual } from "../schedule/spec.ts";
-import { endsPeriod, passesPeriodOn } from "../ledger/lines.ts";
+import { endsPeriod, isDroppedByEdit, passesPeriodOn } from "../ledger/lines.ts";
 import { periodBySchedule } from "../periods/period.ts";
 
 /** What one job runs again. */
@@ -101,7 +100,7 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
   const open = carriedOrClaimed(ledger);
   // A time that an edit has dropped stays none of them if a person confirms it.
   const wasDecided = (tick: number): boolean =>
-    scheduled.has(tick) && scheduled.get(tick)?.reason !== Reason.ScheduleChanged;
+    scheduled.has(tick) && !isDroppedByEdit(scheduled.get(tick));
   const own = known.filter((tick) => wasDecided(tick) || open.has(tick));
   return timesBetween({ ...job, known: own }, from, to);
 }

@@ -1,5 +1,4 @@
 /** This file tells which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
@@ -8,7 +7,7 @@ import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
 import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
 import { claimsOf, cursorOfPeriods } from "../periods/cursor-record.ts";
-import type { PastRun } from "../formats/past-run.ts";
+import { isDroppedByEdit } from "../ledger/lines.ts";
 
 /** One run may need so many times of another job. A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;
@@ -48,8 +47,6 @@ export function lastTimeNotNeeding({ follower, upstream, needsAll }: Pair, time:
 export function timesBetween(job: Results, from: number, to: number): number[] {
   const { known, times, lines, scheduled, ledger, schedule } = job;
   if (ledger === undefined || schedule === undefined) return [];
-  const isDroppedByEdit = (line: PastRun | undefined): boolean =>
-    line?.reason === Reason.ScheduleChanged;
   const first = times.next(Math.max(from, ticksFrom(ledger)));
   const found = new Set([
     ...known.filter((tick) => from < tick && tick <= to && !isDroppedByEdit(lines.get(tick))),

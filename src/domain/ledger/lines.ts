@@ -40,6 +40,13 @@ export const passesPeriodOn = ({ reason, job, previous }: PastRun): boolean =>
 export const endsPeriod = ({ reason }: Pick<PastRun, "reason">): boolean =>
   reason !== Reason.ScheduleChanged && reason !== Reason.UpstreamSkipped;
 
+/** The time got no run because of a skip or an edit, here or in a job before this one. A later run may have its period. */
+export const leavesPeriod = (line: PastRun | undefined): boolean =>
+  line !== undefined && (passesPeriodOn(line) || !endsPeriod(line));
+
+export const isDroppedByEdit = (line: PastRun | undefined): boolean =>
+  line?.reason === Reason.ScheduleChanged;
+
 /** Whether the line is no run, but records that a person has confirmed or given up past times. `startedAt` is when it was recorded. */
 export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
   reason === Reason.Confirmed || reason === Reason.GivenUp;

@@ -2,9 +2,8 @@
  * The cursor says where the next period begins (docs/design/scheduling.md#periods). This file reads the cursor, and moves it in
  * the same write that decides a time. Each write of a ledger calls `withCursor`, so no step can forget the cursor. Pure.
  */
-import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
-import { newIn } from "../ledger/lines.ts";
+import { isDroppedByEdit, newIn } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { hasUnsettled } from "../ledger/ledger.ts";
@@ -163,11 +162,10 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
       : cursor;
   }
   const lines = runsOfLines(newIn(before.past, ledger.past));
-  const isDropped = ({ reason }: PastRun): boolean => reason === Reason.ScheduleChanged;
 
   let cursor = caughtUp(cursorBeforeLines(ledger, before), before);
   for (const line of lines)
-    cursor = afterLine(cursor, isDropped(line) ? withClaimedPeriod(line, before) : line);
+    cursor = afterLine(cursor, isDroppedByEdit(line) ? withClaimedPeriod(line, before) : line);
   cursor = ledger.runs.reduce(afterBackfill, movedTo(cursor, ledger.lastLaunched));
   for (const { tick } of claimsOf(ledger)) cursor = knownUpTo(cursor, tick);
   cursor = withWaitingPeriods(caughtUp(cursor, ledger), ledger, before);
@@ -175,7 +173,7 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
   if (cursor.lastTick > ledger.lastTick) cursor = { ...cursor, lastTick: ledger.lastTick };
   if (newestTime(cursor) === 0) return ledger;
   return withStoredCursor(
-    lines.some(isDropped) ? withClaimsJoined(ledger, cursor) : ledger,
+    lines.some(isDroppedByEdit) ? withClaimsJoined(ledger, cursor) : ledger,
     cursor,
   );
 }

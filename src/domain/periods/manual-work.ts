@@ -10,7 +10,7 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { endsPeriod, hasStarted, isScheduled, isUsual, passesPeriodOn } from "../ledger/lines.ts";
+import { hasStarted, isScheduled, isUsual, leavesPeriod } from "../ledger/lines.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 
 interface Facts {
@@ -63,9 +63,5 @@ export function timeOfManualWork(
     (tick) => tick > 0 && !isDone(outcomeOf(tick)),
   );
   // No doubt keeps the next run from the hours of a skipped or dropped time, but it keeps a retry from those of the failed backfill.
-  const isPassedOn = (tick: number): boolean => {
-    const { line } = outcomeOf(tick) ?? {};
-    return line !== undefined && (passesPeriodOn(line) || !endsPeriod(line));
-  };
-  return undone.find((tick) => !isPassedOn(tick)) ?? undone[0];
+  return undone.find((tick) => !leavesPeriod(outcomeOf(tick)?.line)) ?? undone[0];
 }

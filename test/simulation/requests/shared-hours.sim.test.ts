@@ -135,32 +135,26 @@ describe("a job without open times", () => {
   const withDaily = (play: (w: World) => Promise<void>) =>
     withJobs({ load: { schedule: "0 2 * * *", concurrencyPolicy: "Forbid" } }, play, LONG_STEPS);
 
-  it("a trigger puts the failed backfill of a time in doubt that an edit has added", () =>
-    withDaily(async (w) => {
-      await skipTo(w, day(15, "19"));
-      w.edit("load", { schedule: "0 2,14 * * *" });
-      w.pods("load", { fails: true });
-      await w.ask(backfillOf(day(15, "14")));
-      await w.wait();
-      w.pods("load", {});
-      await w.ask("trigger load --wait");
-      const { code, error } = await w.run(`retry load --run ${day(15, "14")}`);
-      expect(code).toBe(1);
-      expect(error).toContain("a manual run");
-    }));
-
-  it("the trigger does so too if the scheduled time before it was skipped", () =>
-    withDaily(async (w) => {
-      await w.ask("skip load --next");
-      await skipTo(w, day(15, "19"));
-      w.edit("load", { schedule: "0 2,14 * * *" });
-      w.pods("load", { fails: true });
-      await w.ask(backfillOf(day(15, "14")));
-      await w.wait();
-      w.pods("load", {});
-      await w.ask("trigger load --wait");
-      expect((await w.run(`retry load --run ${day(15, "14")}`)).error).toContain("a manual run");
-    }));
+  it.each([
+    { before: "a success", commands: [] },
+    { before: "a skip", commands: ["skip load --next"] },
+  ])(
+    "after $before, a trigger puts the failed backfill of a time in doubt that an edit has added",
+    ({ commands }) =>
+      withDaily(async (w) => {
+        for (const line of commands) await w.ask(line);
+        await skipTo(w, day(15, "19"));
+        w.edit("load", { schedule: "0 2,14 * * *" });
+        w.pods("load", { fails: true });
+        await w.ask(backfillOf(day(15, "14")));
+        await w.wait();
+        w.pods("load", {});
+        await w.ask("trigger load --wait");
+        const { code, error } = await w.run(`retry load --run ${day(15, "14")}`);
+        expect(code).toBe(1);
+        expect(error).toContain("a manual run");
+      }),
+  );
 
   it("that backfill does not take the doubt from a failed scheduled run", () =>
     withDaily(async (w) => {
