@@ -18,6 +18,8 @@ const CALLS: readonly (readonly [method: string, path: string])[] = [
   ["(GET|PATCH)", `${OWN}/namespaces/NAME/lockedcronjobs/NAME`],
   // A LockedCronJob is not resumed beside an active CronJob of the same name.
   ["GET", `/apis/batch/v1/namespaces/NAME/cronjobs/NAME`],
+  // A backfill warns of a Job from the CronJob that the operator has not recorded yet.
+  ["GET", `/apis/batch/v1/namespaces/NAME/jobs`],
 ];
 
 const ALLOWED = CALLS.map(([method, path]) => {

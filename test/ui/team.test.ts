@@ -224,6 +224,7 @@ describe("each route", () => {
     ...missing.map((path): Route => ["GET", path, [404, 404, 403]]),
     ["WS", `${CORE}/pods/none/log`, [404, 404, 403]],
     ["GET", "/cluster/apis/coordination.k8s.io/v1/leases", [403, 403, 403]],
+    ["GET", `/cluster/apis/batch/v1/namespaces/${SPACE}/jobs`, [200, 200, 403]],
     ["GET", REPORT, [200, 200, 403]],
     ["PATCH", `${REPORT}?dryRun=All`, [200, 403, 403], SUSPEND],
     ["PATCH", REPORT, [403, 403, 403], { spec: { schedule: "@daily" } }],

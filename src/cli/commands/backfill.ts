@@ -1,6 +1,6 @@
 /** `lockedcron backfill`: writes an annotation, and the operator starts the runs of past times. */
 import { present } from "../../base/present.ts";
-import { readAllowed, withSource } from "../../client/cluster/records.ts";
+import { readAllowed, withBackfillFacts } from "../../client/cluster/records.ts";
 import type { Readable } from "../../client/facts/records.ts";
 import { backfillRequested, backfillSpan, LARGE_BACKFILL } from "../../client/requests/backfill.ts";
 import { backfillAnnotations, type RunsChange } from "../../client/requests/queue.ts";
@@ -76,7 +76,7 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
   const [{ from = "", to = "", policy = "Forbid" }, now] = [call.values, io.now()];
   const named = { ...cluster, name: call.operands[0] ?? "" };
   const readNewest = async (): Promise<Readable> =>
-    withSource<Readable>(
+    withBackfillFacts<Readable>(
       cluster.client,
       needsPlan(call)
         ? await recordsOf(named, FOR_PLAN)

@@ -2,6 +2,7 @@
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { commandFor } from "../../client/text/reader.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { MANY_TIMES, hasCalendar } from "../../client/facts/schedule.ts";
@@ -96,12 +97,9 @@ async function readPlan(
     ? (await client.list(lockedCronJobs, { namespace })).items
     : [first.object];
   const objects = items.filter(({ metadata }) => metadata.deletionTimestamp === undefined);
-  return planStages(
-    first,
-    { asked, repeats },
-    { objects, recordsOf: (name) => recordsOf({ ...named, name }, FOR_PLAN) },
-    now(),
-  );
+  const read = async (name: string): Promise<Records> =>
+    withUnrecordedJobs(client, await recordsOf({ ...named, name }, FOR_PLAN));
+  return planStages(first, { asked, repeats }, { objects, recordsOf: read }, now());
 }
 
 /** @param object from before the request */

@@ -1,9 +1,13 @@
 /** Reads the ledger and the history of a job from the API server. */
+import { NAME_LABEL } from "../../api/names.ts";
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { HistoryContents } from "../../domain/formats/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
+import { withExternalJob } from "../../domain/ledger/external-jobs.ts";
+import { unrecordedJobs } from "../../domain/takeover/external.ts";
+import { externalJobsIn } from "../../domain/takeover/foreign-job.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -67,12 +71,40 @@ export async function readAllowed(
     : { object: kept.object, ledger: kept.ledger, past: runsOfLines(kept.runs) };
 }
 
+/** With all else that tells what a backfill of this job would repeat. */
+export const withBackfillFacts = async <Read extends Seen>(
+  client: KubeClient,
+  seen: Read,
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+): Promise<Read & Pick<Records, "source">> =>
+  withSource(client, await withUnrecordedJobs(client, seen), historyIn);
+
+/**
+ * With the Jobs from its CronJob that no replica has recorded yet, as active ones. While the operator is down, a person repairs the
+ * night with `kubectl create job --from`, and a colleague backfills it. A person who may not list Jobs gets the ledger as it is.
+ */
+export async function withUnrecordedJobs<Read extends Seen>(
+  client: KubeClient,
+  seen: Read,
+): Promise<Read> {
+  const { object, ledger } = seen;
+  const { cronJobRef } = object.spec;
+  if (cronJobRef === undefined || ledger === undefined) return seen;
+  const selection = { namespace: object.metadata.namespace, labelSelector: `!${NAME_LABEL}` };
+  const { items = [] } = (await undefinedIfForbidden(client.list(resources.jobs, selection))) ?? {};
+  const added = unrecordedJobs(object, ledger, externalJobsIn(items, cronJobRef.name)).reduce(
+    (next, { name, uid, createdAt }) => withExternalJob(next, { name, uid, tick: createdAt }),
+    ledger,
+  );
+  return { ...seen, ledger: added };
+}
+
 /**
  * With the records of the job that it has its times from, through all steps. They stay absent if one of those jobs is missing, or may
  * not be read.
  * @param followers the names so far, which end a cycle
  */
-export async function withSource<Read extends Seen>(
+async function withSource<Read extends Seen>(
   client: KubeClient,
   seen: Read,
   historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,

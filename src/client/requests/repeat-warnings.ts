@@ -54,7 +54,7 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
     ...repeats.manualJobs.map((job) => ({
       note: `work of manual Job ${job} may be repeated`,
       brief: `The work of Job ${job}, a manual run, may be repeated.`,
-      full: `Job ${job}, a manual run, has no result yet, and its work may be repeated even if it succeeds.`,
+      full: `Job ${job}, a manual run, has no recorded result yet, and its work may be repeated even if it succeeds.`,
     })),
     ...(repeats.otherRequests ?? []).map((name) => ({
       note: `hours of ${name} may be repeated`,

@@ -1,20 +1,16 @@
 /** The Jobs of CronJobs that the operator has not created, by their CronJob. */
-import {
-  INSTANTIATE_ANNOTATION,
-  keyOf,
-  MAX_NAME_LENGTH,
-  RUN_ID_ANNOTATION,
-  SCHEDULED_TIMESTAMP_ANNOTATION,
-  TICK_ANNOTATION,
-  type Key,
-} from "../../api/names.ts";
-import type { Job, OwnerReference } from "../../api/types.ts";
+import { keyOf, type Key } from "../../api/names.ts";
+import type { Job } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { LEAD_MS } from "../../domain/takeover/hold.ts";
 import { viewOf, type JobView } from "../../domain/job/job.ts";
-import { present } from "../../base/present.ts";
+import {
+  asJobOfCronJob,
+  cronJobOwning,
+  isCreatedByOthers,
+} from "../../domain/takeover/foreign-job.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
-import { clipped, parseTime } from "../../base/text.ts";
+import { parseTime } from "../../base/text.ts";
 import { keptOfJob, keptOfPod } from "../caches/kept.ts";
 
 export type JobsOfCronJob = Pick<
@@ -35,31 +31,10 @@ const MOST_DELETED = 10;
 /** And for so many CronJobs. */
 const MOST_WITH_DELETED = 200;
 
-/** Some tools mark their Job as manual, and name the CronJob as an owner that is not its controller. */
-function cronJobOwning({ metadata }: Job): OwnerReference | undefined {
-  const isManual = metadata.annotations?.[INSTANTIATE_ANNOTATION] === "manual";
-  return metadata.ownerReferences?.find(
-    ({ apiVersion, kind, controller, name }) =>
-      apiVersion === "batch/v1" &&
-      kind === "CronJob" &&
-      (controller === true || isManual) &&
-      name.length <= MAX_NAME_LENGTH,
-  );
-}
-
 /** No selector finds the Jobs of CronJobs. Of all others only the name is kept. */
 export function keptOfForeignJob(job: Job): Job {
   const owner = cronJobOwning(job);
-  if (owner === undefined) return keptOfPod(job);
-  const kept = keptOfJob(job);
-  const time = job.metadata.annotations?.[SCHEDULED_TIMESTAMP_ANNOTATION];
-  const annotations = present({
-    [TICK_ANNOTATION]: owner.controller && time ? clipped(time, 64) : undefined,
-    // A run of the operator may have lost its label.
-    [RUN_ID_ANNOTATION]: kept.metadata.annotations?.[RUN_ID_ANNOTATION],
-  });
-  const ownerReferences = [{ ...owner, uid: clipped(owner.uid, 64) }];
-  return { ...kept, metadata: { ...kept.metadata, annotations, ownerReferences } };
+  return owner === undefined ? keptOfPod(job) : asJobOfCronJob(job, owner, keptOfJob(job));
 }
 
 /** Of a Job as `keptOfForeignJob` has left it. */
@@ -67,8 +42,6 @@ function cronJobOf({ metadata }: Job): Key | undefined {
   const [owner] = metadata.ownerReferences ?? [];
   return owner && keyOf(metadata.namespace, owner.name);
 }
-
-const isExternal = ({ tick, runId }: JobView): boolean => tick === undefined && runId === undefined;
 
 export function createJobIndex(changed: (cronJob: Key) => void): JobIndex {
   const deleted = createRecent<JobView[]>(MOST_WITH_DELETED);
@@ -112,7 +85,7 @@ export function createJobIndex(changed: (cronJob: Key) => void): JobIndex {
       const isOld =
         key !== undefined &&
         views.get(key)?.get(view.uid)?.resourceVersion === view.resourceVersion;
-      if (key !== undefined && isExternal(view) && (view.outcome !== undefined || !isOld))
+      if (key !== undefined && isCreatedByOthers(view) && (view.outcome !== undefined || !isOld))
         deleted.set(key, [...(deleted.get(key) ?? []), view].slice(-MOST_DELETED));
       remove(job);
     },
@@ -122,7 +95,7 @@ export function createJobIndex(changed: (cronJob: Key) => void): JobIndex {
       return {
         jobs: all.filter(({ cronJobUid }) => cronJobUid !== undefined),
         lastStarted: started.get(key),
-        external: all.filter(isExternal),
+        external: all.filter(isCreatedByOthers),
         deletedExternal: deleted.get(key) ?? [],
       };
     },

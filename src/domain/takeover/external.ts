@@ -36,13 +36,21 @@ export function decideExternal(
     if (step !== undefined) return step;
   }
   if (holder !== owner.metadata.name) return undefined;
-  const [job] = [...external, ...deletedExternal]
-    .filter((one) => isToAdd(ledger, one) && isNews(owner, ledger, one))
-    .toSorted((a, b) => a.createdAt - b.createdAt);
+  const [job] = unrecordedJobs(owner, ledger, [...external, ...deletedExternal]);
   if (job === undefined) return undefined;
   const message = `Job ${job.name} was created from the CronJob, and counts as a manual run`;
   return { do: "addExternal", job, reason: Reason.Triggered, message };
 }
+
+/** Those of these external Jobs that the operator has still to add to the ledger, oldest first. */
+export const unrecordedJobs = (
+  owner: LockedCronJob,
+  ledger: Ledger,
+  jobs: readonly JobView[],
+): JobView[] =>
+  jobs
+    .filter((one) => isToAdd(ledger, one) && isNews(owner, ledger, one))
+    .toSorted((a, b) => a.createdAt - b.createdAt);
 
 /** After an upgrade or the loss of a ledger, the cluster still has old Jobs. An old success may explain a time that is open. */
 function isNews({ metadata }: LockedCronJob, ledger: Ledger, job: JobView): boolean {

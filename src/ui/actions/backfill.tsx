@@ -13,7 +13,7 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
-import { readAllowed, withSource } from "../../client/cluster/records.ts";
+import { readAllowed, withBackfillFacts } from "../../client/cluster/records.ts";
 import type { Readable } from "../../client/facts/records.ts";
 import { periodText } from "../periods/texts.ts";
 import { StillOpen } from "../requests/notes.tsx";
@@ -37,7 +37,7 @@ export function Backfill({ object, ...given }: Props) {
   const [records, setRecords] = useState<Readable>();
   const [failure, setFailure] = useState<string>();
   const read = async (job: LockedCronJob): Promise<Readable> =>
-    withSource(client, await readAllowed(client, job, historyIn), historyIn);
+    withBackfillFacts(client, await readAllowed(client, job, historyIn), historyIn);
   useEffect(() => {
     read(object).then(setRecords, (error: unknown) => setFailure(messageOf(error)));
   }, []);

@@ -18,7 +18,7 @@ import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { retryOfBatch, type Batch } from "../actions/batches.ts";
 import { changing } from "../actions/steps.ts";
-import { withSource } from "../../client/cluster/records.ts";
+import { withBackfillFacts, withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { historyIn } from "../cluster/histories.ts";
 import { readRecords } from "./records.ts";
 
@@ -59,10 +59,14 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     if (object === undefined) throw new Refusal(`${job} was deleted`);
     return readRecords(client, withReference(object));
   }
-  const first = await withSource(client, await recordsOf(name), historyIn);
+  const first = await withBackfillFacts(client, await recordsOf(name), historyIn);
   const { asked, repeats, ...change } = changeOf(first, wanted, now);
   if (asked === undefined) throw new Refusal(change.text);
-  const all = await planStages(first, { asked, repeats }, { objects, recordsOf }, now);
+  const pipeline = {
+    objects,
+    recordsOf: async (job: string) => withUnrecordedJobs(client, await recordsOf(job)),
+  };
+  const all = await planStages(first, { asked, repeats }, pipeline, now);
   const stages = all.filter(({ periods }) => periods.length > 0);
   if (stages.length === 0) throw new Refusal(`${name} has no such scheduled time any more`);
   const obstacles: string[] = [];

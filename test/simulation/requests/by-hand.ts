@@ -12,23 +12,26 @@ export const templateWith = (container: object) => ({
 export const USUAL = { env: [{ name: "MODE", value: "real" }] };
 
 /** `bill` is a taken-over CronJob, whose run of 12:01 fails. Its next time is 12:06. */
-export function withFailure(spec: object, play: (w: World) => Promise<unknown>, seconds = 1) {
-  return withJobs({}, async (w) => {
-    w.api.create(resources.cronJobs, {
-      metadata: w.keyOf("bill"),
-      spec: {
-        schedule: "1,6 12 * * *",
-        concurrencyPolicy: "Forbid",
-        jobTemplate: { spec: { ...jobTemplate.spec, template: templateWith(USUAL) } },
-      },
-    } as never);
-    w.create("bill", { jobTemplate: undefined, cronJobRef: { name: "bill" }, ...spec });
-    w.pods("bill", { fails: true, seconds, stopsMs: 20_000 });
-    await w.until("12:01:30");
-    w.pods("bill", {});
+export async function failBill(w: World, spec: object, seconds = 1) {
+  w.api.create(resources.cronJobs, {
+    metadata: w.keyOf("bill"),
+    spec: {
+      schedule: "1,6 12 * * *",
+      concurrencyPolicy: "Forbid",
+      jobTemplate: { spec: { ...jobTemplate.spec, template: templateWith(USUAL) } },
+    },
+  } as never);
+  w.create("bill", { jobTemplate: undefined, cronJobRef: { name: "bill" }, ...spec });
+  w.pods("bill", { fails: true, seconds, stopsMs: 20_000 });
+  await w.until("12:01:30");
+  w.pods("bill", {});
+}
+
+export const withFailure = (spec: object, play: (w: World) => Promise<unknown>, seconds = 1) =>
+  withJobs({}, async (w) => {
+    await failBill(w, spec, seconds);
     await play(w);
   });
-}
 
 /** As `kubectl create job --from=cronjob/bill`. */
 export function create(w: World, name = "again", container: object = USUAL, controller = true) {

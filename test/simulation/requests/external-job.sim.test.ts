@@ -4,9 +4,9 @@ import type { Job } from "../../../src/api/types.ts";
 import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
-import { USUAL, withFailure, create } from "./by-hand.ts";
+import { NIGHT, USUAL, withFailure, create, failBill } from "./by-hand.ts";
 import { openOf, statesOf } from "./open-times.ts";
-import type { World } from "./world.ts";
+import { withJobs, type World } from "./world.ts";
 
 const exists = (w: World, name = "again") => w.api.find("jobs", w.keyOf(name)) !== undefined;
 
@@ -160,6 +160,41 @@ describe("a Job from the CronJob", () => {
       await w.wait();
       expect(w.get("bill").status!.activeCount).toBe(0);
       expect(openOf(w, "bill")).toEqual(["12:01 InDoubt"]);
+    }));
+
+  it.each([
+    ["is active", 600],
+    ["has succeeded", 1],
+  ])("that %s is named by a backfill before any replica has seen it", (_, seconds) =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { seconds });
+      const backfill = `backfill bill --from ${NIGHT} --to ${NIGHT}`;
+      await w.withoutOperator(async () => {
+        expect(await w.ask(`${backfill} --dry-run`)).not.toContain("manual Job");
+        create(w);
+        await w.wait(10);
+        expect(await w.ask(`${backfill} --dry-run`)).toContain("manual Job again may be repeated");
+        expect(await w.ask(backfill)).toContain("Job again, a manual run, has no recorded result");
+      });
+    }),
+  );
+
+  it("is named by the plan of a job before it, before any replica has seen it", () =>
+    withJobs({ load: { schedule: "1,6 12 * * *" } }, async (w) => {
+      await failBill(w, { after: [{ name: "load" }] });
+      await w.withoutOperator(async () => {
+        create(w);
+        const plan = await w.ask(`backfill load --from ${NIGHT} --to ${NIGHT} --downstream`);
+        expect(plan).toMatch(/^bill .*manual Job again may be repeated/m);
+      });
+    }));
+
+  it("is not named by a backfill once it has failed and is recorded", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { fails: true });
+      create(w);
+      await w.wait();
+      expect(await w.ask(`backfill bill --from ${NIGHT} --to ${NIGHT}`)).not.toContain("Job again");
     }));
 
   it("ends the alert also if no replica has seen the failure before it", () =>
