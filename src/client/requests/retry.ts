@@ -16,7 +16,9 @@ import {
 } from "../../domain/ledger/open-times.ts";
 import { isDone, isOpenState, linesOfTimes } from "../../domain/history/outcome.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
-import { asManual } from "../../domain/ledger/request-queue.ts";
+import { activeRuns } from "../../domain/ledger/ledger.ts";
+import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -91,7 +93,7 @@ export function retryRequested(
   { id, run: wanted, isUnfinished, hasDownstream }: Retry,
   now: number,
 ): Retried {
-  const records = withCheckedOpenTimes(stored);
+  const { records, claimed } = asWaiting(withCheckedOpenTimes(stored), parseInstant(wanted ?? ""));
   const { object } = records;
   refuseStuck(object);
   const runs = runsIn(
@@ -120,8 +122,8 @@ export function retryRequested(
   if (known?.state === "Unknown" && row) refuseDonePeriod(records, row);
   if (known) refuseDone(object, known, same, hasDownstream === true || isChecked);
   const waiting = openBackfills(records, now).filter(({ next }) => next === tick);
-  const earlier = waiting.find(
-    (one) => (hasDownstream !== true || one.downstream) && isSureToRun(object, one),
+  const earlier = [...claimed, ...waiting.filter((one) => isSureToRun(object, one))].find(
+    (one) => hasDownstream !== true || one.downstream,
   );
   if (earlier !== undefined) {
     const text = `the run of ${shownJobTime(object, tick)} is requested already. Its Job is ${earlier.job} (id ${earlier.id})`;
@@ -142,7 +144,7 @@ export function retryRequested(
     refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
-  const { policy, waits } = startOf(records, runs, tick, isEnding);
+  const { policy, waits } = startOf(stored, runs, tick, isEnding || claimed.length > 0);
   const from = fromFor(object, tick);
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
   const done = `retry requested for the run of ${shownJobTime(object, tick)}, which ${ENDS[run.outcome]}. Its Job is ${job} (id ${id})`;
@@ -158,12 +160,39 @@ export function retryRequested(
     records,
     { id, from, to: tick, policy, retry: true, ...options },
     now,
-    tokenBefore(records, row ?? { tick }),
+    tokenBefore(stored, row ?? { tick }),
   );
   if (!listed) refuseWrongPeriod(records, row, change.asked, isChecked);
   // ORDER: this refusal advises `--unfinished`, which the one above would refuse.
   if (!listed && !isUnfinished) refuseRepaired(records, tick, row);
   return { ...change, id, job, tick, text, notes };
+}
+
+/**
+ * A request has claimed its run of this time, which has no Job yet: it waits for a lock, or the operator is down. For a retry, that
+ * request still waits. As an active run, it would get the advice to stop just what the person asks for.
+ * @returns the records without that claim
+ */
+function asWaiting(
+  records: Records,
+  time: number | null,
+): { records: Records; claimed: Pick<OpenBackfill, "id" | "job" | "downstream">[] } {
+  const { object, ledger } = records;
+  const claim = activeRuns(ledger).find(
+    ({ tick, jobUID, stop }) => tick === time && jobUID === undefined && stop === undefined,
+  );
+  const request = claim?.manual?.kind === "backfill" && findRequest(ledger, claim.manual.id);
+  const goesOn =
+    request &&
+    request.state !== "Cancelled" &&
+    whyCancelled(object, request) === undefined &&
+    !jobsToStop(object).includes(claim.jobName);
+  if (!goesOn) return { records, claimed: [] };
+  const runs = ledger.runs.filter((run) => run !== claim);
+  return {
+    records: { ...records, ledger: { ...ledger, runs } },
+    claimed: [{ ...request, job: claim.jobName }],
+  };
 }
 
 /** What manual runs, tries and earlier successes mean for the new run. */
@@ -183,12 +212,12 @@ function startOf(
   records: Records,
   runs: readonly Run[],
   tick: number,
-  isEnding: boolean,
+  hasOwnRun: boolean,
 ): { policy: "Allow" | "Forbid"; waits: string[] } {
   const hasManualRun = runs.some(
     (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,
   );
-  if (records.object.spec.concurrencyPolicy === "Allow" && !isEnding && !hasManualRun)
+  if (records.object.spec.concurrencyPolicy === "Allow" && !hasOwnRun && !hasManualRun)
     return { policy: "Allow", waits: [] };
   return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };
 }

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { resources } from "../../../src/kube/kinds.ts";
 import { at, failAt, MINUTELY, statesOf, openOf } from "./open-times.ts";
-import { withJobs } from "./world.ts";
+import { withJobs, type World } from "./world.ts";
 
 describe("an open time", () => {
   it("outlasts later successes, a trigger, the repair of another one, and an edit", () =>
@@ -294,3 +294,35 @@ it("history says what it has forgotten, and still has an open time of that span"
       out: expect.stringContaining("part of a span of 13 runs"),
     });
   }));
+
+describe("a backfill of a failed time has its claim, and waits for a mutex", () => {
+  const lock = { mutexes: ["db"], waitSeconds: 3_600 };
+  const retry = `retry load --run ${at(1)}`;
+  const withClaim = (play: (w: World) => Promise<void>) =>
+    withJobs(
+      {
+        load: { schedule: "1 12 * * *", lock },
+        mail: { after: [{ name: "load" }] },
+        vacuum: { schedule: "2 12 * * *", lock },
+      },
+      async (w) => {
+        w.pods("vacuum", { seconds: 60 });
+        await failAt(w, "load", [1], 1);
+        await w.until("12:02:10");
+        await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --id first`);
+        await w.wait(5);
+        expect(JSON.parse(w.ledgerText("load")).runs).toHaveLength(1);
+        await play(w);
+        await w.until("12:04:00");
+        expect([w.times("load"), w.times("mail")]).toEqual([["12:01", "12:01"], ["12:01"]]);
+      },
+    );
+
+  it("retry names that request", () =>
+    withClaim(async (w) => expect(await w.ask(retry)).toMatch(/requested already.*id first/)));
+
+  it("retry --downstream waits for it, and repeats nothing", () =>
+    withClaim(async (w) =>
+      expect(await w.ask(`${retry} --downstream`)).toContain("retry requested"),
+    ));
+});
