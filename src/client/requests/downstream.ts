@@ -2,9 +2,14 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { downstreamOf, graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
-import { upstreamFor } from "../../domain/after/upstream.ts";
+import type { Upstream } from "../../domain/after/progress.ts";
+import { obstaclesOf, upstreamFor } from "../../domain/after/upstream.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { spanOf, within } from "../../domain/formats/span.ts";
+import { wasDone } from "../../domain/periods/repeats.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
-import { activeRuns } from "../../domain/ledger/ledger.ts";
+import { activeRuns, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { periodsOfAsked, withEditAnchored, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
 import { partOfFollower, type FollowerPart } from "../../domain/after/downstream.ts";
@@ -16,7 +21,7 @@ import { commandFor } from "../text/reader.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import type { Records } from "../facts/records.ts";
 import { dueUpTo } from "../facts/moved.ts";
-import { periodRecordsOf } from "../periods/row.ts";
+import { coverageOf, periodRecordsOf } from "../periods/row.ts";
 import { outcomeText } from "../advice/requests.ts";
 import { hasCalendar, MANY_TIMES, scheduleOf } from "../facts/schedule.ts";
 import { refuseStuck } from "./manual-runs.ts";
@@ -88,6 +93,7 @@ export async function planStages(
       ...part,
       records,
       ofNextRun: countOfNextRun(comingRunsOfFollower(ledger, origin, part.periods), part.periods),
+      aboutToStart: countAboutToStart(first, records, earlier, part.periods, now),
       mayHaveMore: earlier.some(
         ({ job, periods, mayHaveMore }) =>
           mayHaveMore === true ||
@@ -98,6 +104,27 @@ export async function planStages(
   }
   if (asked.downstream) for (const stage of stages.values()) refuseStage(stage, asked.id);
   return [...stages.values()];
+}
+
+/**
+ * Tonight's load is active, and a person backfills it with `--downstream`. If the load ends while the person reads the plan, the
+ * follower starts its scheduled run, which the request then repeats.
+ */
+function countAboutToStart(
+  first: Records,
+  { object, ledger }: Records,
+  earlier: readonly { job: Upstream }[],
+  periods: readonly RunPeriod[],
+  now: number,
+): number {
+  if (isStopped(object, ledger, now)) return 0;
+  const jobs = earlier.map(({ job }) => job);
+  return periods.filter(
+    (period) =>
+      period.tick > ticksFrom(ledger) &&
+      within(coverageOf(first), spanOf(period)).some((one) => one.isAtWork || wasDone(one)) &&
+      obstaclesOf(jobs, period.tick, now).every(({ is }) => is === "pending"),
+  ).length;
 }
 
 function firstStage(

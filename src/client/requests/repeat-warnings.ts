@@ -14,7 +14,15 @@ export interface RepeatWarning {
 
 /** Empty if the new runs surely repeat nothing. */
 export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
-  const { periods, succeeded, unknown, active, cutsOpen, ofNextRun = 0 } = repeats;
+  const {
+    periods,
+    succeeded,
+    unknown,
+    active,
+    cutsOpen,
+    ofNextRun = 0,
+    aboutToStart = 0,
+  } = repeats;
   const some = (count: number): string => someOf(periods, count);
   const which =
     periods === 1
@@ -50,6 +58,11 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
       note: `${active} active, and may be repeated`,
       brief: `A run of ${some(active)} is active now, and may be repeated.`,
       full: `A run of ${some(active)} is active now, and may be repeated even if it succeeds.`,
+    },
+    aboutToStart > 0 && {
+      note: `${aboutToStart} about to start, and may be repeated`,
+      brief: `A run of ${some(aboutToStart)} is about to start, and may be repeated.`,
+      full: `A run of ${some(aboutToStart)} is about to start, and may be repeated even if it succeeds.`,
     },
     ...repeats.manualJobs.map((job) => ({
       note: `work of manual Job ${job} may be repeated`,

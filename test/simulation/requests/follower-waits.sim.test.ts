@@ -72,3 +72,21 @@ it("its proof names the time that it waits for, and shows a later backfill as do
     },
     LONG_STEPS,
   ));
+
+it.each([
+  ["is active", { seconds: 30 }, "", true],
+  ["is active, and the follower is suspended", { seconds: 30 }, "suspend mail", false],
+  ["has failed", { fails: true }, "", false],
+])(
+  "the plan tells whether its run is about to start if the job before it %s",
+  (_, pods, line, is) =>
+    withJobs({ load: MINUTELY, mail: { after: [{ name: "load" }] } }, async (w) => {
+      w.pods("load", pods);
+      if (line) await w.ask(line);
+      await w.until("12:01:20");
+      const plan = await w.ask(
+        `backfill load --from ${at(1)} --to ${at(1)} --downstream --dry-run`,
+      );
+      expect(/^mail .*1 about to start, and may be repeated/m.test(plan)).toBe(is);
+    }),
+);
