@@ -14,7 +14,7 @@ import { actionsText } from "../advice/actions.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { toListPeriods } from "../periods/rows.ts";
 import { recordsFrom } from "../periods/gaps.ts";
-import { coverageOf } from "../periods/row.ts";
+import { coverageOf, type PeriodRow } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
 import { requestsSharingHours } from "../periods/shared-hours.ts";
 import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
@@ -54,7 +54,7 @@ function refuseUnknownPeriod(records: Records, tick: number): never {
  */
 export function refuseWrongPeriod(
   records: Records,
-  row: RunPeriod | undefined,
+  row: PeriodRow | undefined,
   asked: AskedBackfill,
   isChecked: boolean,
 ): void {
@@ -72,8 +72,9 @@ export function refuseWrongPeriod(
     mayBeDone(piece) && piece.line?.tick !== period.tick;
   if (!pieces.some((piece) => wasDone(piece) || isDoubtOfOther(piece))) return;
   const [have, would] = pieces.some(wasDone) ? ["have", "would"] : ["may have", "could"];
+  const waysOut = row && isOpenState(row.state) ? waysToClose(records, row.tick) : "";
   throw new Refusal(
-    `other runs or a person ${have} done work of the period from ${spansText(object, [spanOf(period)])}, so a retry ${would} do it twice. ${toListPeriods(object)}`,
+    `other runs or a person ${have} done work of the period from ${spansText(object, [spanOf(period)])}, so a retry ${would} do it twice. ${toListPeriods(object)}${waysOut}`,
   );
 }
 

@@ -1,6 +1,6 @@
 /** This file tells which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { listTimes } from "../ledger/backlog.ts";
+import { hasTime, listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -91,13 +91,15 @@ function spansOfOneTime({ scheduled }: Results, ledger: Ledger): TimeSpan[] {
 
 /**
  * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
- * left of its predecessor, Tuesday's line may be lost.
+ * left of its predecessor, Tuesday's line may be lost. If the present schedule has neither Monday's time nor Thursday's, it was another
+ * one then, and cannot name Tuesday's.
  */
 function mayLackLines({ owner, ledger, schedule }: Results, before: number, tick: number): boolean {
   if (ledger?.formerOwners === undefined || schedule === undefined) return false;
   const created = schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const recreated = Math.min(created, ledger.anchor);
-  return before < recreated && recreated < tick;
+  const isOfSchedule = hasTime(schedule, before) || hasTime(schedule, tick);
+  return before < recreated && recreated < tick && isOfSchedule;
 }
 
 /** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */

@@ -2,6 +2,7 @@
  * After an edit or a skip, several scheduled times can share hours. This file says what the runs of other times, and manual runs,
  * mean for a time that is not done: they put it in doubt, or close it. Pure.
  */
+import { Reason } from "../../../api/reasons.ts";
 import { present } from "../../../base/present.ts";
 import { looksUndone, manualRepairs } from "../../history/manual-repairs.ts";
 import type { PastRun } from "../../formats/past-run.ts";
@@ -20,7 +21,15 @@ import type { OpenRange, SharedTimes } from "../../formats/open-times.ts";
 import { isOpenState, stateOfLine, type TimeOutcome } from "../../history/outcome.ts";
 import { coverage, doneOf, isClosed, mayBeDone, type Piece } from "../coverage.ts";
 import type { PeriodRecords } from "../../history/records.ts";
-import { ALL_TIME, merged, overlaps, spanOf, within, type TimeSpan } from "../../formats/span.ts";
+import {
+  ALL_TIME,
+  merged,
+  overlaps,
+  spanOf,
+  spanOfEqual,
+  within,
+  type TimeSpan,
+} from "../../formats/span.ts";
 
 type Lines = Pick<PeriodRecords, "owner" | "past" | "done">;
 
@@ -78,21 +87,22 @@ const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): Op
 /**
  * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
  * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
- * @param span the period of the new line, which `lines` has and `earlier` lacks
+ * @param line the new one, which `lines` has and `earlier` lacks
  */
 export function closeTimesDoneByOthers<T extends SharedTimes>(
   list: T,
   lines: Lines,
   earlier: Lines,
-  span: TimeSpan,
+  line: PastRun,
 ): T {
+  const span = spanOfEqual(line);
   // The lines do not show why a time is `Outdated` or `MayHaveRun`, so the runs of other times do not close it. A time that may
-  // have run is judged only if the new line is its own.
-  const ranges = overlapping(list.ranges, span).filter(
-    (range) =>
-      range.state !== "Outdated" &&
-      (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to) !== undefined),
-  );
+  // have run is judged only by its own line, or by a confirmation of all its hours, as that of Sunday after a skipped Saturday.
+  const ranges = overlapping(list.ranges, span).flatMap((range) => {
+    if (range.state === "Outdated") return [];
+    if (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to)) return [range];
+    return line.reason === Reason.Confirmed ? coveredIn([range], [span]) : [];
+  });
   const gaps = [
     ...piecesOf(earlier, ranges).filter((piece) => !isClosed(piece)),
     // The annotation that confirms a Job has closed its pieces before this line.

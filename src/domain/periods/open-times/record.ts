@@ -128,7 +128,7 @@ function withOverlapJudged(
   const span = spanOfEqual(line);
   const closes = line.outcome === "Succeeded" || isResolution(line);
   return withDoubts(
-    closes ? closeTimesDoneByOthers(list, records, earlier, span) : list,
+    closes ? closeTimesDoneByOthers(list, records, earlier, line) : list,
     records,
     span,
   );
