@@ -3,6 +3,7 @@ import { parseTime } from "../../base/text.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isScheduled } from "../../domain/ledger/lines.ts";
+import { between, lastOf } from "../../domain/ledger/open-times.ts";
 import { spannedLines } from "../../domain/legacy/lines.ts";
 import { stateOfLine } from "../../domain/history/outcome.ts";
 import { doneOf, isClosed, type Piece } from "../../domain/periods/coverage.ts";
@@ -129,6 +130,9 @@ function joined(rows: readonly PeriodRow[], { ledger }: Records, schedule: Sched
     const followsWaitingTime = written !== undefined && written > ticksFrom(ledger);
     if (row.state === "Waiting")
       return { ...row, previous: followsWaitingTime ? written : (before?.tick ?? written) };
-    return written === undefined && schedule.listed ? row : { ...row, previous: before?.tick };
+    if (written === undefined && schedule.listed) return row;
+    // An open time before the span has no row. A confirmation of this row must not close that time too.
+    const open = between(ledger.openTimes?.ranges, before?.tick ?? -Infinity, row.tick - 1).at(-1);
+    return { ...row, previous: open ? lastOf(open) : before?.tick };
   });
 }
