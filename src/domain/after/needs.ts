@@ -1,7 +1,7 @@
 /** This file tells which times of a job in spec.after a run needs, if the two jobs have different times. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasTime, listTimes } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { Results } from "./results.ts";
@@ -57,7 +57,7 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
   let spans: TimeSpan[] | undefined;
   const isInside = (time: number): boolean =>
     within((spans ??= spansOfOneTime(job, ledger)), spanOf({ tick: time })).length > 0;
-  const carried = (ledger.carried ?? []).filter((tick) => tick > ledger.lastTick);
+  const carried = carriedTimes(ledger);
   const own = [...scheduled.keys(), ...claimed, ...carried, first ?? to + 1].toSorted(
     (a, b) => a - b,
   );

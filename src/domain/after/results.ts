@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { endsPeriod, isScheduled } from "../ledger/lines.ts";
 import { withListed, hasTime, isOffRhythm } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { storedMovedTime } from "../periods/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
@@ -68,14 +68,14 @@ export function resultsOf(
   const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));
   const scheduled = new Map(recorded.filter(isScheduled).map((run) => [run.tick, run]));
   const schedule = ledger?.schedule === specText(owner.spec) ? ofSpec : undefined;
-  const { runs = [], carried = [], lastTick = 0 } = ledger ?? {};
+  const { runs = [] } = ledger ?? {};
   const claimed = runs.filter(
     ({ manual }) => manual?.kind !== "retry" && countsForFollowers(owner, isOfTrigger(manual)),
   );
   const candidates = new Set([
     ...lines.keys(),
     ...claimed.map(({ tick }) => tick),
-    ...carried.filter((tick) => tick > lastTick),
+    ...(ledger ? carriedTimes(ledger) : []),
     // Without the times that a backfill has still to start, a backfill of a follower would pass over them, to a later time with a line.
     ...(ledger ? pendingBackfills(owner, ledger, schedule).flatMap(timesLeft) : []),
   ]);

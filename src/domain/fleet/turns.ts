@@ -3,7 +3,7 @@
  * ORDER: the ledger changes before the register. So after a crash, any replica can go on.
  */
 import { Reason } from "../../api/reasons.ts";
-import { lastResult, activeRuns } from "../ledger/ledger.ts";
+import { carriedTimes, lastResult, activeRuns } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
@@ -110,8 +110,9 @@ export function withCalendarOf(state: FleetState, cluster: Cluster, ledger: Ledg
   return isFirst ? { ...state, shared: { ...state.shared, calendar: calendarOf(ledger) } } : state;
 }
 
-export function calendarOf({ schedule, anchor, carried = [], lastTick }: Ledger): Calendar {
-  const open = carried.filter((tick) => tick > lastTick);
+export function calendarOf(ledger: Ledger): Calendar {
+  const { schedule, anchor } = ledger;
+  const open = carriedTimes(ledger);
   return { schedule: scheduleId(schedule), anchor, ...(open.length > 0 && { carried: open }) };
 }
 

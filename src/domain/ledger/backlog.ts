@@ -6,7 +6,7 @@
 import { bisect } from "../../base/bisect.ts";
 import type { TimeRange } from "../formats/past-run.ts";
 import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
-import { ticksFrom } from "./ledger.ts";
+import { carriedTimes, ticksFrom } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */
@@ -24,12 +24,11 @@ export interface Backlog {
 
 /** The undecided times of a ledger, as a schedule and the instant from which to walk it. The carried times come first. */
 export function backlogOf(ledger: Ledger, schedule: Schedule): Backlog {
-  const { carried = [], lastTick, anchor } = ledger;
-  const open = carried.filter((tick) => tick > lastTick && hasTime(schedule, tick));
+  const open = carriedTimes(ledger).filter((tick) => hasTime(schedule, tick));
   const [first] = open;
   return first === undefined
     ? { from: ticksFrom(ledger), schedule }
-    : { from: first - 1, schedule: withListed(open, anchor, schedule) };
+    : { from: first - 1, schedule: withListed(open, ledger.anchor, schedule) };
 }
 
 /** The scheduled times that are due and not decided: after `from`, up to and including `latest`. */
@@ -222,24 +221,21 @@ export function anchorAt(ledger: Ledger, schedule: Schedule | undefined, now: nu
  * ORDER: only when the time has no Job, and no POST of it can arrive.
  */
 export function putBack(ledger: Ledger, tick: number): Ledger {
-  const { lastTick, anchor, carried = [] } = ledger;
+  const { lastTick, anchor } = ledger;
   return {
     ...ledger,
     lastTick: Math.min(lastTick, tick - 1),
     anchor: Math.max(anchor, lastTick),
-    carried: [tick, ...carried.filter((one) => one > lastTick)].toSorted((a, b) => a - b),
+    carried: [tick, ...carriedTimes(ledger)].toSorted((a, b) => a - b),
   };
 }
 
 /** The ledger in which, of the times up to the newest decided one, exactly `times` are open. The order of `putBack` applies. */
 export function withUndecided(ledger: Ledger, times: readonly number[]): Ledger {
-  const { carried = [], ...rest } = ledger;
+  const { carried: _, ...rest } = ledger;
   const open = times.filter((tick) => tick <= ticksFrom(ledger)).toSorted((a, b) => a - b);
   const [first] = open;
-  if (first === undefined) {
-    const carriesOpenTimes = carried.some((tick) => tick > ledger.lastTick);
-    return carriesOpenTimes ? rest : ledger;
-  }
+  if (first === undefined) return carriedTimes(ledger).length > 0 ? rest : ledger;
   return { ...putBack(rest, first), carried: open };
 }
 

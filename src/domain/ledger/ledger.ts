@@ -39,6 +39,12 @@ export const isUnlimited = (spec: LockedCronJobSpec, policy = spec.concurrencyPo
 /** The instant after which the schedule counts, ms. Earlier times are decided, carried, or were before the LockedCronJob existed. */
 export const ticksFrom = ({ lastTick, anchor }: Ledger): number => Math.max(lastTick, anchor);
 
+/** The times from before an edit that are still to be decided, oldest first. */
+export const carriedTimes = ({
+  carried = [],
+  lastTick,
+}: Pick<Ledger, "carried" | "lastTick">): number[] => carried.filter((tick) => tick > lastTick);
+
 /** When the newest run with a result ended, ms. */
 export const lastResult = (results: Pick<Ledger, "lastSuccess" | "lastFailure">): number =>
   Math.max(results.lastSuccess ?? 0, results.lastFailure ?? 0);

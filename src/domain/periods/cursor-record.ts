@@ -6,7 +6,7 @@ import { present } from "../../base/present.ts";
 import { isDroppedByEdit, newIn } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { hasUnsettled } from "../ledger/ledger.ts";
+import { carriedTimes, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Run } from "../formats/run.ts";
@@ -118,7 +118,7 @@ function withWaitingPeriods(cursor: PeriodCursor, ledger: Ledger, before: Ledger
  * Job.
  */
 function withClaimsJoined(ledger: Ledger, cursor: PeriodCursor): Ledger {
-  const waiting = (ledger.carried ?? []).filter((tick) => tick > ledger.lastTick);
+  const waiting = carriedTimes(ledger);
   const runs = ledger.runs.map((run) => {
     const isScheduledWithoutJob = run.manual === undefined && run.jobUID === undefined;
     const isFixed = !isScheduledWithoutJob || hasUnsettled(run);

@@ -11,7 +11,7 @@ import { kindOfRun } from "../ledger/run-kind.ts";
 import type { Mark } from "../formats/mark.ts";
 import { mayBeMoved, type Schedule } from "../schedule/index.ts";
 import { hasTime } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 
@@ -31,9 +31,9 @@ const isScheduledClaimWithoutJob = ({ jobUID, manual, formerOwner }: Run): boole
   jobUID === undefined && manual === undefined && formerOwner === undefined;
 
 export function timesInLedger(ledger: Ledger): DecidedTimes {
-  const { token, lastLaunched = 0, lastTick, carried = [], runs } = ledger;
+  const { token, lastLaunched = 0, runs } = ledger;
   const claims = runs.filter(isScheduledClaimWithoutJob);
-  const open = [...carried.filter((tick) => tick > lastTick), ...claims.map(({ tick }) => tick)];
+  const open = [...carriedTimes(ledger), ...claims.map(({ tick }) => tick)];
   return { token, launched: lastLaunched, until: ticksFrom(ledger), open, isComplete: true };
 }
 

@@ -5,7 +5,7 @@
  */
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import { hash32 } from "../../base/hash.ts";
-import { hasUnsettled, ticksFrom, runsWithClaimAhead } from "../ledger/ledger.ts";
+import { carriedTimes, hasUnsettled, ticksFrom, runsWithClaimAhead } from "../ledger/ledger.ts";
 import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -48,10 +48,10 @@ export const shortSchedule = (text: string): string =>
  * @param generation of the Ledger object
  */
 export function markOf(ledger: Ledger, generation: number): Mark {
-  const { token, lastTick, lastLaunched = 0, carried = [], backfill } = ledger;
+  const { token, lastTick, lastLaunched = 0, backfill } = ledger;
   const jobless = runsWithClaimAhead(ledger).filter(({ jobUID }) => jobUID === undefined);
   const scheduled = jobless.filter(({ manual }) => manual === undefined);
-  const open = [...carried.filter((tick) => tick > lastTick), ...scheduled.map(({ tick }) => tick)];
+  const open = [...carriedTimes(ledger), ...scheduled.map(({ tick }) => tick)];
   const unsent = jobless.filter((run) => !hasUnsettled(run));
   const cursor = cursorOfPeriods(ledger);
   return {
