@@ -4,6 +4,7 @@
  */
 import type { Ledger } from "../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../formats/period-ranges.ts";
+import { hasTime } from "../ledger/backlog.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import { openAt, periodsOf } from "../ledger/open-times.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -52,6 +53,26 @@ export function periodsOfTimes(
     const repeated = [...runs, ...(ledger.retries ?? [])].findLast(
       ({ tick, previous }) => tick === first && previous !== undefined,
     );
-    return repeated?.previous ?? previousTime(facts, first);
+    if (repeated !== undefined) return repeated.previous;
+    const begin = previousTime(facts, first);
+    return isRetry && begin !== undefined ? afterRetriedHolidays(facts, begin, first) : begin;
   });
+}
+
+/**
+ * Where a retry begins whose period reaches back over holidays. The commands read no calendar, so a person may have retried a
+ * holiday that the proof showed as missed. The retry of the next time must not do those hours again.
+ */
+function afterRetriedHolidays(facts: PeriodFacts, begin: number, tick: number): number {
+  const { owner, past = [], schedule } = facts;
+  if (owner.spec.excludes === undefined) return begin;
+  const holidays = past.filter(
+    (line) =>
+      begin < line.tick &&
+      line.tick < tick &&
+      line.previous !== undefined &&
+      hasStarted(line) &&
+      !hasTime(schedule, line.tick),
+  );
+  return Math.max(begin, ...holidays.map((line) => line.tick));
 }
