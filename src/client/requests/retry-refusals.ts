@@ -199,12 +199,16 @@ export function refuseUnlisted(
  * A run that began after the one in doubt was a person's decision.
  * @param same the runs of one time
  * @param isRequested another request repeats it, so it cannot be confirmed
+ * @param manualJob a manual run that may have done the work too, so that a look at the failed Job alone would mislead
  */
 export function refuseDoubt(
   object: LockedCronJob,
   same: readonly Run[],
   checked: Run | undefined,
-  isRequested = false,
+  {
+    isRequested = false,
+    manualJob,
+  }: { isRequested?: boolean; manualJob?: string | undefined } = {},
 ): void {
   const doubt = same.findLast(mayHaveFinished);
   if (doubt === undefined || doubt === checked) return;
@@ -214,8 +218,12 @@ export function refuseDoubt(
   const choices = choicesFor(job, isTriggered).filter(
     ({ verb }) => !isRequested || verb !== "confirm",
   );
+  const check =
+    manualJob === undefined
+      ? "Check its results."
+      : `So may Job ${manualJob}, a manual run. Check the results of both.`;
   throw new Refusal(
-    `Job ${job} failed, but may have done its work. Check its results.${actionsText(object, choices)}`,
+    `Job ${job} failed, but may have done its work. ${check}${actionsText(object, choices)}`,
   );
 }
 

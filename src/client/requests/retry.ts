@@ -135,7 +135,7 @@ export function retryRequested(
     object,
     same,
     isChecked ? same.findLast(hasStarted) : isUnfinished ? run : undefined,
-    waiting.length > 0,
+    { isRequested: waiting.length > 0, manualJob: manualRepairs(records.past).get(tick)?.job },
   );
   const isRemoved = !hasInheritedTimes(object.spec) && timesIn(object, tick, tick) === undefined;
   const lacksHours = row?.state === "Missed" || row?.missing !== undefined;

@@ -2,6 +2,7 @@
  * A manual run has no period. This file finds the scheduled time whose work it may do
  * (docs/design/scheduling.md#repairs-by-a-manual-run). Pure.
  */
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
@@ -47,7 +48,13 @@ export function timeOfManualWork(
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];
-  const newestRecorded = Math.max(0, ...recorded.filter((tick) => tick <= latest));
+  // The run has started at 09:00. At 09:01, an edit and a backfill give the job today's 08:00, which the program has not billed.
+  const { reason, tick: dropped } = ledger.editWarning ?? {};
+  const added = reason === Reason.DateDropped && startedAt < ledger.anchor ? dropped : undefined;
+  const newestRecorded = Math.max(
+    0,
+    ...recorded.filter((tick) => tick <= latest && tick !== added),
+  );
   // The run has started at 09:00, and at 09:01 an edit moves the job from 02:00 to 08:00. Until the ledger has that edit, its anchor
   // does not show that the job has never had today's 08:00.
   const applied = ledger.schedule === specText(owner.spec) ? schedule : undefined;
@@ -56,7 +63,7 @@ export function timeOfManualWork(
   // A job without open times has only these lines of a time that an edit has added, and whose backfill has failed.
   const backfilled = past
     .filter((line) => hasStarted(line) && line.previous !== undefined)
-    .flatMap(({ tick }) => (time < tick && tick <= latest ? tick : []));
+    .flatMap(({ tick }) => (time < tick && tick <= latest && tick !== added ? tick : []));
   const outcomeOf = (tick: number): TimeOutcome | undefined =>
     outcomeAt({ owner, ledger, past }, tick);
   const undone = [time, Math.max(0, ...backfilled)].filter(

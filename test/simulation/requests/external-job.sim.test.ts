@@ -189,6 +189,18 @@ describe("a Job from the CronJob", () => {
       });
     }));
 
+  it("is named by a retry beside a failed Job that may have finished", () =>
+    withFailure({}, async (w) => {
+      w.pods("bill", { fails: true, exitCode: 255 });
+      await w.ask(`retry bill --run ${NIGHT}`);
+      await w.wait();
+      w.pods("bill", {});
+      create(w);
+      await w.wait();
+      const { error } = await w.run(`retry bill --run ${NIGHT}`);
+      expect(error).toMatch(/Job bill-b\w+ failed, but may have .* So may Job again, a manual run/);
+    }));
+
   it("is not named by a backfill once it has failed and is recorded", () =>
     withFailure({}, async (w) => {
       w.pods("bill", { fails: true });
