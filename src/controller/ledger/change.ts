@@ -21,7 +21,7 @@ import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/led
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
-import { firstOwnPeriod } from "../../domain/periods/first.ts";
+import { beginOfFirstDropped } from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -97,7 +97,7 @@ export async function rebase(
     return commit(context, input, recorded, outcome);
   }
   // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
-  const { previous } = firstOwnPeriod(owner, ledger, old) ?? {};
+  const previous = beginOfFirstDropped(owner, ledger, old);
   return (await writeMissed(context, input, next, { ...missed, previous }, decided)) ?? done();
 }
 

@@ -3,12 +3,13 @@
  * This file keeps that first period from being lost. Pure.
  */
 import type { LockedCronJob } from "../../api/types.ts";
-import { addPast, endsPeriod, newIn, isScheduled } from "../ledger/lines.ts";
+import { addPast, endsPeriod, isDroppedByEdit, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { spanOfEqual } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { endOfLastPeriod } from "./cursor-record.ts";
 import { nextPeriod } from "./period.ts";
 
 /**
@@ -24,6 +25,22 @@ export function firstOwnPeriod(
   return owner.spec.fleet === undefined && isBeforeFirstTime(owner, ledger)
     ? nextPeriod(ledger, own)
     : undefined;
+}
+
+/**
+ * Where the times begin that an edit drops, if the job has no earlier time that ends a period; undefined otherwise. A second edit
+ * before the first run drops further times, whose period begins where that of the first ones does.
+ */
+export function beginOfFirstDropped(
+  owner: LockedCronJob,
+  ledger: Ledger,
+  old: Schedule | undefined,
+): number | undefined {
+  const last = runsOfLines(ledger.past?.lines).findLast(isScheduled);
+  const followsDropped = isDroppedByEdit(last) && last?.previous === endOfLastPeriod(ledger);
+  return (
+    firstOwnPeriod(owner, ledger, old)?.previous ?? (followsDropped ? last?.previous : undefined)
+  );
 }
 
 /**
