@@ -5,7 +5,8 @@ import { resultsOf, type Results } from "../../domain/after/results.ts";
 import type { Upstream } from "../../domain/after/progress.ts";
 import { obstaclesOf, upstreamFor } from "../../domain/after/upstream.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
-import { spanOf, within } from "../../domain/formats/span.ts";
+import { overlaps, spanOf, within, type TimeSpan } from "../../domain/formats/span.ts";
+import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
@@ -119,10 +120,13 @@ function countAboutToStart(
 ): number {
   if (isStopped(object, ledger, now)) return 0;
   const jobs = earlier.map(({ job }) => job);
+  const hasBegun = (span: TimeSpan): boolean =>
+    runsAtWork(first.ledger).some((run) => overlaps(spanOf(run), span)) ||
+    within(coverageOf(first), span).some(wasDone);
   return periods.filter(
     (period) =>
       period.tick > ticksFrom(ledger) &&
-      within(coverageOf(first), spanOf(period)).some((one) => one.isAtWork || wasDone(one)) &&
+      hasBegun(spanOf(period)) &&
       obstaclesOf(jobs, period.tick, now).every(({ is }) => is === "pending"),
   ).length;
 }

@@ -6,7 +6,8 @@ import { parseTime } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/requests/queued-request.ts";
-import { coverage } from "../../domain/periods/coverage.ts";
+import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
+import { coverage, mayBeDone } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -97,18 +98,8 @@ export function stopRequested(
       tick !== undefined && isInDownstream(seen.object, first, tick) ? ["--downstream"] : [];
     const retry = commandFor(seen.object.metadata, "retry", "--run", first, ...further);
     const run = seen.ledger?.runs.find(({ jobName }) => jobName === first);
-    const hasSucceeded =
-      tick !== undefined &&
-      coverage(
-        { owner: seen.object, ledger: seen.ledger, past: seen.past ?? [] },
-        spanOf(run ?? { tick }),
-      ).some(wasDone);
-    const repair = manualRepairs(seen.past ?? []).get(tick ?? NaN);
-    const then = hasSucceeded
-      ? "Its time has succeeded before."
-      : repair
-        ? `Job ${repair.job}, a manual run, may have done its work.`
-        : `If its work is still to do: ${retry}`;
+    const period = tick === undefined ? undefined : (run ?? { tick });
+    const then = (period && otherWorkText(seen, period)) ?? `If its work is still to do: ${retry}`;
     text.push(`A stopped run is not repeated. ${then}`);
   }
   const stoppers = stopperAnnotations(seen, added, now);
@@ -117,6 +108,19 @@ export function stopRequested(
     isExact: true,
   } as const;
   return { jobs, notes: next, text: text.join("\n"), ...(isNew && { body }) };
+}
+
+/** Why a retry of the stopped run would be refused; undefined if nothing else may have done its work. */
+function otherWorkText(
+  { object: owner, ledger, past = [] }: Seen & { past?: readonly PastRun[] },
+  period: RunPeriod,
+): string | undefined {
+  const pieces = coverage({ owner, ledger, past }, spanOf(period));
+  if (pieces.some(wasDone)) return "Its time has succeeded before.";
+  const repair = manualRepairs(past).get(period.tick);
+  if (repair) return `Job ${repair.job}, a manual run, may have done its work.`;
+  const isOfOtherTime = pieces.some((one) => mayBeDone(one) && one.line?.tick !== period.tick);
+  return isOfOtherTime ? "Another run may have done a part of its work." : undefined;
 }
 
 /** A Job that has failed since the person has read its name stands for the try that waits. */

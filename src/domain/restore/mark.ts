@@ -48,7 +48,7 @@ export const shortSchedule = (text: string): string =>
  * @param generation of the Ledger object
  */
 export function markOf(ledger: Ledger, generation: number): Mark {
-  const { token, lastTick, lastLaunched = 0, backfill } = ledger;
+  const { token, lastLaunched = 0, backfill } = ledger;
   const jobless = runsWithClaimAhead(ledger).filter(({ jobUID }) => jobUID === undefined);
   const scheduled = jobless.filter(({ manual }) => manual === undefined);
   const open = [...carriedTimes(ledger), ...scheduled.map(({ tick }) => tick)];

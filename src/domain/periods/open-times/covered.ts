@@ -2,9 +2,9 @@
  * After an edit or a skip, several scheduled times can share hours. This file says what the runs of other times, and manual runs,
  * mean for a time that is not done: they put it in doubt, or close it. Pure.
  */
-import { Reason } from "../../../api/reasons.ts";
 import { present } from "../../../base/present.ts";
 import { looksUndone, manualRepairs } from "../../history/manual-repairs.ts";
+import { isResolution } from "../../ledger/lines.ts";
 import type { PastRun } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import {
@@ -97,11 +97,15 @@ export function closeTimesDoneByOthers<T extends SharedTimes>(
 ): T {
   const span = spanOfEqual(line);
   // The lines do not show why a time is `Outdated` or `MayHaveRun`, so the runs of other times do not close it. A time that may
-  // have run is judged only by its own line, or by a confirmation of all its hours, as that of Sunday after a skipped Saturday.
+  // have run is judged only by its own line, or by a person's word on all its hours, as on Sunday after a skipped Saturday.
   const ranges = overlapping(list.ranges, span).flatMap((range) => {
     if (range.state === "Outdated") return [];
     if (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to)) return [range];
-    return line.reason === Reason.Confirmed ? coveredIn([range], [span]) : [];
+    const words = isResolution(line) ? within(piecesOf(lines, [range]), span) : [];
+    return coveredIn(
+      [range],
+      words.filter(({ is }) => is === "confirmed" || is === "givenUp"),
+    );
   });
   const gaps = [
     ...piecesOf(earlier, ranges).filter((piece) => !isClosed(piece)),
