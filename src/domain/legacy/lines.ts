@@ -7,7 +7,13 @@ import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { parseTime } from "../../base/text.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
-import { hasStarted, isResolution, isScheduled, isLostInRestore } from "../ledger/lines.ts";
+import {
+  endsPeriod,
+  hasStarted,
+  isResolution,
+  isScheduled,
+  isLostInRestore,
+} from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { spanOfEqual } from "../formats/span.ts";
 import { hasTime } from "../ledger/backlog.ts";
@@ -114,8 +120,12 @@ function beginsByNeighbors(
     const isUnedited = tick > editedAt;
     const written = isUnedited ? writtenBegin(schedule, line) : undefined;
     if (hasStarted(line)) return written;
-    const begin = written ?? spanOfEqual({ tick, previous, count }).from;
     const created = parseTime(owner.metadata.creationTimestamp);
+    // An edit of the origin has dropped a follower's first time. The run that has got those hours knows where they begin.
+    const next = endsPeriod(line) ? undefined : claimed.find((one) => one.tick > tick);
+    if (next?.previous !== undefined && next.previous < Math.min(created, tick))
+      return next.previous;
+    const begin = written ?? spanOfEqual({ tick, previous, count }).from;
     const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
     if (!hasAllLines || begin <= created) return begin < tick ? begin : undefined;
     return schedule?.previous(schedule.next(created) ?? created) ?? created;
