@@ -17,6 +17,7 @@ import {
   overlapping,
 } from "../ledger/open-times.ts";
 import { isLeftOut, isOpenState, stateOfLine } from "../history/outcome.ts";
+import { cursorOfPeriods, endOfLastPeriod } from "../periods/cursor-record.ts";
 import { isClosed, mayBeDone } from "../periods/coverage.ts";
 import { wasDone } from "../periods/repeats.ts";
 import { spanOf, within } from "../formats/span.ts";
@@ -98,6 +99,8 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   );
   if (retry !== undefined) return `has failed ${run}, and tries again at ${rfc3339(retry.at)}`;
   if (isInBackfill(upstream, time)) return `has still to start ${run} for a backfill`;
+  if (needsScheduleOfOrigin(upstream, time))
+    return "has times from a schedule that is not valid, or not known yet";
   if (schedule === undefined) {
     // Only the calendar tells where a first period begins.
     const lacksPeriod = owner.spec.excludes !== undefined && upstream.times.previous(time) === null;
@@ -117,6 +120,21 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   return isStopped(owner, ledger, now)
     ? `is suspended or paused before ${run}`
     : `has not started ${run}`;
+}
+
+/**
+ * Whether the follower's next period does not join its last one, and the schedule that explains this is missing. The origin has missed
+ * Friday to Sunday together, and a new replica has not read its CronJob yet. Without that schedule, the follower would get one period of
+ * three days, and no row or open time for Friday and Saturday.
+ */
+function needsScheduleOfOrigin({ hasSameTimes, times, follower }: Upstream, time: number): boolean {
+  if (!hasSameTimes || times.origin !== undefined) return false;
+  const { ledger } = follower();
+  if (ledger === undefined || time <= ticksFrom(ledger)) return false;
+  const end = endOfLastPeriod(ledger);
+  const begin = times.previous(time) ?? end;
+  // After a skip of its own, its period begins earlier than that of the origin in any case.
+  return end !== undefined && begin !== end && begin !== cursorOfPeriods(ledger).skipped;
 }
 
 /** A `Progress` with this answer, whose text begins with the name of the job. */

@@ -1,6 +1,6 @@
 /** A follower is behind the job before it. Its wait, its advice and its warnings are true. */
 import { expect, it } from "vitest";
-import { at, MINUTELY, skipTo } from "./open-times.ts";
+import { at, MINUTELY, skipTo, statesOf } from "./open-times.ts";
 import { withJobs } from "./world.ts";
 
 const LONG_STEPS = { stepMs: 86_400_000 };
@@ -90,3 +90,24 @@ it.each([
       expect(/^mail .*1 about to start, and may be repeated/m.test(plan)).toBe(is);
     }),
 );
+
+it("it gets each time that its origin has missed, although that schedule was invalid meanwhile", () =>
+  withJobs(
+    { load: { ...MINUTELY, concurrencyPolicy: "Forbid" }, mail: { after: [{ name: "load" }] } },
+    async (w) => {
+      await w.until("12:01:20");
+      await w.ask("suspend mail");
+      await skipTo(w, "2027-01-14T12:05:10Z");
+      w.edit("load", { timeZone: "Mars/Olympus" });
+      await w.ask("resume mail");
+      await w.wait();
+      expect(await w.ask("status mail")).toContain("schedule that is not valid");
+      w.edit("load", { timeZone: null });
+      await w.wait(5);
+      expect(await statesOf(w, "mail", `--to ${at(5)}`)).toEqual([
+        "Done",
+        ...Array(3).fill("Missed"),
+        "Done",
+      ]);
+    },
+  ));
