@@ -41,7 +41,7 @@ export interface RepeatRisks {
   mayBeginEarlier?: boolean;
   /** After a holiday, a result stays the latest one for longer. Only the operator knows holidays, so it may choose further times. */
   mayHaveMore?: boolean;
-  /** So many times of a follower wait only for runs that are active or over. The schedule may start them before the request arrives. */
+  /** So many times of a follower are due, and the first job has begun their work. The schedule may start them before the request arrives. */
   aboutToStart?: number;
   /** The requests that wait, and have hours of these periods under other times. */
   otherRequests?: string[];

@@ -181,6 +181,9 @@ export function refuseUnlisted(
 ): void {
   const [{ object }, { tick }] = [records, newestRun];
   refuseRestored(records, tick);
+  // With `--unfinished`, a person has looked at the data, which also shows what a lost retry has done.
+  // No retry or backfill can have run a time that an edit has dropped.
+  if (!isChecked && !(isRemoved && isPassedOn(same))) refuseLost(records, newestRun);
   if (catchUpOf(object.spec) === "All" && isPassedOn(same)) {
     throw new Refusal(
       `an edit removed ${shownJobTime(object, tick)} before it started, so the next scheduled run got its period. To see that run: ${commandFor(object.metadata, "history")}`,
@@ -191,9 +194,6 @@ export function refuseUnlisted(
       `${shownJobTime(object, tick)} is not a time of the present schedule, so it cannot run again. To start a run now: ${commandFor(object.metadata, "trigger")}`,
     );
   }
-  // ORDER: this refusal advises a backfill, which cannot run a removed time.
-  // With `--unfinished`, a person has looked at the data, which also shows what a lost retry has done.
-  if (!isChecked) refuseLost(records, newestRun);
 }
 
 /**

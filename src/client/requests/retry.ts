@@ -169,9 +169,9 @@ export function retryRequested(
 }
 
 /**
- * A request has claimed its run of this time, which has no Job yet: it waits for a lock, or the operator is down. For a retry, that
+ * A request has claimed its run of this time, and no Job is recorded yet: it waits for a lock, or the operator is down. For a retry, that
  * request still waits. As an active run, it would get the advice to stop just what the person asks for.
- * @returns the records without that claim
+ * @returns the records without that claim, if the time is still to be repaired
  */
 function asWaiting(
   records: Records,
@@ -187,7 +187,8 @@ function asWaiting(
     request.state !== "Cancelled" &&
     whyCancelled(object, request) === undefined &&
     !jobsToStop(object).includes(claim.jobName);
-  if (!goesOn) return { records, claimed: [] };
+  const outcome = goesOn ? outcomeIn(records, claim.tick) : undefined;
+  if (!goesOn || outcome === undefined || isDone(outcome)) return { records, claimed: [] };
   const runs = ledger.runs.filter((run) => run !== claim);
   return {
     records: { ...records, ledger: { ...ledger, runs } },

@@ -102,7 +102,7 @@ function ownTimesBetween(job: Results, from: number, to: number): number[] {
   const wasDecided = (tick: number): boolean =>
     scheduled.has(tick) && !isDroppedByEdit(scheduled.get(tick));
   const own = known.filter((tick) => wasDecided(tick) || open.has(tick));
-  return timesBetween({ ...job, known: own }, from, to);
+  return timesBetween({ ...job, known: own }, from, to, true);
 }
 
 /** The first of the job's own times after an instant; Infinity when there is none. */

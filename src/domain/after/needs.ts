@@ -43,8 +43,9 @@ export function lastTimeNotNeeding({ follower, upstream, needsAll }: Pair, time:
 /**
  * The times that a job has had or will have after `from`, up to and including `to`. Oldest first. The search ends beyond
  * MAX_PERIOD_TIMES.
+ * @param isForRuns the times get runs, so a wrong one would repeat hours. A wrong time only makes `require: All` wait
  */
-export function timesBetween(job: Results, from: number, to: number): number[] {
+export function timesBetween(job: Results, from: number, to: number, isForRuns = false): number[] {
   const { known, times, lines, scheduled, ledger, schedule } = job;
   if (ledger === undefined || schedule === undefined) return [];
   const first = times.next(Math.max(from, ticksFrom(ledger)));
@@ -67,7 +68,11 @@ export function timesBetween(job: Results, from: number, to: number): number[] {
     // Between two single records from before an edit, the times of the present schedule never were times of the job. A job ran on
     // Monday and Tuesday at 02:00, and is hourly since Wednesday. `require: All` must not wait for Monday 03:00.
     const isSingle = line?.count === undefined || isDroppedByEdit(line);
-    const hasNoGap = before !== undefined && isSingle && !mayLackLines(job, before, tick);
+    const isOfOldSchedule = (time: number): boolean => isForRuns && !hasTime(schedule, time);
+    const hasNoGap =
+      before !== undefined &&
+      isSingle &&
+      (!mayLackLines(job, before, tick) || [before, tick].every(isOfOldSchedule));
     const floor = Math.max(from, before ?? from, hasNoGap ? ledger.anchor : from);
     if (floor >= Math.min(tick, to) || found.size > MAX_PERIOD_TIMES) continue;
     for (const time of timesUpTo(schedule, tick, floor, to)) if (!isInside(time)) found.add(time);
@@ -91,15 +96,13 @@ function spansOfOneTime({ scheduled }: Results, ledger: Ledger): TimeSpan[] {
 
 /**
  * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
- * left of its predecessor, Tuesday's line may be lost. If the present schedule has neither Monday's time nor Thursday's, it was another
- * one then, and cannot name Tuesday's.
+ * left of its predecessor, Tuesday's line may be lost.
  */
 function mayLackLines({ owner, ledger, schedule }: Results, before: number, tick: number): boolean {
   if (ledger?.formerOwners === undefined || schedule === undefined) return false;
   const created = schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const recreated = Math.min(created, ledger.anchor);
-  const isOfSchedule = hasTime(schedule, before) || hasTime(schedule, tick);
-  return before < recreated && recreated < tick && isOfSchedule;
+  return before < recreated && recreated < tick;
 }
 
 /** The times of a schedule before `next`, which gives the rhythm of `@every`, that are after `from` and up to `to`. */

@@ -129,8 +129,8 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
  */
 function needsScheduleOfOrigin({ hasSameTimes, times, follower }: Upstream, time: number): boolean {
   if (!hasSameTimes || times.origin !== undefined) return false;
-  const { ledger } = follower();
-  if (ledger === undefined || time <= ticksFrom(ledger)) return false;
+  const { owner, ledger } = follower();
+  if (ledger === undefined || !needsEachTime(owner.spec) || time <= ticksFrom(ledger)) return false;
   const end = endOfLastPeriod(ledger);
   const begin = times.previous(time) ?? end;
   // After a skip of its own, its period begins earlier than that of the origin in any case.

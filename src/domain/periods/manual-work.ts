@@ -48,9 +48,7 @@ export function timeOfManualWork(
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];
-  // The run has started at 09:00. At 09:01, an edit and a backfill give the job today's 08:00, which the program has not billed.
-  const { reason, tick: dropped } = ledger.editWarning ?? {};
-  const added = reason === Reason.DateDropped && startedAt < ledger.anchor ? dropped : undefined;
+  const added = timeAddedSince(ledger, startedAt);
   const newestRecorded = Math.max(
     0,
     ...recorded.filter((tick) => tick <= latest && tick !== added),
@@ -71,4 +69,18 @@ export function timeOfManualWork(
   );
   // No doubt keeps the next run from the hours of a skipped or dropped time, but it keeps a retry from those of the failed backfill.
   return undone.find((tick) => !leavesPeriod(outcomeOf(tick)?.line)) ?? undone[0];
+}
+
+/**
+ * A manual run has started at 09:00. At 09:01, an edit and the backfill that it advises give the job today's 08:00, which that program
+ * has not billed. The anchor alone does not tell, because a resume moves it too.
+ */
+function timeAddedSince(
+  { editWarning, anchor, requests = [] }: Ledger,
+  startedAt: number,
+): number | undefined {
+  if (editWarning?.reason !== Reason.DateDropped || anchor <= startedAt) return undefined;
+  const { tick } = editWarning;
+  const first = requests.find(({ from, to }) => from <= tick && tick <= to);
+  return first !== undefined && first.at > startedAt ? tick : undefined;
 }

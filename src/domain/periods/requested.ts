@@ -61,18 +61,15 @@ export function periodsOfTimes(
 
 /**
  * Where a retry begins whose period reaches back over holidays. The commands read no calendar, so a person may have retried a
- * holiday that the proof showed as missed. The retry of the next time must not do those hours again.
+ * holiday that the proof showed as missed. The retry of the next time must not do those hours again, nor those of any other
+ * run at a time that the schedule lacks.
  */
 function afterRetriedHolidays(facts: PeriodFacts, begin: number, tick: number): number {
-  const { owner, past = [], schedule } = facts;
+  const { owner, ledger, past = [], schedule } = facts;
   if (owner.spec.excludes === undefined) return begin;
-  const holidays = past.filter(
-    (line) =>
-      begin < line.tick &&
-      line.tick < tick &&
-      line.previous !== undefined &&
-      hasStarted(line) &&
-      !hasTime(schedule, line.tick),
-  );
-  return Math.max(begin, ...holidays.map((line) => line.tick));
+  const times = [...past.filter(hasStarted), ...ledger.runs]
+    .filter(({ previous }) => previous !== undefined)
+    .map((run) => run.tick)
+    .filter((time) => begin < time && time < tick && !hasTime(schedule, time));
+  return Math.max(begin, ...times);
 }
