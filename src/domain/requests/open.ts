@@ -134,7 +134,9 @@ export function backfillAhead(ledger: Ledger, retry: RunRequest): RunRequest | u
   const { requests = [] } = ledger;
   const place = requests.findIndex(({ id }) => id === retry.id);
   return requests.slice(0, place).find((request) => {
-    if (request.kind !== "Backfill" || !isOpenRequest(request)) return false;
+    // A follower's part of `retry --downstream` leaves no period out, so it counts as a backfill.
+    const runsEachPeriod = request.kind === "Backfill" || request.source === "Upstream";
+    if (!runsEachPeriod || !isOpenRequest(request)) return false;
     const after = Math.max(span.from, backfillCursorOf(ledger, request.id) ?? -Infinity);
     const period = periodAfter(request.periods, after);
     return period !== undefined && overlapsOtherTime(period, span);

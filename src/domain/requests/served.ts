@@ -24,6 +24,7 @@ import type { Run } from "../formats/run.ts";
 import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
 import { isSameWork, runsAtWork } from "../ledger/retries.ts";
+import { requestName } from "../ledger/request-queue.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
 import { linesOfTimes, stateOfLine } from "../history/outcome.ts";
@@ -239,9 +240,9 @@ export function whyLeftToBackfill(
   request: RunRequest,
   tick: number,
 ): { reason: Reason; message: string } | undefined {
-  const { id } = backfillAhead(ledger, request) ?? {};
-  if (id === undefined) return undefined;
-  const message = `the older backfill ${id} has still to do a part of the period of ${runText(tick)}. To retry that time, cancel the backfill first`;
+  const ahead = backfillAhead(ledger, request);
+  if (ahead === undefined) return undefined;
+  const message = `the older ${requestName(ahead)} has still to do a part of the period of ${runText(tick)}. To retry that time, cancel that request first`;
   return { reason: Reason.RequestDone, message };
 }
 
