@@ -242,7 +242,7 @@ export function whyLeftToBackfill(
 ): { reason: Reason; message: string } | undefined {
   const ahead = backfillAhead(ledger, request);
   if (ahead === undefined) return undefined;
-  const message = `the older ${requestName(ahead)} has still to do a part of the period of ${runText(tick)}. To retry that time, cancel that request first`;
+  const message = `the older ${requestName(ahead)} has still to do a part of the period of ${runText(tick)}. To retry that time, cancel the ${ahead.kind.toLowerCase()} first`;
   return { reason: Reason.RequestDone, message };
 }
 

@@ -91,7 +91,7 @@ it.each([
     }),
 );
 
-it("it gets each time that its origin has missed, although that schedule was invalid meanwhile", () =>
+it("the follower gets each time that its origin has missed, although that schedule was invalid meanwhile", () =>
   withJobs(
     { load: { ...MINUTELY, concurrencyPolicy: "Forbid" }, mail: { after: [{ name: "load" }] } },
     async (w) => {
