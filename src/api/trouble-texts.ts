@@ -153,7 +153,7 @@ export const TROUBLE: Rows = {
     "Make sure that nothing uses the mutex. Then remove `spec.holder` from the Mutex object.",
   ],
   NeverFires: [
-    "The schedule is valid, but no run comes in the next five years.",
+    "No scheduled run comes in the next five years.",
     "Check the date. `0 0 31 2 *` is 31 February.",
   ],
   NeverStarted: [

@@ -168,13 +168,14 @@ function toCondition(
   };
 }
 
+const NO_TIME_AHEAD = "the schedule is valid, but has no time in the next five years";
+
 function valid(schedule: Schedule, facts: StatusFacts): Verdict {
   const { owner, now } = facts;
   if (schedule.next(schedule.unmovedAt(now)) === null) {
-    const never = "the schedule is valid, but has no time in the next five years";
     const why = withoutNextTime(facts, schedule);
     if (why !== undefined) return why;
-    if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, never);
+    if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, NO_TIME_AHEAD);
   }
   const doubts = doubtsIn(owner.spec).map(({ message }) => message);
   return doubts.length > 0
@@ -346,9 +347,11 @@ function asScheduled(
   const behind = leftToOthers(facts) ?? behindActive(facts, runs, waits);
   if (behind !== undefined) return behind;
   if (schedule.reason === Reason.OnRequest || schedule.reason === Reason.RunsOnce) return schedule;
-  return schedule.reason === Reason.NeverFires
+  if (schedule.reason !== Reason.NeverFires)
+    return yes(Reason.Scheduled, "runs start as scheduled");
+  return schedule.message === NO_TIME_AHEAD
     ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
-    : yes(Reason.Scheduled, "runs start as scheduled");
+    : schedule;
 }
 
 /** A time is due, and does not start here. */

@@ -11,12 +11,19 @@ import { yes, type Verdict } from "./verdict.ts";
 /** undefined for any other schedule. */
 export function withoutNextTime(
   { owner, ledger }: RunFacts,
-  { listed }: Schedule,
+  { listed, origin, isIncomplete }: Schedule,
 ): Verdict | undefined {
-  if (listed === undefined) return undefined;
+  const first = timesFrom(owner.spec);
+  if (listed === undefined) {
+    if (first === undefined || origin !== undefined || isIncomplete === true) return undefined;
+    const see = commandFor({ ...owner.metadata, name: first }, "status");
+    return yes(
+      Reason.NeverFires,
+      `it has its times from ${first}, whose schedule is missing or not valid. See why: ${see}`,
+    );
+  }
   const [time] = listed;
   const trigger = commandFor(owner.metadata, "trigger");
-  const first = timesFrom(owner.spec);
   if (time === undefined) {
     return yes(
       Reason.OnRequest,

@@ -1,5 +1,6 @@
 /** A follower is behind the job before it. Its wait, its advice and its warnings are true. */
 import { expect, it } from "vitest";
+import { failBill } from "./by-hand.ts";
 import { at, MINUTELY, skipTo, statesOf } from "./open-times.ts";
 import { withJobs } from "./world.ts";
 
@@ -111,3 +112,17 @@ it("the follower gets each time that its origin has missed, although that schedu
       ]);
     },
   ));
+
+it("its status names the job before it while the CronJob of that one is gone", () =>
+  withJobs({ mail: { after: [{ name: "bill" }] } }, async (w) => {
+    await failBill(w, {});
+    await w.ask("retry bill --wait");
+    await w.wait(10);
+    w.api.delete("cronjobs", w.keyOf("bill"));
+    await w.wait();
+    for (const form of ["short", "wide"]) {
+      const status = (await w.ask(`status mail -o ${form}`)).replaceAll(/\s+/g, " ");
+      expect(status).toContain("its times from bill, whose schedule is missing or not valid");
+      expect(status).not.toMatch(/schedule is valid|never runs/);
+    }
+  }));
