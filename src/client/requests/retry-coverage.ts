@@ -4,7 +4,7 @@ import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { isCompleteAt, spanOfRange } from "../../domain/ledger/open-times.ts";
 import { isOpenState, stateOfLine } from "../../domain/history/outcome.ts";
-import { isClosed, mayBeDone, type Piece } from "../../domain/periods/coverage.ts";
+import { isClosed, mayBeDoneByOther, type Piece } from "../../domain/periods/coverage.ts";
 import { withCheckedList } from "../../domain/periods/open-times/covered.ts";
 import { countDone, wasDone } from "../../domain/periods/repeats.ts";
 import { merged, spanOf, within, without } from "../../domain/formats/span.ts";
@@ -68,9 +68,7 @@ export function refuseWrongPeriod(
   if (isExact && row?.previous !== undefined && row.previous !== period.previous)
     refuseLostPeriod(records, row);
   const pieces = isChecked ? [] : within(coverageOf(records), spanOf(period));
-  const isDoubtOfOther = (piece: Piece): boolean =>
-    mayBeDone(piece) && piece.line?.tick !== period.tick;
-  if (!pieces.some((piece) => wasDone(piece) || isDoubtOfOther(piece))) return;
+  if (!pieces.some((piece) => wasDone(piece) || mayBeDoneByOther(piece, period.tick))) return;
   const [have, would] = pieces.some(wasDone) ? ["have", "would"] : ["may have", "could"];
   const waysOut = row && isOpenState(row.state) ? waysToClose(records, row.tick) : "";
   throw new Refusal(

@@ -7,7 +7,7 @@ import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/requests/queued-request.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
-import { coverage, mayBeDone } from "../../domain/periods/coverage.ts";
+import { coverage, mayBeDoneByOther } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -119,7 +119,7 @@ function otherWorkText(
   if (pieces.some(wasDone)) return "Its time has succeeded before.";
   const repair = manualRepairs(past).get(period.tick);
   if (repair) return `Job ${repair.job}, a manual run, may have done its work.`;
-  const isOfOtherTime = pieces.some((one) => mayBeDone(one) && one.line?.tick !== period.tick);
+  const isOfOtherTime = pieces.some((one) => mayBeDoneByOther(one, period.tick));
   return isOfOtherTime ? "Another run may have done a part of its work." : undefined;
 }
 

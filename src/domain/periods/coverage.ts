@@ -56,6 +56,10 @@ export const isClosed = ({ is }: Piece): boolean =>
 export const mayBeDone = ({ is, timesDone, mayBeRepaired }: Piece): boolean =>
   timesDone > 0 || is === "inDoubt" || mayBeRepaired === true;
 
+/** Whether the piece may be done, and no run of this time is the reason. */
+export const mayBeDoneByOther = (piece: Piece, tick: number): boolean =>
+  mayBeDone(piece) && piece.line?.tick !== tick;
+
 /** A piece while the records are being read. */
 interface Tally extends Piece {
   /** The done spans have given the piece its state, so no line changes it. */

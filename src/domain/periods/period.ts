@@ -110,12 +110,11 @@ function inheritedBegin(
 ): number {
   const { ledger, schedule } = facts;
   const inherited = schedule.previous(tick) ?? end;
+  const followsGap = inherited > Math.max(end, newestTime(cursor));
   // The origin has missed Friday and Saturday together, so the follower never got Friday. That stays open, with its own period.
-  if (inherited > Math.max(end, newestTime(cursor), ledger.anchor)) return inherited;
+  if (followsGap && inherited > ledger.anchor) return inherited;
   // The follower was created again on Friday, a holiday, which is removed afterwards. It never gets Friday, but a backfill may do it.
-  const isBeforeItsTimes = inherited > Math.max(end, newestTime(cursor));
-  if (isBeforeItsTimes && lastWorkIn(facts, { from: end, to: inherited }) === inherited)
-    return inherited;
+  if (followsGap && lastWorkIn(facts, { from: end, to: inherited }) === inherited) return inherited;
   // Only the follower has skipped Friday. Its Saturday begins on Thursday, or none of its runs would do Friday.
   if (inherited >= end || end <= ledger.anchor) return end;
   // The follower has waited for Friday in vain. An edit then drops Friday in the origin, so only Saturday's run can do that work.

@@ -14,7 +14,7 @@ import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
-import { withoutNextTime } from "./no-next-time.ts";
+import { lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
@@ -168,14 +168,13 @@ function toCondition(
   };
 }
 
-const NO_TIME_AHEAD = "the schedule is valid, but has no time in the next five years";
-
 function valid(schedule: Schedule, facts: StatusFacts): Verdict {
   const { owner, now } = facts;
   if (schedule.next(schedule.unmovedAt(now)) === null) {
+    const never = "the schedule is valid, but has no time in the next five years";
     const why = withoutNextTime(facts, schedule);
     if (why !== undefined) return why;
-    if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, NO_TIME_AHEAD);
+    if (schedule.isIncomplete !== true) return yes(Reason.NeverFires, never);
   }
   const doubts = doubtsIn(owner.spec).map(({ message }) => message);
   return doubts.length > 0
@@ -349,9 +348,9 @@ function asScheduled(
   if (schedule.reason === Reason.OnRequest || schedule.reason === Reason.RunsOnce) return schedule;
   if (schedule.reason !== Reason.NeverFires)
     return yes(Reason.Scheduled, "runs start as scheduled");
-  return schedule.message === NO_TIME_AHEAD
-    ? yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years")
-    : schedule;
+  return facts.schedule.ok && lacksOrigin(owner, facts.schedule.schedule)
+    ? schedule
+    : yes(Reason.NeverFires, "never runs: the schedule has no time in the next five years");
 }
 
 /** A time is due, and does not start here. */

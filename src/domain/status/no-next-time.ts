@@ -8,14 +8,21 @@ import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";
 
+/** Whether the job has its times from another one, whose schedule is missing or not valid. */
+export const lacksOrigin = (
+  { spec }: RunFacts["owner"],
+  { origin, isIncomplete }: Schedule,
+): boolean => timesFrom(spec) !== undefined && origin === undefined && isIncomplete !== true;
+
 /** undefined for any other schedule. */
 export function withoutNextTime(
   { owner, ledger }: RunFacts,
-  { listed, origin, isIncomplete }: Schedule,
+  schedule: Schedule,
 ): Verdict | undefined {
+  const { listed } = schedule;
   const first = timesFrom(owner.spec);
   if (listed === undefined) {
-    if (first === undefined || origin !== undefined || isIncomplete === true) return undefined;
+    if (first === undefined || !lacksOrigin(owner, schedule)) return undefined;
     const see = commandFor({ ...owner.metadata, name: first }, "status");
     return yes(
       Reason.NeverFires,
