@@ -119,7 +119,14 @@ describe("a background task", () => {
       logger: { info: vi.fn(), warn: vi.fn(), error: vi.fn(), debug: vi.fn() },
       ...options,
     });
-    onTestFinished(() => task.destroy());
+    onTestFinished(async () => {
+      try {
+        await task.destroy();
+      } catch (error) {
+        // node-cron has then killed a child process that did not answer within five seconds.
+        if (!String(error).includes("Destroy operation timed out")) throw error;
+      }
+    });
     await task.start();
     return { answers, task };
   }
