@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { isUnlimited } from "../ledger/ledger.ts";
+import { hasAllTimes } from "../requests/backfill-end.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeText } from "./active-runs.ts";
 import { upstreamText } from "./after.ts";
@@ -67,7 +68,9 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
     const at = isAwaited ? 0 : nextDue(input, backlogOf(ledger, schedule).from);
     return skipAt(at, Reason.CreateRefused, "a scheduled run is due");
   }
-  if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && !hasTime(schedule, tick)) {
+  // While its origin is being created again, a follower knows none of its times. That is no edit.
+  const isRemoved = hasAllTimes(ledger, schedule) && !hasTime(schedule, tick);
+  if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && isRemoved) {
     return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
   }
   // A newer time takes its place in the queue: see outdated.ts.
