@@ -24,6 +24,7 @@ import { warning, type PolicyInput } from "../decide/types.ts";
 import { hasWaited, isOurTurn, isTime, lookSoon } from "../decide/timing.ts";
 import { hasTrait, nothing, type Decision, type FleetStep } from "../decide/steps.ts";
 import { isPaused } from "../suspend/pause.ts";
+import { waitingRequest } from "../requests/open.ts";
 import { scheduledRun } from "../gates/candidates.ts";
 import { decideCandidate } from "../decide/next-run.ts";
 
@@ -188,7 +189,8 @@ function afterOthers(known: PolicyInput, sight: Sight, step: Decision): Decision
 }
 
 /** How long this replica leaves the step to the clusters before this one, and to the replicas before it, ms. */
-function headStartMs({ input, owner, ledger }: PolicyInput, sight: Sight, step: Decision): number {
+function headStartMs(known: PolicyInput, sight: Sight, step: Decision): number {
+  const { input, owner, ledger, schedule } = known;
   const forReplicas = input.rank * REPLICA_HEAD_START_MS;
   // A cluster carries out an edit even while it is drained.
   if (hasTrait(step, "isEdit")) return forReplicas;
@@ -200,7 +202,9 @@ function headStartMs({ input, owner, ledger }: PolicyInput, sight: Sight, step: 
     const pauseMs = backoffMs(ledger.handedOver?.count ?? 0, HEAD_START_MS, LONGEST_PAUSE_MS);
     return Math.max((rank + others + 1) * HEAD_START_MS, pauseMs) + forReplicas;
   }
-  const asking = askingIn(sight);
+  // Two clusters have got the same trigger, and the other one has run it. The register still says that this one waits.
+  const hasRequest = waitingRequest(owner, ledger, schedule, input.now) !== undefined;
+  const asking = askingIn(sight).filter((one) => hasRequest || one !== sight.clusters.cluster);
   if (asking[0] === sight.clusters.cluster) return forReplicas;
   if (asking.length > 0) return Math.max(rank, 1) * HEAD_START_MS + forReplicas;
   // The clusters before it have not taken the run before this one.
