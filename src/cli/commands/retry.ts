@@ -6,6 +6,8 @@ import { needsLookup, pastTimes, runNamed } from "../../client/periods/named-run
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
+import { withUnrecordedJobs } from "../../client/cluster/records.ts";
+import type { Records } from "../../client/facts/records.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest } from "../../domain/ledger/request-queue.ts";
@@ -77,9 +79,12 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
   if (call.switches.has("all") || (from ?? to ?? runs?.[1]) !== undefined)
     return retryAll(named, call, io, { ...wanted, from, to, runs });
-  const read = () => recordsOf(named);
-  const retried = await requestRuns(named, call, io, read, (all) =>
-    retryRequested(all, wanted, io.now()),
+  const retried = await requestRuns(
+    named,
+    call,
+    io,
+    () => readForRetry(named),
+    (all) => retryRequested(all, wanted, io.now()),
   );
   if (!call.switches.has("wait")) return 0;
   const code = await awaitResult(
@@ -91,6 +96,9 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     ? awaitFollowers(named, { from: retried.tick, to: retried.tick }, io)
     : code;
 }
+
+const readForRetry = async (named: Named): Promise<Records> =>
+  withUnrecordedJobs(named.client, await recordsOf(named));
 
 async function runsNamed(named: Named, texts: readonly string[], now: number): Promise<string[]> {
   if (!texts.some(needsLookup)) return [...texts];
@@ -108,7 +116,7 @@ async function retryAll(
     named,
     call,
     io,
-    () => recordsOf(named),
+    () => readForRetry(named),
     (records) => ({ ...retryAllRequested(records, wanted, io.now()), object: records.object }),
   );
   const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, span, io) : 0;

@@ -81,7 +81,7 @@ export const withBackfillFacts = async <Read extends Seen>(
 
 /**
  * With the Jobs from its CronJob that no replica has recorded yet, as active ones. While the operator is down, a person repairs the
- * night with `kubectl create job --from`, and a colleague backfills it. A person who may not list Jobs gets the ledger as it is.
+ * night with `kubectl create job --from`, and a colleague backfills or retries it. A person who may not list Jobs gets the ledger as it is.
  */
 export async function withUnrecordedJobs<Read extends Seen>(
   client: KubeClient,
@@ -92,11 +92,12 @@ export async function withUnrecordedJobs<Read extends Seen>(
   if (cronJobRef === undefined || ledger === undefined) return seen;
   const selection = { namespace: object.metadata.namespace, labelSelector: `!${NAME_LABEL}` };
   const { items = [] } = (await undefinedIfForbidden(client.list(resources.jobs, selection))) ?? {};
-  const added = unrecordedJobs(object, ledger, externalJobsIn(items, cronJobRef.name)).reduce(
+  const jobs = unrecordedJobs(object, ledger, externalJobsIn(items, cronJobRef.name));
+  const added = jobs.reduce(
     (next, { name, uid, createdAt }) => withExternalJob(next, { name, uid, tick: createdAt }),
     ledger,
   );
-  return { ...seen, ledger: added };
+  return { ...seen, ledger: added, unrecorded: jobs.map(({ name }) => name) };
 }
 
 /**

@@ -12,6 +12,7 @@ export interface Records {
   past: readonly PastRun[];
   /** Of the job that this one has its times from. Only a backfill reads them. */
   source?: Records | undefined;
+  unrecorded?: Seen["unrecorded"];
 }
 
 /** Both ends are included, ms. */
@@ -24,4 +25,6 @@ export interface Seen {
   object: LockedCronJob;
   /** undefined for people who may not read it. */
   ledger?: Ledger | undefined;
+  /** The external Jobs that only this copy of the ledger has. They may have ended, and `stop` does not know them. */
+  unrecorded?: readonly string[] | undefined;
 }

@@ -22,7 +22,7 @@ export interface OpenRun {
 }
 
 /** Without those that are over, and whose locks lock.atLeastSeconds keeps. */
-export function openRuns({ object, ledger }: Seen): OpenRun[] {
+export function openRuns({ object, ledger, unrecorded = [] }: Seen): OpenRun[] {
   const external = (job: string, uid: string): OpenRun => ({
     job,
     alias: aliasOf(object.metadata.name, uid),
@@ -38,11 +38,13 @@ export function openRuns({ object, ledger }: Seen): OpenRun[] {
     ...activeRuns(ledger)
       .filter(({ ended }) => ended !== true)
       .map(({ jobName, tick, stop }) => ({ job: jobName, tick, isEnding: stop !== undefined })),
-    ...activeExternalJobs(ledger).map(({ name, uid, tick, isStopped }) => ({
-      ...external(name, uid),
-      tick,
-      isEnding: isStopped === true,
-    })),
+    ...activeExternalJobs(ledger)
+      .filter(({ name }) => !unrecorded.includes(name))
+      .map(({ name, uid, tick, isStopped }) => ({
+        ...external(name, uid),
+        tick,
+        isEnding: isStopped === true,
+      })),
   ];
 }
 

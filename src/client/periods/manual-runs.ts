@@ -25,8 +25,10 @@ export const notesOnConfirm = (records: Records, periods: readonly RunPeriod[]):
 
 /** A retry waits for the result of an active run, but not for a try that may be hours away. */
 export const notesOnRetry = (records: Records, periods: readonly RunPeriod[]): string[] =>
-  manualRunsOf(records, periods).map((run) =>
-    run.isWaiting
-      ? withStop(records, run)
-      : `Job ${run.job}, a manual run, is active. If it succeeds, ${shownJobTime(records.object, run.time)} is in doubt, and its retry does not start.`,
-  );
+  manualRunsOf(records, periods).map((run) => {
+    if (run.isWaiting) return withStop(records, run);
+    const state = records.unrecorded?.includes(run.job)
+      ? "is not recorded yet. If it is a success"
+      : "is active. If it succeeds";
+    return `Job ${run.job}, a manual run, ${state}, ${shownJobTime(records.object, run.time)} is in doubt, and its retry does not start.`;
+  });

@@ -4,6 +4,7 @@ import { overlapsOtherTime, spanOf, type TimeSpan } from "../../domain/formats/s
 import { requestName } from "../../domain/ledger/request-queue.ts";
 import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { newRequest, periodsOfAsked } from "../../domain/requests/accept.ts";
+import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { pendingBackfills, periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
 import { backfillCursorOf } from "../../domain/requests/taken.ts";
@@ -31,6 +32,16 @@ export function refuseSharedHours({ object, ledger }: Records, spans: readonly T
   throw new Refusal(
     `Job ${job} ${active ? "is active, and does" : "is a try that waits, and is going to do"} the work from ${spansText(object, [spanOf(work)])}. Wait for its result, or end it first: ${stop}`,
   );
+}
+
+/** The operator refuses a retry beside a try of another time that has some of its hours. It lets one wait for an active run. */
+export function refuseSharedWithTry(records: Records, span: TimeSpan): void {
+  const { object, ledger } = records;
+  const stopped = waitingTries(records).filter(({ job }) => jobsToStop(object).includes(job));
+  const retries = (ledger.retries ?? []).filter(({ tick }) =>
+    stopped.every((one) => one.tick !== tick),
+  );
+  refuseSharedHours({ ...records, ledger: { ...ledger, runs: [], retries } }, [span]);
 }
 
 /** The periods that each backfill and retry has still to start, with a name such as `retry 5f1c`. */

@@ -24,8 +24,8 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { parseTime } from "../../base/text.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
-import { refuseSharedHours } from "../periods/shared-hours.ts";
-import { notesOnRetry } from "../periods/manual-runs.ts";
+import { refuseSharedHours, refuseSharedWithTry } from "../periods/shared-hours.ts";
+import { manualRunsOf, notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../periods/rows.ts";
 import { lacksQueue, openBackfills, type OpenBackfill } from "../facts/requests.ts";
@@ -144,6 +144,7 @@ export function retryRequested(
     refuseUnlisted(records, same.at(-1) ?? run, same, { isRemoved, isChecked });
   else if (!isRepeatable(listed) && !isChecked) refuseInDoubt(records, listed, row);
   if (row && !listed) refuseCovered(records, row, isChecked);
+  if (row) refuseSharedWithTry(records, spanOf(row));
   const { policy, waits } = startOf(stored, runs, tick, isEnding || claimed.length > 0);
   const from = fromFor(object, tick);
   const job = manualJobName(object.metadata.name, asManual({ id }), tick);
@@ -215,9 +216,9 @@ function startOf(
   tick: number,
   hasOwnRun: boolean,
 ): { policy: "Allow" | "Forbid"; waits: string[] } {
-  const hasManualRun = runs.some(
-    (one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick,
-  );
+  const hasManualRun =
+    runs.some((one) => one.isTriggered && one.outcome === "Active" && one.tick >= tick) ||
+    manualRunsOf(records, [{ tick }]).some(({ job }) => records.unrecorded?.includes(job));
   if (records.object.spec.concurrencyPolicy === "Allow" && !hasOwnRun && !hasManualRun)
     return { policy: "Allow", waits: [] };
   return { policy: "Forbid", waits: openRuns(records).length === 0 ? [] : [AFTER_OTHERS] };

@@ -4,12 +4,13 @@ import { manualWorkText } from "../../client/advice/actions.ts";
 import { findPeriodRow } from "../../client/periods/rows.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
-import type { Ledger } from "../../domain/formats/ledger.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { retryRequested } from "../../client/requests/retry.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster/ask.ts";
+import { withUnrecordedJobs } from "../../client/cluster/records.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useKept } from "../periods/use-kept.ts";
@@ -54,22 +55,23 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
   /** The Job whose results the person has checked. A later one in doubt needs its own check. */
   const [checked, setChecked] = useState<string>();
   const request = { id, run: checked ?? rfc3339(tick), isUnfinished: checked !== undefined };
-  const changeOf = (newest: LockedCronJob, itsLedger: Ledger | undefined) => {
+  const changeOf = ({ object: newest, ledger: itsLedger, unrecorded }: Seen) => {
     if (itsLedger === undefined || history === undefined) {
       throw new Refusal("The page does not know yet whether this time has succeeded.");
     }
     const seen = addRuns(history, ledger?.past?.lines ?? []);
     const { runs } = addRuns(seen, itsLedger.past?.lines ?? []);
     const past = runsOfLines(runs);
-    const records = { object: newest, ledger: itsLedger, past };
+    const records = { object: newest, ledger: itsLedger, past, unrecorded };
     return retryRequested(records, request, now.peek());
   };
   const retry = changing(client, object, async (newest) => {
-    const change = changeOf(newest, await readLedger(client, newest));
+    const seen = { object: newest, ledger: await readLedger(client, newest) };
+    const change = changeOf(await withUnrecordedJobs(client, seen));
     setJob(change.job);
     return change;
   });
-  const { notes, refusal } = tryOut(() => changeOf(object, ledger));
+  const { notes, refusal } = tryOut(() => changeOf({ object, ledger }));
   return (
     <Question
       title={`Retry ${objectKey(object)}`}

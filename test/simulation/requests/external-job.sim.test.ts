@@ -4,7 +4,7 @@ import type { Job } from "../../../src/api/types.ts";
 import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import { idOf, jobWithLog, runIn, runsOf } from "../../../src/ui/runs/runs.ts";
-import { NIGHT, USUAL, withFailure, create, failBill } from "./by-hand.ts";
+import { NIGHT, USUAL, withFailure, create, failBill, runsOfNight } from "./by-hand.ts";
 import { openOf, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -176,6 +176,24 @@ describe("a Job from the CronJob", () => {
         expect(await w.ask(`${backfill} --dry-run`)).toContain("manual Job again may be repeated");
         expect(await w.ask(backfill)).toContain("Job again, a manual run, has no recorded result");
       });
+    }),
+  );
+
+  it.each([
+    ["--all", {}, 1],
+    [`--run ${NIGHT}`, {}, 1],
+    [`--run ${NIGHT}`, { concurrencyPolicy: "Allow" }, 100],
+  ])("is named by retry %s before any replica has seen it, with %j", (flags, spec, seconds) =>
+    withFailure(spec, async (w) => {
+      w.pods("bill", { seconds });
+      await w.withoutOperator(async () => {
+        create(w);
+        await w.wait(10);
+        expect(await w.ask(`retry bill ${flags}`)).toContain("Job again, a manual run, is not");
+      });
+      await w.until("12:05:30");
+      expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+      expect(runsOfNight(w)).toBe(1);
     }),
   );
 
