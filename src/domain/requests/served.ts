@@ -78,6 +78,15 @@ const runText = (tick: number): string => `run ${rfc3339(tick)}`;
 const mayBeServedText = (tick: number): string =>
   `another run may have done the work of ${runText(tick)} meanwhile`;
 
+/** The confirmation of a Job is as old as that Job, although its own line has a newer token. */
+function confirmsJob(owner: LockedCronJob, line: PastRun, lines: readonly PastRun[]): boolean {
+  if (line.reason !== Reason.Confirmed) return false;
+  const before = lines
+    .slice(0, lines.indexOf(line))
+    .findLast((run) => run.tick === line.tick && (hasStarted(run) || isResolution(run)));
+  return isConfirmed(owner, before ?? {});
+}
+
 function requestedTime(
   { owner, ledger, past }: Records,
   request: RunRequest,
@@ -98,11 +107,7 @@ function requestedTime(
     past.filter((run) => run.tick === tick),
   )
     .filter((run) => hasStarted(run) || isResolution(run))
-    // The confirmation of a Job is as old as that Job, although its own line has a newer token.
-    .filter(
-      (run, index, all) =>
-        run.reason !== Reason.Confirmed || !isConfirmed(owner, all[index - 1] ?? {}),
-    );
+    .filter((run, _, all) => !confirmsJob(owner, run, all));
   return { owner, ledger, past, request, tick, lines, isNew };
 }
 
@@ -144,13 +149,16 @@ function whyServedByOwnLine(time: RequestedTime): string | undefined {
  * A person has skipped Saturday, and asks for a backfill of that day on Sunday at 01:00. If the backfill still waits at 02:00, Sunday's
  * run gets both days, and the backfill would bill Saturday a second time.
  */
-function whyServedAfterSkip({ ledger, past, request, tick }: RequestedTime): string | undefined {
+function whyServedAfterSkip(time: RequestedTime): string | undefined {
+  const { owner, ledger, past, request, tick } = time;
   if (request.source === "Upstream") return undefined;
   const wasSkipped = past.some((line) => line.tick === tick && passesPeriodOn(line));
   if (!wasSkipped) return undefined;
   const since = tokenOf(request);
   const next = [
-    ...past.filter((line) => hasStarted(line) && (isScheduled(line) || mayHaveSucceeded(line))),
+    ...past
+      .filter((line) => hasStarted(line) && (isScheduled(line) || mayHaveSucceeded(line)))
+      .filter((line) => !confirmsJob(owner, line, past)),
     ...runsAtWork(ledger).filter(({ manual }) => !manual),
   ].find((run) => (run.token ?? 0) > since && coversSkippedTime(run, tick));
   if (next === undefined) return undefined;
