@@ -75,24 +75,24 @@ export function endOfLastPeriod(
 }
 
 /**
- * Whether this run of a request has taken hours of the skipped period away from the next scheduled run. Friday to Sunday are
- * skipped, and a backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again.
+ * The runs of requests that take hours of the skipped period away from the next scheduled run. Friday to Sunday are skipped, and a
+ * backfill of Saturday has its Job. The next run must begin after Saturday, or it does that day again.
+ *
+ * The skip has to be in `before`, from which the list of open times gets Friday. A run that had ended by then only waits for its
+ * attempts to settle, and counts no more than one that has left the ledger.
  */
-export const backfillsSkippedPeriod = (
-  run: Run,
-  skipped: { tick: number; previous: number },
-): boolean =>
-  run.manual !== undefined &&
-  !isOfTrigger(run.manual) &&
-  run.jobUID !== undefined &&
-  skipped.previous < run.tick &&
-  run.tick <= skipped.tick;
-
-function afterBackfill(cursor: PeriodCursor, run: Run): PeriodCursor {
-  const skipped = skippedPeriod(cursor);
-  return skipped !== undefined && backfillsSkippedPeriod(run, skipped)
-    ? movedTo(cursor, run.tick)
-    : cursor;
+export function backfillsOfSkipped({ runs }: Ledger, before: Ledger): Run[] {
+  const skipped = skippedPeriod(cursorOfPeriods(before));
+  if (skipped === undefined) return [];
+  return [...before.runs, ...runs].filter(
+    ({ runId, manual, jobUID, tick }) =>
+      manual !== undefined &&
+      !isOfTrigger(manual) &&
+      jobUID !== undefined &&
+      skipped.previous < tick &&
+      tick <= skipped.tick &&
+      !before.runs.some((old) => old.runId === runId && old.ended === true),
+  );
 }
 
 /**
@@ -166,7 +166,8 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
   let cursor = caughtUp(cursorBeforeLines(ledger, before), before);
   for (const line of lines)
     cursor = afterLine(cursor, isDroppedByEdit(line) ? withClaimedPeriod(line, before) : line);
-  cursor = ledger.runs.reduce(afterBackfill, movedTo(cursor, ledger.lastLaunched));
+  cursor = movedTo(cursor, ledger.lastLaunched);
+  for (const { tick } of backfillsOfSkipped(ledger, before)) cursor = movedTo(cursor, tick);
   for (const { tick } of claimsOf(ledger)) cursor = knownUpTo(cursor, tick);
   cursor = withWaitingPeriods(caughtUp(cursor, ledger), ledger, before);
   // `putBack` lowers the `lastTick` of the ledger when it reopens a time, and that of the cursor follows.

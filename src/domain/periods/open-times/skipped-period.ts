@@ -5,7 +5,7 @@
 import { orNone } from "../../../base/present.ts";
 import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
-import { cursorOfPeriods, endOfLastPeriod, backfillsSkippedPeriod } from "../cursor-record.ts";
+import { cursorOfPeriods, endOfLastPeriod, backfillsOfSkipped } from "../cursor-record.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
 import { coverage, isClosed } from "../coverage.ts";
 import { withDoubts } from "./covered.ts";
@@ -20,18 +20,18 @@ import type { OpenTimes } from "../../formats/open-times.ts";
  */
 export function withRestOfSkipped(
   list: OpenTimes,
-  { runs, past }: Ledger,
+  ledger: Ledger,
   { owner, before }: TimesFacts,
 ): OpenTimes {
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const end = runs.find((run) => backfillsSkippedPeriod(run, skipped))?.previous;
+  const end = backfillsOfSkipped(ledger, before)[0]?.previous;
   if (end === undefined || end <= skipped.previous) return list;
   // The next run has got the whole month already.
-  if (endOfLastPeriod(before) !== skipped.previous) return list;
+  if (endOfLastPeriod(ledger, cursorOfPeriods(before)) !== skipped.previous) return list;
   const span = { from: skipped.previous, to: end };
-  const records = { owner, past: runsOfLines(past?.lines), done: list.done };
+  const records = { owner, past: runsOfLines(ledger.past?.lines), done: list.done };
   // The backfill may have done its earlier times before the skipped one came, and earlier skipped times may be open already.
   const rest = without(span, (list.ranges ?? []).map(spanOfRange))
     .filter((part) => !coverage(records, part).every(isClosed))
