@@ -9,6 +9,7 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 import { spanOf, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
+import { hasCalendar, writtenTimes } from "../facts/schedule.ts";
 import {
   linesHidingTimes,
   oldScheduleUntil,
@@ -58,6 +59,10 @@ function gapsBetweenRows(rows: readonly PeriodRow[], span: Span): TimeSpan[] {
   return without({ from: span.from - 1, to }, rows.map(spanOf));
 }
 
+/** A client cannot read calendars, so it cannot tell whether a day without a run is still a holiday. The next run has that day's work. */
+const mayHaveHoliday = ({ object }: Records, { from, to }: Span): boolean =>
+  hasCalendar(object) && (writtenTimes(object)?.next(from - 1) ?? Infinity) <= to;
+
 function ruleFor(
   records: Records,
   rows: readonly PeriodRow[],
@@ -70,7 +75,8 @@ function ruleFor(
   // No row names a time of the span, but the schedule from before an edit may have had one.
   const isBeforeEdit =
     span.to <= oldScheduleUntil(records) && recordsFrom(records, undefined) < span.to;
-  if (isBeforeEdit && (last?.tick ?? -Infinity) < span.from) return () => true;
+  const hasNoRow = (last?.tick ?? -Infinity) < span.from;
+  if (hasNoRow && (isBeforeEdit || mayHaveHoliday(records, span))) return () => true;
 
   // A person's word may have taken the place of that line in its row.
   const dropped = records.past.filter(isOfDropped);

@@ -132,7 +132,7 @@ it("its proof fails for a dropped time that only the line of its later skip has"
     expect((await w.run(check)).code).toBe(1);
   }));
 
-it("--downstream gives a follower no run on a holiday that has been removed since", () =>
+it("a removed holiday is proven by the run after it, and gets no run from --downstream", () =>
   withJobs(
     { load: { schedule: "0 2 * * *" } },
     async (w) => {
@@ -150,6 +150,10 @@ it("--downstream gives a follower no run on a holiday that has been removed sinc
       await skipTo(w, "2027-01-17T09:00Z");
       w.api.patch("configmaps", calendar, { data: { dates: "2027-12-25" } });
       await w.wait();
+      expect(
+        await w.ask("history mail --periods --check --from 2027-01-16 --to 2027-01-16"),
+      ).toContain("the work from 2027-01-15T06:00:00Z to 2027-01-17T06:00:00Z");
+      expect((await w.run("confirm mail --run 2027-01-16")).error).toContain("has no run");
       await w.ask("backfill load --from 2027-01-16 --to 2027-01-16 --downstream");
       await w.wait();
       expect(w.periods("mail").slice(1)).toEqual([
