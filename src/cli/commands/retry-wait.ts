@@ -82,7 +82,7 @@ async function tellResult(records: Records, span: Span, left: number, io: Io): P
   const { name } = object.metadata;
   if (left > 0)
     io.error(
-      `${name}: ${openText(left)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(openTimes, decisions))}\n`,
+      `${name}: ${openText(left)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(object, openTimes, decisions))}\n`,
     );
   else if (notKnownText(records, span) !== undefined)
     await io.out(

@@ -38,6 +38,8 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
   readonly name?: string;
   /** The further words of the command. */
   readonly words?: readonly string[];
+  /** The scheduled times that those words stand for, ms. The page acts on them. */
+  readonly ticks?: readonly number[];
 }
 
 export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };

@@ -6,6 +6,7 @@ import { parseTime } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/formats/past-run.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import {
+  between,
   countOf,
   currentList,
   isRepeatable,
@@ -55,6 +56,7 @@ export function choicesAt(
  * @param decisions of the ledger or the status
  */
 export function giveUpActions(
+  object: LockedCronJob,
   list: SharedTimes | undefined,
   decisions: readonly { tick: number; reason: string; job?: string | undefined }[],
 ): Action[] {
@@ -70,20 +72,41 @@ export function giveUpActions(
       verb: "skip",
       tick,
     })),
-    ...blocked.slice(0, 1).map(({ tick }) => ({
-      purpose: "give it up, if the jobs before it cannot be repaired",
-      verb: "skip",
-      tick,
-    })),
+    ...giveUpBlocked(
+      object,
+      list,
+      blocked.map(({ tick }) => tick).toSorted((a, b) => a - b),
+    ),
   ];
 }
 
-export function openTimesActions({ status }: LockedCronJob): Action[] {
+/** The oldest of these times, with those that follow it in the list. A span must not have an open time that a retry could still do. */
+function giveUpBlocked(
+  object: LockedCronJob,
+  list: SharedTimes | undefined,
+  blocked: readonly number[],
+): Action[] {
+  const [first] = blocked;
+  if (first === undefined) return [];
+  const ticks = blocked.filter((tick, index) => {
+    const ranges = between(list?.ranges, first, tick);
+    return countOf(ranges) === index + 1 && ranges.every(isRepeatable);
+  });
+  const condition = "if the jobs before it cannot be repaired";
+  const last = ticks.at(-1) ?? first;
+  if (last === first) return [{ purpose: `give it up, ${condition}`, verb: "skip", tick: first }];
+  const words = ["--from", jobTime(object, first), "--to", jobTime(object, last)];
+  return [{ purpose: `give up ${ticks.length} times, ${condition}`, verb: "skip", words, ticks }];
+}
+
+export function openTimesActions(object: LockedCronJob): Action[] {
+  const { status } = object;
   const { ranges = [] } = listOfStatus(status);
   const doubt = ranges.find((range) => !isRepeatable(range));
   return [
     { purpose: "list each period", verb: "history", words: ["--periods"] },
     ...giveUpActions(
+      object,
       { ranges },
       decisionsOf(status).map(({ scheduledTime, reason, job }) => ({
         tick: parseTime(scheduledTime),

@@ -72,15 +72,15 @@ function offerOf(
 export const isRetryAll = ({ verb, words }: Action): boolean =>
   verb === "retry" && words?.[0] === "--all";
 
-function questionFor(object: LockedCronJob, { verb, job, tick, words }: Action): VNode | undefined {
-  const ticks = tick === undefined ? [] : [tick];
+function questionFor(object: LockedCronJob, action: Action): VNode | undefined {
+  const { verb, job, tick, words, ticks = tick === undefined ? [] : [tick] } = action;
   if (verb === "retry" && tick !== undefined)
     return words?.includes("--downstream") ? (
       <FromHere {...{ object, ticks }} isRetry />
     ) : (
       <Retry {...{ object, tick }} />
     );
-  if (words !== undefined) return undefined;
+  if (words !== undefined && action.ticks === undefined) return undefined;
   if (verb === "resume") return <Resume objects={[object]} />;
   if (verb === "trigger") return <RunNow object={object} />;
   if (verb === "stop" && job !== undefined) return <Stop object={object} job={job} />;

@@ -12,8 +12,8 @@ import {
   withBackup,
   type Backup,
 } from "./everyday.ts";
-import { skipTo } from "./open-times.ts";
-import type { World } from "./world.ts";
+import { at, failAt, MINUTELY, openOf, skipTo } from "./open-times.ts";
+import { withJobs, type World } from "./world.ts";
 
 const status = (w: World, name = "backup", form = "short") => w.ask(`status ${name} -o ${form}`);
 
@@ -169,6 +169,19 @@ describe.each(FORMS)("for %s", (form) => {
       expect(await listedProblem(w)).toBeUndefined();
     }));
 });
+
+it("one command gives up the times that a follower cannot repair, and none that it can", () =>
+  withJobs({ load: MINUTELY, mail: { after: [{ name: "load", waitSeconds: 0 }] } }, async (w) => {
+    await failAt(w, "load", [1, 2], 2);
+    await failAt(w, "mail", [3], 3);
+    await failAt(w, "load", [4], 4);
+    await w.ask("suspend load");
+    for (const minute of [1, 2, 4]) await w.ask(`retry mail --run ${at(minute)}`);
+    await w.wait();
+    await paste(w, /To give up 2 times[^:]*:\s+(.*)/.exec(await status(w, "mail"))![1]!);
+    await w.wait();
+    expect(openOf(w, "mail")).toEqual(["12:03 Failed", "12:04 Missed"]);
+  }));
 
 it("a job that is suspended in both objects gets the advice for each", () =>
   withBackup("a reference", { native: { suspend: true }, own: { suspend: true } }, async (w) => {

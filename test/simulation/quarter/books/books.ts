@@ -195,11 +195,12 @@ export function timeOf({ runs }: Books, command: Command): number {
   return runs.find(({ job }) => job === named)?.time ?? Date.parse(told);
 }
 
-/** With `--from` and `--to`, `confirm` closes the rows that were open, repeated or unknown. */
+/** With `--from` and `--to`, `skip` closes the rows that were open, and `confirm` also the repeated and unknown ones. */
 export function timesClosedBy(books: Books, command: Command): number[] {
   const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag) ?? ""));
   if (Number.isNaN(from)) return [timeOf(books, command)];
-  const times = timesWith(command.rows ?? [], new Set([...OPEN, "Repeated", "Unknown"]));
+  const unproven = command.argv[0] === "confirm" ? ["Repeated", "Unknown"] : [];
+  const times = timesWith(command.rows ?? [], new Set([...OPEN, ...unproven]));
   return times.filter((time) => from! <= time && time <= to!);
 }
 

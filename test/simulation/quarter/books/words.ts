@@ -36,17 +36,19 @@ export function entriesOfWord(books: Books, command: Command): Entry[] {
   const isGiveUp = argv[0] === "skip" && output.includes("gave up");
   if (code !== 0 || at === undefined || !(isConfirmation || isGiveUp)) return [];
   const job = jobOf(books, argv[1]!);
-  if (argv.includes("--from")) {
-    const spans = [...openSpansOf(books, command), ...printedSpans(output)];
-    return spans.map((span) => ({ name: job.name, kind: "confirmation", at, ...span }));
-  }
   const row = rows.find(({ time }) => time === timeOf(books, command));
-  if (row === undefined) return [];
-  const span = shownSpan(books, job, row, at);
-  if (isConfirmation) return [{ name: job.name, kind: "confirmation", at, ...span }];
+  const spans = argv.includes("--from")
+    ? [...openSpansOf(books, command), ...printedSpans(output)]
+    : row
+      ? [shownSpan(books, job, row, at)]
+      : [];
+  if (isConfirmation)
+    return spans.map((span) => ({ name: job.name, kind: "confirmation", at, ...span }));
   // The command tells the person that the jobs after this one leave the period out too.
   return books.jobs
     .filter((one) => isOrFollows(books, one.name, job.name))
     .filter((one) => originOf(books, one) === originOf(books, job))
-    .map(({ name }) => ({ name, kind: "giveUp", at, ...span, isInherited: name !== job.name }));
+    .flatMap(({ name }) =>
+      spans.map((span) => ({ name, kind: "giveUp", at, ...span, isInherited: name !== job.name })),
+    );
 }
