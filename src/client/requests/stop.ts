@@ -4,6 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { isOfTrigger, workOfTry } from "../../domain/ledger/retries.ts";
 import type { Stopper } from "../../domain/requests/queued-request.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
@@ -98,7 +99,8 @@ export function stopRequested(
       tick !== undefined && isInDownstream(seen.object, first, tick) ? ["--downstream"] : [];
     const retry = commandFor(seen.object.metadata, "retry", "--run", first, ...further);
     const run = seen.ledger?.runs.find(({ jobName }) => jobName === first);
-    const period = tick === undefined ? undefined : (run ?? { tick });
+    const waitingTry = seen.ledger?.retries?.find((one) => one.tick === tick);
+    const period = tick === undefined ? undefined : (run ?? waitingTry ?? { tick });
     const then = (period && otherWorkText(seen, period)) ?? `If its work is still to do: ${retry}`;
     text.push(`A stopped run is not repeated. ${then}`);
   }
@@ -116,11 +118,16 @@ function otherWorkText(
   period: RunPeriod,
 ): string | undefined {
   const pieces = coverage({ owner, ledger, past }, spanOf(period));
-  if (pieces.some(wasDone)) return "Its time has succeeded before.";
+  if (pieces.some(wasDone))
+    return `${pieces.every(wasDone) ? "Its time" : "A part of its period"} has succeeded before.`;
   const repair = manualRepairs(past).get(period.tick);
   if (repair) return `Job ${repair.job}, a manual run, may have done its work.`;
-  const isOfOtherTime = pieces.some((one) => mayBeDoneByOther(one, period.tick));
-  return isOfOtherTime ? "Another run may have done a part of its work." : undefined;
+  if (pieces.some((one) => mayBeDoneByOther(one, period.tick)))
+    return "Another run may have done a part of its work.";
+  // The end of an active run lists its time anew, but that of a waiting try does not.
+  const listed = openAt(ledger?.openTimes, period.tick);
+  const staysInDoubt = listed !== undefined && !isRepeatable(listed) && !("runId" in period);
+  return staysInDoubt ? "An earlier run may have done its work." : undefined;
 }
 
 /** A Job that has failed since the person has read its name stands for the try that waits. */
