@@ -4,6 +4,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/formats/past-run.ts";
+import { merged } from "../../domain/formats/span.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import {
   between,
@@ -13,6 +14,7 @@ import {
   lastOf,
   needsEachTime,
   openAt,
+  spanOfRange,
 } from "../../domain/ledger/open-times.ts";
 import type { OpenRange, OpenTimes, SharedTimes } from "../../domain/formats/open-times.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
@@ -80,6 +82,10 @@ export function giveUpActions(
   ];
 }
 
+/** The status leaves out a time whose next try waits, and `skip` would give that up too. It could lie in any gap between these periods. */
+const isOneSpan = (ranges: readonly OpenRange[]): boolean =>
+  merged(ranges.map(spanOfRange)).length === 1;
+
 /** The oldest of these times, with those that follow it in the list. A span must not have an open time that a retry could still do. */
 function giveUpBlocked(
   object: LockedCronJob,
@@ -90,7 +96,7 @@ function giveUpBlocked(
   if (first === undefined) return [];
   const ticks = blocked.filter((tick, index) => {
     const ranges = between(list?.ranges, first, tick);
-    return countOf(ranges) === index + 1 && ranges.every(isRepeatable);
+    return countOf(ranges) === index + 1 && ranges.every(isRepeatable) && isOneSpan(ranges);
   });
   const condition = "if the jobs before it cannot be repaired";
   const last = ticks.at(-1) ?? first;

@@ -183,6 +183,24 @@ it("one command gives up the times that a follower cannot repair, and none that 
     expect(openOf(w, "mail")).toEqual(["12:03 Failed", "12:04 Missed"]);
   }));
 
+it("the command that gives up several times leaves out one whose next try waits", () => {
+  const mail = {
+    after: [{ name: "load", waitSeconds: 0 }],
+    retry: { limit: 1, delaySeconds: 300 },
+  };
+  return withJobs({ load: MINUTELY, mail }, async (w) => {
+    await failAt(w, "load", [1], 1);
+    await failAt(w, "mail", [2], 2);
+    await failAt(w, "load", [3], 3);
+    await w.ask("suspend load");
+    for (const minute of [1, 3]) await w.ask(`retry mail --run ${at(minute)}`);
+    await w.wait();
+    await paste(w, /To give [^:]*:\s+(.*)/.exec(await status(w, "mail"))![1]!);
+    await w.until("12:08:00");
+    expect(await w.outcomes("mail")).toContain("Succeeded");
+  });
+});
+
 it("a job that is suspended in both objects gets the advice for each", () =>
   withBackup("a reference", { native: { suspend: true }, own: { suspend: true } }, async (w) => {
     await night(w, 15);
