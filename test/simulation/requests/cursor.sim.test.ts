@@ -127,3 +127,30 @@ it.each([
     expect(w.periods("load").slice(2)).toEqual(code === 1 ? [] : ["12:00 12:01"]);
   }),
 );
+
+it("a skip opens the hours between two active backfills of its period", () =>
+  withJobs(
+    { load: { schedule: "1,30 12 * * *", concurrencyPolicy: "Allow", catchUp: { policy: "All" } } },
+    async (w) => {
+      await w.until("12:08:10");
+      w.edit("load", MINUTELY);
+      await w.wait();
+      w.pods("load", { seconds: 70 });
+      for (const time of [at(3), at(6)])
+        await w.ask(`backfill load --from ${time} --to ${time} --policy Allow`);
+      await w.ask(`skip load --run ${at(9)}`);
+      await w.wait();
+      w.pods("load", {});
+      await w.until("12:10:15");
+      await w.ask("retry load --all");
+      await w.wait(30);
+      expect(w.periods("load").toSorted()).toEqual([
+        "01-13T12:30 12:01",
+        "12:01 12:02",
+        "12:02 12:03",
+        "12:03 12:05",
+        "12:05 12:06",
+        "12:06 12:10",
+      ]);
+    },
+  ));

@@ -10,12 +10,12 @@ import { skippedPeriod } from "../../ledger/cursor.ts";
 import { coverage, isClosed } from "../coverage.ts";
 import { withDoubts } from "./covered.ts";
 import type { TimesFacts } from "../facts.ts";
-import { without } from "../../formats/span.ts";
+import { spanOf, without } from "../../formats/span.ts";
 import { asRanges, spanOfRange, withTimesOpen, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 
 /**
- * Opens the part of a skipped period that lies before its backfill. A month is skipped, the job becomes weekly, and a backfill of
+ * Opens the parts of a skipped period that lie before or between its backfills. A month is skipped, the job becomes weekly, and a backfill of
  * the skipped time does the last week. The next run then begins after that week, so the rest of the month is open.
  */
 export function withRestOfSkipped(
@@ -26,14 +26,15 @@ export function withRestOfSkipped(
   if (list.since === undefined || owner === undefined || before === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
-  const end = backfillsOfSkipped(ledger, before)[0]?.previous;
-  if (end === undefined || end <= skipped.previous) return list;
+  const backfills = backfillsOfSkipped(ledger, before).map(spanOf);
+  const end = Math.max(...backfills.map(({ from }) => from));
+  if (end <= skipped.previous) return list;
   // The next run has got the whole month already.
   if (endOfLastPeriod(ledger, cursorOfPeriods(before)) !== skipped.previous) return list;
   const span = { from: skipped.previous, to: end };
   const records = { owner, past: runsOfLines(ledger.past?.lines), done: list.done };
   // The backfill may have done its earlier times before the skipped one came, and earlier skipped times may be open already.
-  const rest = without(span, (list.ranges ?? []).map(spanOfRange))
+  const rest = without(span, [...backfills, ...(list.ranges ?? []).map(spanOfRange)])
     .filter((part) => !coverage(records, part).every(isClosed))
     .map(({ from, to }) => ({ tick: to, previous: from }));
   return withDoubts(withTimesOpen(list, asRanges(rest, "Missed")), records, span);
