@@ -2,6 +2,7 @@
 import type { VNode } from "preact";
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
+import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { withCheckedOpenTimes } from "../../client/requests/retry-coverage.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
@@ -83,7 +84,7 @@ function RetryOpen({ object, ticks: chosen }: Props) {
   const steps = batches.map((batch, i) =>
     changing(client, object, async (newest) => {
       const change = retryOfBatch(
-        await readRecords(client, newest),
+        await withUnrecordedJobs(client, await readRecords(client, newest)),
         batch,
         { id: i === 0 ? id : `${id}-${i}` },
         now.peek(),
