@@ -64,7 +64,10 @@ export function withCoverage(
     const left = parts.filter((piece) => !isClosed(piece));
     const isOpen =
       openAt(ledger.openTimes, tick) !== undefined ||
-      (isOpenState(state) && row.line !== undefined && hasStarted(row.line));
+      (isOpenState(state) &&
+        row.line !== undefined &&
+        hasStarted(row.line) &&
+        !isClosedSince(row.line, parts));
     const hasResult =
       state === "Done" || state === "Confirmed" || state === "Skipped" || state === "PassedOn";
     if (left.length > 0 && isLeftToLaterRun(row)) return stateOfSkipped(row, parts);
@@ -102,6 +105,10 @@ export function withCoverage(
  */
 const isDoubtOfOther = ({ tick }: PeriodRow, { is, line, timesDone }: Piece): boolean =>
   is === "inDoubt" && timesDone === 0 && line !== undefined && line.tick !== tick;
+
+/** A month has failed. After an edit, a person gives up its first hours, and other runs do the rest. */
+const isClosedSince = ({ token = Infinity }: PastRun, parts: readonly Piece[]): boolean =>
+  parts.every((piece) => isClosed(piece) && (piece.line?.token ?? 0) > token);
 
 const wordOnSpan = (parts: readonly Piece[]): PastRun | undefined =>
   parts.find(({ is, line }) => is === "confirmed" && line?.spanFrom !== undefined)?.line;

@@ -9,7 +9,7 @@ import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { isResolved } from "../../domain/requests/taken.ts";
-import { workUnderWay } from "../../domain/ledger/retries.ts";
+import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import {
   MAX_CONFIRMED_SPANS,
@@ -125,7 +125,7 @@ export function closeRequested(
     return { text: `the time ${time} is skipped already${byText(line.requested)}` };
   if (state === wanted)
     return { text: `the time ${time} is ${state.toLowerCase()} already${byText(line?.requested)}` };
-  if (state === "Active") throw new Refusal(activeText(object, tick));
+  if (state === "Active") refuseAtWork(records, row);
   if (isUndecided(ledger, tick))
     throw new Refusal(
       `the schedule has still to start ${time}, so it is not open. To see why: ${commandFor(object.metadata, "status")}`,
@@ -166,8 +166,16 @@ export const oneTime = (
 export const byText = ({ unverifiedUser: user, note }: Requested = {}): string =>
   `${user ? `, by ${user}` : ""}${note ? `: ${note}` : ""}`;
 
-export const activeText = (object: LockedCronJob, tick: number): string =>
-  `the run of ${jobTime(object, tick)} is active. Wait for its result, or end it first: ${commandFor(object.metadata, "stop", "--run", jobTime(object, tick), "--wait")}`;
+/** A row is also active while a run of another time has its hours. `stop` does not know that run by this time. */
+function refuseAtWork(records: Records, row: RunPeriod): never {
+  const { object, ledger } = records;
+  if (!runsAtWork(ledger).some(({ tick }) => tick === row.tick))
+    refuseSharedHours(records, [spanOf(row)]);
+  const time = jobTime(object, row.tick);
+  throw new Refusal(
+    `the run of ${time} is active. Wait for its result, or end it first: ${commandFor(object.metadata, "stop", "--run", time, "--wait")}`,
+  );
+}
 
 function spanClosed(records: Records, action: Closing, word: Word, now: number): WordChange {
   const { ranges: all } = requireList(records);

@@ -16,7 +16,7 @@ import { toListPeriods } from "../periods/rows.ts";
 import { recordsFrom } from "../periods/gaps.ts";
 import { coverageOf, type PeriodRow } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
-import { requestsSharingHours } from "../periods/shared-hours.ts";
+import { refuseSharedHours, requestsSharingHours } from "../periods/shared-hours.ts";
 import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
 import { hasLostPeriod } from "../../domain/legacy/lines.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -35,6 +35,7 @@ const waysToClose = ({ object }: Records, tick: number): string =>
 
 /** No retry can do this period. */
 export function refuseLostPeriod(records: Records, row: RunPeriod): never {
+  refuseSharedHours(records, [spanOf(row)]);
   throw new Refusal(
     `the present schedule cannot give a run the period from ${spansText(records.object, [spanOf(row)])}.${waysToClose(records, row.tick)}`,
   );

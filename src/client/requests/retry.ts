@@ -372,7 +372,9 @@ function named(
 ): Run {
   const { object } = records;
   const { name } = object.metadata;
-  const tick = parseInstant(wanted);
+  // `stop` recommends a retry by the name of a try, which has no line until the operator has dropped it.
+  const tick =
+    parseInstant(wanted) ?? waitingTries(records).find(({ job }) => job === wanted)?.tick ?? null;
   // A run that was stopped before it had its Job is recorded without the name.
   const isNamed = (run: Run): boolean =>
     run.job === undefined

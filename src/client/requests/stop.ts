@@ -115,7 +115,7 @@ export function stopRequested(
 /** Why a retry of the stopped run would be refused; undefined if nothing else may have done its work. */
 function otherWorkText(
   { object: owner, ledger, past = [] }: Seen & { past?: readonly PastRun[] },
-  period: RunPeriod,
+  period: RunPeriod & { jobUID?: string | undefined },
 ): string | undefined {
   const pieces = coverage({ owner, ledger, past }, spanOf(period));
   if (pieces.some(wasDone))
@@ -124,10 +124,11 @@ function otherWorkText(
   if (repair) return `Job ${repair.job}, a manual run, may have done its work.`;
   if (pieces.some((one) => mayBeDoneByOther(one, period.tick)))
     return "Another run may have done a part of its work.";
-  // The end of an active run lists its time anew, but that of a waiting try does not.
+  // The end of a Job gives its time a new result. A try or a claim without a Job leaves the old one.
+  if (period.jobUID !== undefined) return undefined;
   const listed = openAt(ledger?.openTimes, period.tick);
-  const staysInDoubt = listed !== undefined && !isRepeatable(listed) && !("runId" in period);
-  return staysInDoubt ? "An earlier run may have done its work." : undefined;
+  const isInDoubt = listed ? !isRepeatable(listed) : pieces.some(({ is }) => is === "inDoubt");
+  return isInDoubt ? "An earlier run may have done its work." : undefined;
 }
 
 /** A Job that has failed since the person has read its name stands for the try that waits. */
