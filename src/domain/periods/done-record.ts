@@ -91,11 +91,7 @@ function lostSpans(records: PeriodRecords, ledger: Ledger): TimeSpan[] {
  * After an edit or a holiday, a first period may begin days after the creation. No run is lost in those days if this ledger has
  * all its lines, and has kept its list since before the first time.
  */
-export function completeFrom(
-  { past, schedule }: PeriodRecords,
-  ledger: Ledger,
-  created: number,
-): number {
+function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created: number): number {
   const { since = Infinity } = ledger.openTimes ?? {};
   if ((ledger.past?.count ?? 0) > past.length || ledger.turn !== undefined) return Infinity;
   return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;

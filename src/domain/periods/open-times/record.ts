@@ -15,7 +15,6 @@ import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { goesToComingRun } from "../cursor-record.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
 import {
-  completeFrom,
   spansAfter,
   spansBefore,
   spansNeedHistory,
@@ -206,25 +205,17 @@ function stateOfEnd(
 
 /**
  * Whether the period of a failed backfill was not open, and no record says why. A Monday of last year has most likely succeeded,
- * so it is listed as in doubt. As a failed time, `retry --all` would run it again.
+ * so it is listed as in doubt. As a failed time, `retry --all` would run it again. The days between the creation and the first
+ * period count too, because a CronJob may have run them before a move.
  */
 function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts): boolean {
   const { owner, before: ledger, schedule } = facts;
   if (owner === undefined) return true;
-  const created = parseTime(owner.metadata.creationTimestamp);
-  const since = Math.min(list.since ?? 0, created);
-  const past = olderLines(facts);
-  const records = { owner, ledger: ledger && { ...ledger, runs: [] }, past, schedule };
-  // A first period may begin days after the creation. A ledger that has lost nothing shows that no run has had those days.
-  const isIntact =
-    ledger !== undefined &&
-    ledger.restore === undefined &&
-    list.done?.unknown === undefined &&
-    since === created &&
-    completeFrom(records, ledger, created) <= since;
-  return coverage(records, spanOf(line)).some(
-    (piece) => piece.is === "unknown" && piece.to > since && (!isIntact || piece.line),
-  );
+  const since = Math.min(list.since ?? 0, parseTime(owner.metadata.creationTimestamp));
+  return coverage(
+    { owner, ledger: ledger && { ...ledger, runs: [] }, past: olderLines(facts), schedule },
+    spanOf(line),
+  ).some(({ is, to }) => is === "unknown" && to > since);
 }
 
 /**
