@@ -15,6 +15,7 @@ import type { KubeClient } from "../../kube/verbs.ts";
 import { ownLedger, readLedger, withPresentSchedule } from "./ask.ts";
 import { commandFor } from "../text/reader.ts";
 import type { Records, Seen, Readable } from "../facts/records.ts";
+import { isRun } from "../facts/runs.ts";
 import { find } from "../facts/find.ts";
 
 /**
@@ -85,8 +86,9 @@ export const withBackfillFacts = async <Read extends Seen>(
  */
 export async function withUnrecordedJobs<Read extends Seen>(
   client: KubeClient,
-  seen: Read,
+  stored: Read,
 ): Promise<Read> {
+  const seen = await withJobsOfClaims(client, stored);
   const { object, ledger } = seen;
   const { cronJobRef } = object.spec;
   if (cronJobRef === undefined || ledger === undefined) return seen;
@@ -98,6 +100,21 @@ export async function withUnrecordedJobs<Read extends Seen>(
     ledger,
   );
   return { ...seen, ledger: added, unrecorded: jobs.map(({ name }) => name) };
+}
+
+/** A replica has created the Job of a backfill, and was killed before it recorded that. Such a run no longer waits. */
+async function withJobsOfClaims<Read extends Seen>(client: KubeClient, seen: Read): Promise<Read> {
+  const { object, ledger } = seen;
+  if (ledger === undefined) return seen;
+  const { namespace } = object.metadata;
+  const runs = ledger.runs.map(async (run) => {
+    if (run.jobUID !== undefined || run.manual?.kind !== "backfill") return run;
+    const job = await undefinedIfForbidden(
+      find({ client, namespace, name: run.jobName }, resources.jobs),
+    );
+    return job && isRun(job) ? { ...run, jobUID: job.metadata.uid } : run;
+  });
+  return { ...seen, ledger: { ...ledger, runs: await Promise.all(runs) } };
 }
 
 /**
