@@ -84,10 +84,14 @@ export function timesBetween(job: Results, from: number, to: number, isForRuns =
  * The instants before a scheduled time that its stored period has, and those after the cursor. No time without a line can lie there,
  * whatever the present schedule says. Monday's run has the weekend, because Sunday was a holiday that has been removed since.
  */
-function spansOfOneTime({ scheduled }: Results, ledger: Ledger): TimeSpan[] {
+function spansOfOneTime({ scheduled, lines }: Results, ledger: Ledger): TimeSpan[] {
   const { at, lastTick } = cursorOfPeriods(ledger);
   const single = [...scheduled.values()].filter(({ count }) => count === undefined);
-  const periods = [...single, ...claimsOf(ledger)].map(spanOf);
+  // Of a time that the schedule has left to a backfill, only the line of that backfill has the period.
+  const stored = single.map((line) =>
+    line.previous === undefined ? (lines.get(line.tick) ?? line) : line,
+  );
+  const periods = [...stored, ...claimsOf(ledger)].map(spanOf);
   return merged([
     ...periods.map(({ from, to }) => ({ from, to: to - 1 })),
     ...(at !== undefined && lastTick >= ledger.lastTick ? [{ from: at, to: Infinity }] : []),
