@@ -23,6 +23,6 @@ export function manualRepairs(past: readonly PastRun[]): Map<number, PastRun> {
   return repairs;
 }
 
-/** The states that a manual repair turns into `InDoubt`. An outdated time is meant to be done again. */
+/** The states that a manual repair turns into `InDoubt`. For an outdated time, see `withManualRepairs`. */
 export const looksUndone = (state: string): boolean =>
   state === "Failed" || state === "Stopped" || state === "Missed";

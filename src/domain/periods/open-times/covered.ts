@@ -57,12 +57,21 @@ export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = 
 /**
  * An open time whose work a manual run may have done is in doubt, and names that Job. Saturday 02:00 has failed, and a trigger
  * has succeeded at 09:00. Without the doubt, `retry --all` could bill Saturday twice.
+ * @param fresh the lines of this write. Only they put an outdated time in doubt, because an earlier run has read the old results
  */
-export function withManualRepairs<T extends SharedTimes>(list: T, past: readonly PastRun[]): T {
+export function withManualRepairs<T extends SharedTimes>(
+  list: T,
+  past: readonly PastRun[],
+  fresh: readonly PastRun[] = [],
+): T {
   const doubts = [...manualRepairs(past)].flatMap(([tick, { job = "" }]): OpenRange[] => {
     const open = openAt(list, tick);
-    if (open === undefined || !(looksUndone(open.state) || open.state === "InDoubt")) return [];
-    return [{ ...open, state: "InDoubt", manualJob: job }];
+    if (open === undefined) return [];
+    const mayBeRepaired =
+      open.state === "Outdated"
+        ? fresh.some(({ mayHaveDone }) => mayHaveDone === tick)
+        : looksUndone(open.state) || open.state === "InDoubt";
+    return mayBeRepaired ? [{ ...open, state: "InDoubt", manualJob: job }] : [];
   });
   return withTimesOpen(list, doubts);
 }

@@ -102,7 +102,7 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     // The time that a manual run may have done can share its hours with other open times.
     if (fresh.some(({ mayHaveDone }) => mayHaveDone !== undefined))
       list = withDoubts(list, records);
-    list = withManualRepairs(list, past);
+    list = withManualRepairs(list, past, fresh);
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
   const isInFleet = ledger.turn !== undefined;
