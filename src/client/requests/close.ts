@@ -141,10 +141,11 @@ export function closeRequested(
     );
   if (action === "Confirm") refuseSharedHours(records, [spanOf(row)]);
   const early = line === undefined ? earlyNote(records, tick) : "";
+  const double = action === "GiveUp" ? doubleNote(records, [spanOf(row)]) : "";
   const period =
     previous === undefined ? "" : `\nIts period is from ${jobTime(object, previous)} to ${time}.`;
   return {
-    text: closedText(records, action, `the time ${time}`, [spanOf(row)]) + period + early,
+    text: closedText(records, action, `the time ${time}`, [spanOf(row)]) + period + early + double,
     closed: [row],
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
     isRecorded(after) {
@@ -233,6 +234,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       closedText(records, action, times, ranges.map(spanOfRange)) +
       periods +
       doubt +
+      (action === "GiveUp" ? doubleNote(records, ranges.map(spanOfRange)) : "") +
       (beside ? `\nAlso ${beside.text}` : "") +
       rest,
     closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
@@ -286,6 +288,16 @@ export function spansConfirmed(
     isRecorded: (after) =>
       spans.every((span) => within(coverageOf(after), span).every(({ is }) => is === "confirmed")),
   };
+}
+
+/** Empty unless work of these periods has succeeded, and a further run may have done it too. */
+function doubleNote(records: Records, periods: readonly TimeSpan[]): string {
+  const unsure = periods
+    .flatMap((period) => within(coverageOf(records), period))
+    .filter(({ is, timesDone }) => timesDone > 0 && (is === "inDoubt" || is === "unknown"));
+  return unsure.length === 0
+    ? ""
+    : `\nThe work from ${spansText(records.object, merged(unsure))} may have been done twice, so it is Unknown in the proof until you confirm it.`;
 }
 
 /** Empty unless the time is older than the job, and than the records of a deleted one with its name. */

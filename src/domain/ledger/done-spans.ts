@@ -97,13 +97,22 @@ export const withConfirmed = (done: DoneSpans, span: TimeSpan): DoneSpans =>
     unknown: cutOut(done.unknown, span),
   });
 
-/** The spans after a person has given `span` up. That closes what is not done, and excuses no double. */
-export const withGivenUp = (done: DoneSpans, span: TimeSpan): DoneSpans =>
-  withLists(done, {
-    givenUp: merged([...(done.givenUp ?? []), ...without(span, doneParts(done, span))]),
+/**
+ * The spans after a person has given `span` up. That closes what is not done, and excuses no double, not even a possible one.
+ * Saturday has succeeded, and its backfill may have finished too. Given up, Saturday is unknown until a person confirms it.
+ */
+export function withGivenUp(done: DoneSpans, span: TimeSpan): DoneSpans {
+  const { givenUp = [], inDoubt = [], unknown = [] } = done;
+  const parts = doneParts(done, span);
+  const unsure = merged([...inDoubt, ...unknown]);
+  const mayBeDouble = parts.flatMap((part) => within(unsure, part));
+  const closed = withLists(done, {
+    givenUp: merged([...givenUp, ...without(span, parts)]),
     inDoubt: cutOut(done.inDoubt, span),
     unknown: cutOut(done.unknown, span),
   });
+  return mayBeDouble.length > 0 ? withUnknownSpans(closed, mayBeDouble) : closed;
+}
 
 export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>
   withLists(done, { inDoubt: [...(done.inDoubt ?? []), doubt].toSorted(byBegin) });

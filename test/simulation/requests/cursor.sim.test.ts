@@ -154,3 +154,20 @@ it("a skip opens the hours between two active backfills of its period", () =>
       ]);
     },
   ));
+
+it.each([
+  ["a success and a backfill in doubt", [{}, { fails: true, exitCode: 255 }]],
+  ["a run in doubt and a backfill", [{ fails: true, exitCode: 255 }, {}]],
+])("skip does not close the possible double of %s, and confirm does", (_, [first, second]) =>
+  withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
+    w.pods("load", first!);
+    await w.until("12:01:15");
+    w.pods("load", second!);
+    await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
+    await w.wait(10);
+    expect(await w.ask(`skip load --run ${at(1)}`)).toContain("may have been done twice");
+    expect(await statesOf(w, "load")).toEqual(["Unknown"]);
+    await w.ask(`confirm load --run ${at(1)}`);
+    expect(await statesOf(w, "load")).toEqual(["Confirmed"]);
+  }),
+);
