@@ -25,7 +25,9 @@ import {
 import { writtenTimes } from "../../client/facts/schedule.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
-import { spanOf } from "../../domain/formats/span.ts";
+import { spanOf, within } from "../../domain/formats/span.ts";
+import { mayBeDouble } from "../../domain/periods/repeats.ts";
+import { coverageOf } from "../../client/periods/row.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
@@ -134,22 +136,25 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   }
   if (left.some(isRetried))
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
-  const { tick, state, manualJob } = left.find((row) => !isRetried(row)) ?? {};
-  if (tick === undefined) return all;
+  const oldest = left.find((row) => !isRetried(row));
+  if (oldest === undefined) return all;
+  const { tick, state, manualJob } = oldest;
   // The summary names a double by its hours. Pasted into `confirm`, they would also close the time before it.
   const first = rows.findIndex((row) => row.tick >= tick && isUnproven(row));
   const span = first < 0 ? undefined : spanAction(records, rows.slice(first));
   if (span !== undefined && rows[first]?.tick === tick) return [...all, span];
   const spans = span === undefined ? [] : [span];
-  const giveUp = { purpose: "give it up", verb: "skip", tick };
+  const needsConfirmation =
+    state === "Repeated" || within(coverageOf(records), spanOf(oldest)).some(mayBeDouble);
+  const giveUp = needsConfirmation ? [] : [{ purpose: "give it up", verb: "skip", tick }];
   if (manualJob !== undefined)
-    return [...choicesAfterManual(tick, manualJob), giveUp, ...all, ...spans];
+    return [...choicesAfterManual(tick, manualJob), ...giveUp, ...all, ...spans];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
-    ...(state === "Repeated" ? [] : [giveUp]),
+    ...giveUp,
     ...spans,
   ];
 }

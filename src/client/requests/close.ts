@@ -9,6 +9,7 @@ import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { isResolved } from "../../domain/requests/taken.ts";
+import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import {
@@ -294,7 +295,7 @@ export function spansConfirmed(
 function doubleNote(records: Records, periods: readonly TimeSpan[]): string {
   const unsure = periods
     .flatMap((period) => within(coverageOf(records), period))
-    .filter(({ is, timesDone }) => timesDone > 0 && (is === "inDoubt" || is === "unknown"));
+    .filter(mayBeDouble);
   return unsure.length === 0
     ? ""
     : `\nThe work from ${spansText(records.object, merged(unsure))} may have been done twice, so it is Unknown in the proof until you confirm it.`;

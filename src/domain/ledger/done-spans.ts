@@ -105,13 +105,13 @@ export function withGivenUp(done: DoneSpans, span: TimeSpan): DoneSpans {
   const { givenUp = [], inDoubt = [], unknown = [] } = done;
   const parts = doneParts(done, span);
   const unsure = merged([...inDoubt, ...unknown]);
-  const mayBeDouble = parts.flatMap((part) => within(unsure, part));
+  const doubts = parts.flatMap((part) => within(unsure, part));
   const closed = withLists(done, {
     givenUp: merged([...givenUp, ...without(span, parts)]),
     inDoubt: cutOut(done.inDoubt, span),
     unknown: cutOut(done.unknown, span),
   });
-  return mayBeDouble.length > 0 ? withUnknownSpans(closed, mayBeDouble) : closed;
+  return doubts.length > 0 ? withUnknownSpans(closed, doubts) : closed;
 }
 
 export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>

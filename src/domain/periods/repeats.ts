@@ -20,6 +20,10 @@ export function piecesByPeriod(records: PeriodRecords): (period: RunPeriod) => P
 
 export const wasDone = ({ timesDone }: Piece): boolean => timesDone > 0;
 
+/** The piece has succeeded, and a further run may have done it too. Only a confirmation closes it. */
+export const mayBeDouble = (piece: Piece): boolean =>
+  wasDone(piece) && (piece.is === "inDoubt" || piece.is === "unknown");
+
 /** How many of the periods of a request are in each state. */
 export interface RepeatCounts {
   /** Periods that have succeeded before, in whole or in part, also under an earlier schedule. */

@@ -165,6 +165,8 @@ it.each([
     w.pods("load", second!);
     await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
     await w.wait(10);
+    const advice = JSON.stringify(await w.run("history load --periods --check"));
+    expect(advice.match(/lockedcron (confirm|skip)/g)).toEqual(["lockedcron confirm"]);
     expect(await w.ask(`skip load --run ${at(1)}`)).toContain("may have been done twice");
     expect(await statesOf(w, "load")).toEqual(["Unknown"]);
     await w.ask(`confirm load --run ${at(1)}`);
