@@ -13,6 +13,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 import { AS, aSight, EU, US } from "../../builders/fleet.ts";
+import { backfill } from "../gates/world.ts";
 import { aMember, aPart, DRAINED, newMember, OWNED_BY_OTHER, type Member } from "./members.ts";
 import {
   askedFor,
@@ -285,8 +286,17 @@ describe("the order of the clusters", () => {
     ],
     [
       "puts this cluster first while a request waits here",
-      newMember("over", { ...second, shared: { parts: bothAsk } }),
+      newMember("over", {
+        ...second,
+        shared: { parts: bothAsk },
+        annotations: backfill(NOON - HOUR, NOON - HOUR),
+      }),
       ask,
+    ],
+    [
+      "does not put it first if only the register still says so",
+      newMember("over", { ...second, shared: { parts: bothAsk } }),
+      { do: "tellFleet", reason: "OtherCluster" },
     ],
     [
       "puts another cluster first while a request waits there",
