@@ -12,13 +12,9 @@ import type { PeriodFacts } from "../../domain/periods/facts.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
 import { periodsOfAsked } from "../../domain/requests/accept.ts";
-import {
-  cursorOfPeriods,
-  endOfLastPeriod,
-  withCursorAt,
-} from "../../domain/periods/cursor-record.ts";
+import { cursorOfPeriods, endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { skipAt } from "../../domain/periods/open-times/skips.ts";
-import { firstOwnPeriod } from "../../domain/periods/first.ts";
+import { withFirstPeriodKept } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/history/records.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
@@ -159,8 +155,7 @@ function afterEdit(
   { old, written }: { old: Schedule; written: Schedule },
   now: number,
 ): Ledger {
-  const { ledger, dropped } = carryOver(stored, old, written, now);
-  return withCursorAt(ledger, dropped && firstOwnPeriod(object, stored, old)?.previous);
+  return withFirstPeriodKept(object, stored, carryOver(stored, old, written, now), { old, now });
 }
 
 /** The scheduled runs that a job has still to start. */

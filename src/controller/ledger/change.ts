@@ -21,7 +21,7 @@ import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/led
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
-import { beginOfFirstDropped } from "../../domain/periods/first.ts";
+import { beginOfFirstDropped, withFirstPeriodKept } from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   allTimes,
@@ -132,7 +132,9 @@ async function editOf(
   const isWanted = (tick: number): boolean =>
     isKnown || before.businessDays !== undefined || tick <= ledger.anchor;
   const times = old.ok ? old.schedule : NO_TIMES;
-  return { ...carryOver(next, times, follows ?? edited, now, isWanted), old: times };
+  const edit = carryOver(next, times, follows ?? edited, now, isWanted);
+  const kept = withFirstPeriodKept(owner, ledger, edit, { old: times, now });
+  return { ...edit, ledger: kept, old: times };
 }
 
 /** The caches have the times of a job only while another one names it, and only a moment after that. */

@@ -2,21 +2,25 @@
  * Times that are missed or dropped together share one line, and after an edit no schedule tells where the first of them began.
  * This file keeps that first period from being lost. Pure.
  */
+import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { addPast, endsPeriod, isDroppedByEdit, newIn, isScheduled } from "../ledger/lines.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
-import { spanOfEqual } from "../formats/span.ts";
+import { spanOfEqual, type TimeSpan } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { endOfLastPeriod } from "./cursor-record.ts";
+import { parseSpec, specOfText } from "../schedule/spec.ts";
+import type { Edit } from "../ledger/backlog.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import { endOfLastPeriod, withCursorAt } from "./cursor-record.ts";
 import { nextPeriod } from "./period.ts";
 
 /**
  * The period of a job's first time; undefined once the job has decided a time. A new job is suspended from Monday to Wednesday,
  * and an edit drops those times. It has no cursor yet, so without this period its first run would leave them out.
  */
-export function firstOwnPeriod(
+function firstOwnPeriod(
   owner: LockedCronJob,
   ledger: Ledger,
   own: Schedule | undefined,
@@ -41,6 +45,35 @@ export function beginOfFirstDropped(
   return (
     firstOwnPeriod(owner, ledger, old)?.previous ?? (followsDropped ? last?.previous : undefined)
   );
+}
+
+/**
+ * The edited ledger, with a cursor at the begin of the first period if a first time has passed that leaves its work to the next run:
+ * the edit drops it, or it was a holiday. The first Monday of a weekly job is a holiday, and on Wednesday the job becomes daily. Without
+ * the cursor, no run would get that week.
+ * @param old the schedule that `before` has, with its calendars
+ */
+export function withFirstPeriodKept(
+  owner: LockedCronJob,
+  before: Ledger,
+  { ledger, dropped }: Edit,
+  { old, now }: { old: Schedule; now: number },
+): Ledger {
+  const first = firstOwnPeriod(owner, before, old);
+  if (first === undefined) return ledger;
+  const holidays = { from: ticksFrom(before), to: Math.min(now, first.tick - 1) };
+  const hasPassed = dropped !== undefined || hasTimeWithoutExcludes(owner, before, holidays);
+  return hasPassed ? withCursorAt(ledger, first.previous) : ledger;
+}
+
+function hasTimeWithoutExcludes(
+  { metadata }: LockedCronJob,
+  ledger: Ledger,
+  { from, to }: TimeSpan,
+): boolean {
+  const spec = { ...specOfText(ledger.schedule), excludes: [] };
+  const parsed = parseSpec(spec, keyOf(metadata.namespace, metadata.name));
+  return parsed.ok && (parsed.schedule.next(from) ?? Infinity) <= to;
 }
 
 /**

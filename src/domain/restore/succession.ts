@@ -10,6 +10,7 @@ import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { withEditWarning } from "../periods/edit-warning.ts";
+import { withFirstPeriodKept } from "../periods/first.ts";
 import { findRun, hasUnsettled, MAX_RUNS, miss, replaceRun } from "../ledger/ledger.ts";
 import { newLedger, type Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
@@ -91,7 +92,8 @@ export function withOwnTimes(ledger: Ledger, scene: RestoreFacts): Ledger {
   const created = createdAt(scene.owner);
   const old = mayHaveRunElsewhere ? undefined : scene.scheduleOf(ledger.schedule);
   if (old !== undefined && scene.schedule !== undefined) {
-    const edited = carryOver({ ...ledger, schedule }, old, scene.schedule, created).ledger;
+    const edit = carryOver({ ...ledger, schedule }, old, scene.schedule, created);
+    const edited = withFirstPeriodKept(scene.owner, ledger, edit, { old, now: created });
     return withEditWarning(ledger, edited, old, scene.schedule);
   }
   const { carried: _, ...rest } = ledger;

@@ -2,17 +2,17 @@
 import { describe, expect, it } from "vitest";
 import { lineOf, runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { at, failAt, MINUTELY, statesOf } from "./open-times.ts";
+import { at, failAt, MINUTELY, skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const DEFAULTS = { ...MINUTELY, concurrencyPolicy: "Forbid" };
 const remove = (w: World, kind: string) => w.api.delete(kind, w.keyOf("load"));
 
-async function recreate(w: World) {
+async function recreate(w: World, changes = {}) {
   const { spec } = w.get("load");
   remove(w, "lockedcronjobs");
   await w.wait(5);
-  w.create("load", spec);
+  w.create("load", { ...spec, ...changes });
 }
 
 const LOSSES: [string, (w: World) => unknown][] = [
@@ -173,3 +173,50 @@ it.each([
     expect(await statesOf(w, "load")).toEqual(["Confirmed"]);
   }),
 );
+
+describe("a new weekly job has a holiday as its first time", () => {
+  const load = { schedule: "0 2 * * 1", excludes: [{ dates: ["2027-01-18"] }] };
+  const [BEFORE, AFTER] = ["2027-01-17T09:00Z", "2027-01-20T09:00Z"];
+  const moveTo = (w: World, weekday: number) => {
+    w.edit("load", { schedule: `0 2 * * ${weekday}` });
+    return w.wait();
+  };
+  const toThursday = (w: World) => moveTo(w, 4);
+  const withPipeline = (play: (w: World) => Promise<void>) =>
+    withJobs({ load, mail: { after: [{ name: "load" }] } }, play, { stepMs: 86_400_000 });
+
+  it.each<[string, (w: World) => Promise<unknown>]>([
+    ["an edit", toThursday],
+    ["two edits", (w) => moveTo(w, 5).then(() => toThursday(w))],
+    ["an edit and a re-creation", (w) => toThursday(w).then(() => recreate(w))],
+    ["a re-creation with another schedule", (w) => recreate(w, { schedule: "0 2 * * 4" })],
+  ])("its first run has that week after %s", (_, change) =>
+    withPipeline(async (w) => {
+      await skipTo(w, AFTER);
+      await change(w);
+      await w.wait(5);
+      await skipTo(w, "2027-01-21T09:00Z");
+      for (const name of ["load", "mail"]) {
+        expect(w.periods(name)).toEqual(["01-11T02:00 01-21T02:00"]);
+        expect(await statesOf(w, name)).toEqual(["Done"]);
+      }
+    }),
+  );
+
+  it("an edit before that day leaves the first period to the new schedule", () =>
+    withPipeline(async (w) => {
+      await skipTo(w, BEFORE);
+      await toThursday(w);
+      await skipTo(w, "2027-01-21T09:00Z");
+      // The begin is on 14 January, the first day of the test, which is shown without its date.
+      expect(w.periods("load")).toEqual(["02:00 01-21T02:00"]);
+    }));
+});
+
+it("a re-creation with another schedule keeps the periods of first times that have waited", () =>
+  withJobs({ load: { ...MINUTELY, suspend: true } }, async (w) => {
+    await w.until("12:02:20");
+    await recreate(w, { schedule: "3,4 * * * *", suspend: false });
+    await w.until("12:03:15");
+    expect(w.periods("load")).toEqual(["12:00 12:03"]);
+  }));
