@@ -160,7 +160,8 @@ function evidenceOfLines(records: PeriodRecords, lines: readonly SpannedLine[]):
     .map((line): Evidence => ({
       ...spanOf(line),
       apply(tally) {
-        if (tally.is === "notDone" || tally.is === "givenUp") tally.mayBeRepaired = true;
+        // The piece of a listed time is still unknown here. Its doubt must outlast an outdated time that has the same hours.
+        if (tally.timesDone === 0) tally.mayBeRepaired = true;
         if (tally.is === "notDone") tally.is = "inDoubt";
       },
     }));
