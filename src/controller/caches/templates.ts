@@ -6,6 +6,7 @@ import { templateFactsOf, type TemplateFacts } from "../../domain/conflicts/temp
 import { templateHash } from "../../domain/job/build.ts";
 import { MAX_TEMPLATE } from "../../domain/job/job.ts";
 import type { Provided, Provider } from "../../domain/job/provider.ts";
+import { VARIABLES, variablesIn } from "../../domain/objects/variables.ts";
 import { KubeError, noAnswer, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
@@ -22,6 +23,7 @@ interface Omitted {
   templateHash: string;
   facts: TemplateFacts | undefined;
   priorityClass: string | undefined;
+  variables: readonly string[];
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");
@@ -46,7 +48,10 @@ const PACKED: object = {
 };
 
 const holding = <S extends object>(spec: S, template: string | Omitted | undefined): S =>
-  Object.assign(Object.create(PACKED) as S, spec, { [TEMPLATE]: template });
+  Object.assign(Object.create(PACKED) as S, spec, {
+    [TEMPLATE]: template,
+    [VARIABLES]: typeof template === "object" ? template.variables : variablesIn(template),
+  });
 
 /** A copy of the result has no template, so that copying does not parse it. */
 export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, ...spec }: S): S {
@@ -60,6 +65,7 @@ export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, .
     templateHash: templateHash(text),
     facts,
     priorityClass,
+    variables: variablesIn(text),
   });
 }
 

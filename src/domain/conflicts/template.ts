@@ -1,13 +1,7 @@
 /** The few facts of a Job template that can conflict with a field of the spec. */
-import {
-  LAST_SUCCESS_TIME_ENV,
-  MOVED_TIME_ENV,
-  PREVIOUS_MOVED_TIME_ENV,
-  PREVIOUS_TIME_ENV,
-  SCHEDULED_TIME_ENV,
-} from "../../api/names.ts";
 import type { JobTemplate } from "../../api/types.ts";
 import type { FailureRule } from "../job/pod-end.ts";
+import { variablesOf } from "../objects/variables.ts";
 
 export interface TemplateFacts {
   /** How often Kubernetes replaces a failed pod, and the field that says so. */
@@ -19,7 +13,7 @@ export interface TemplateFacts {
   /** podFailurePolicy fails the Job for each exit code but 0. */
   isEachExitFinal: boolean;
   activeDeadlineSeconds: number | undefined;
-  /** The variables of a period that it names anywhere, such as in a script. */
+  /** The operator's variables that it names. */
   variables: readonly string[];
 }
 
@@ -32,15 +26,9 @@ interface JobFields {
 }
 
 const DEFAULT_BACKOFF_LIMIT = 6;
-const PERIOD_VARIABLES = [
-  SCHEDULED_TIME_ENV,
-  PREVIOUS_TIME_ENV,
-  MOVED_TIME_ENV,
-  PREVIOUS_MOVED_TIME_ENV,
-  LAST_SUCCESS_TIME_ENV,
-];
 
-export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
+export function templateFactsOf(jobTemplate: JobTemplate): TemplateFacts {
+  const { spec } = jobTemplate;
   const job = spec as JobFields;
   const { backoffLimit = DEFAULT_BACKOFF_LIMIT, backoffLimitPerIndex, podFailurePolicy } = job;
   const { restartPolicy, containers } = spec.template.spec;
@@ -48,9 +36,8 @@ export function templateFactsOf({ spec }: JobTemplate): TemplateFacts {
   const decisive = podFailurePolicy?.rules?.find(
     (rule) => rule.action === "Count" || matchesEachExit(rule, containers),
   );
-  const text = JSON.stringify(spec.template.spec);
   return {
-    variables: PERIOD_VARIABLES.filter((name) => text.includes(name)),
+    variables: variablesOf({ jobTemplate }),
     backoff:
       backoffLimitPerIndex === undefined || backoffLimit === 0
         ? { field: "backoffLimit", limit: backoffLimit }
