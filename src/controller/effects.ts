@@ -31,12 +31,12 @@ import {
 import {
   noteCoordinated,
   noteSuspend,
-  rebase,
   recordMiss,
   releaseLedger,
   resetFailures,
   resume,
 } from "./ledger/change.ts";
+import { rebase } from "./ledger/edit.ts";
 import { initLedger } from "./ledger/make.ts";
 import { dropRequest, endBackfill, passRequest, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";

@@ -15,7 +15,7 @@ import type { ReconcileInput, StepResult } from "./step.ts";
 import { carryOut } from "./effects.ts";
 import type { JobState } from "./job-state.ts";
 import { specOfText } from "../domain/schedule/index.ts";
-import { timesOfSpec } from "./ledger/change.ts";
+import { timesOfSpec } from "./ledger/edit.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
 import { duePriority } from "./queue/sweeper.ts";

@@ -5,6 +5,7 @@ import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { passesPeriodOn } from "../../domain/ledger/lines.ts";
 import { backlogOf, carryOver, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
+import { cureOf } from "../../domain/periods/edit-cure.ts";
 import { withDroppedTime } from "../../domain/periods/edit-warning.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../domain/formats/period-ranges.ts";
@@ -155,7 +156,9 @@ function afterEdit(
   { old, written }: { old: Schedule; written: Schedule },
   now: number,
 ): Ledger {
-  return withFirstPeriodKept(object, stored, carryOver(stored, old, written, now), { old, now });
+  const edit = carryOver(stored, old, written, now);
+  const after = withFirstPeriodKept(object, stored, edit, { old, now });
+  return cureOf(object, { before: stored, after, old, edited: written }).ledger;
 }
 
 /** The scheduled runs that a job has still to start. */

@@ -1,12 +1,10 @@
-/** Changes of a ledger that belong to no single run: schedule edits, suspension, missed runs, deletion. */
-import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
+/** Changes of a ledger that belong to no single run: suspension, missed runs, deletion. */
+import { DONE_UNTIL_ANNOTATION, keyOf, splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { hasInheritedTimes, timesFrom, type TimesSpec } from "../../domain/schedule/spec.ts";
 import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import { skipBehind } from "../../domain/gates/skips.ts";
-import { anchorAt, backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
-import { withEndIfExhausted, withOpenState } from "../../domain/requests/backfill-end.ts";
+import { anchorAt, backlogOf } from "../../domain/ledger/backlog.ts";
 import { present } from "../../base/present.ts";
 import { remember } from "../../domain/runs/claim.ts";
 import { withCoordinated } from "../../domain/ledger/coordinated.ts";
@@ -15,24 +13,12 @@ import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { editWarningText, withEditWarning } from "../../domain/periods/edit-warning.ts";
 import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
-import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
-import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
-import { beginOfFirstDropped, withFirstPeriodKept } from "../../domain/periods/first.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
-import {
-  allTimes,
-  parseSpec,
-  specOfText,
-  specText,
-  NO_TIMES,
-  type ParseScheduleResult,
-  type Schedule,
-} from "../../domain/schedule/index.ts";
-import type { Basics, Needs, Schedules, Step, Writes } from "../context.ts";
+import { type ParseScheduleResult } from "../../domain/schedule/index.ts";
+import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
@@ -43,139 +29,6 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
-
-/** An edited schedule: runs count from now on. Of those that were due and did not start, each stays that the new schedule has, too. */
-export async function rebase(
-  context: Needs<Writes | Schedules | "owners">,
-  input: StepInput,
-  { schedule }: DecisionTo<"rebase">,
-): Promise<StepResult> {
-  const { ledger, calendar } = input;
-  // ORDER: with an old copy this replica would restore the old schedule, and skip what was due meanwhile.
-  const owner = await liveOwner(context, input);
-  if (owner === undefined || specText(owner.spec) !== schedule || calendar?.ok !== true)
-    return againIn(context, 1_000, STALE);
-  const edited: Ledger = { ...ledger, schedule };
-  // A move gave it the schedule of the CronJob, which has run the earlier times: see resume.
-  const mark = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION];
-  const isMoved = mark !== undefined && (parseTime(mark) || Infinity) > ledger.lastTick;
-  if (ledger.suspended === true && isMoved) {
-    return commit(context, input, edited, "rebased");
-  }
-  const { ledger: fromNow, dropped, old } = await editOf(context, input, owner, calendar.schedule);
-  const catchesUp = owner.spec.onScheduleChange === "CatchUp";
-  const { backfill, backfills } = fromNow;
-  const warned = withEditWarning(
-    ledger,
-    catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow,
-    old,
-    calendar.schedule,
-  );
-  const next =
-    old && (old.isMoved || calendar.schedule.isMoved)
-      ? withMovedTimesStored(warned, old, context.correctedClock.now())
-      : warned;
-  const outcome = catchesUp ? "rebased" : "runs count from now on";
-  const done = (): StepResult => {
-    const lastTick = Math.max(next.lastTick, dropped?.last ?? 0);
-    warnOfEdit(context, owner, { ...next, lastTick }, calendar.schedule);
-    return decideAgain(outcome);
-  };
-  if (dropped === undefined) return (await writeLedger(context, input, next)).lost ?? done();
-  const { last: tick, count } = dropped;
-  const runs =
-    count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
-  const message = `${runs} missed: the schedule was edited before they started`;
-  const missed = { tick, count, reason: Reason.ScheduleChanged, message };
-  // Earlier times of the new schedule may still be open.
-  const open = backlogOf(next, calendar.schedule);
-  const decided =
-    open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
-  if (catchesUp && ledger.suspended === true) {
-    // A CronJob may have run these times, as after `lockedcron migrate --back`. So only the history has them.
-    const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
-    return commit(context, input, recorded, outcome);
-  }
-  // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
-  const previous = beginOfFirstDropped(owner, ledger, old);
-  return (await writeMissed(context, input, next, { ...missed, previous }, decided)) ?? done();
-}
-
-function warnOfEdit(context: Basics, owner: LockedCronJob, ledger: Ledger, edited: Schedule): void {
-  const { editWarning } = ledger;
-  if (editWarning)
-    warn(context, { owner }, editWarning.reason, editWarningText(owner, ledger, editWarning));
-  for (const skip of voidSkips(ledger, edited))
-    warn(context, { owner }, EventReason.RequestRefused, voidSkipText(owner, skip));
-}
-
-async function editOf(
-  context: Needs<Schedules>,
-  { key, ledger }: StepInput,
-  owner: LockedCronJob,
-  edited: Schedule,
-): Promise<Edit & { old?: Schedule }> {
-  const { spec } = owner;
-  const before = specOfText(ledger.schedule) ?? {};
-  const [followed, follows] = await Promise.all(
-    [before, spec].map((one) => readFollowed(context, key, one)),
-  );
-  // Often a missing calendar is why the schedule was edited.
-  const { parsed: old, isKnown } = withoutMissingCalendars(context, key, before, followed);
-  const now = context.correctedClock.now();
-  // The decision could not read the times of a job that this one no longer follows.
-  const judged = withOpenState(owner, withEndIfExhausted(owner, ledger, followed));
-  const next = { ...judged, schedule: specText(spec) };
-  if (!old.ok && !edited.isMoved)
-    return { ledger: { ...next, anchor: Math.max(now, ledger.anchor) }, dropped: undefined };
-  // With businessDays, a holiday takes no time away.
-  const isWanted = (tick: number): boolean =>
-    isKnown || before.businessDays !== undefined || tick <= ledger.anchor;
-  const times = old.ok ? old.schedule : NO_TIMES;
-  const edit = carryOver(next, times, follows ?? edited, now, isWanted);
-  const kept = withFirstPeriodKept(owner, ledger, edit, { old: times, now });
-  return { ...edit, ledger: kept, old: times };
-}
-
-/** The caches have the times of a job only while another one names it, and only a moment after that. */
-async function readFollowed(
-  context: Needs<"relations">,
-  key: Key,
-  spec: TimesSpec,
-): Promise<Schedule | undefined> {
-  const name = timesFrom(spec);
-  return name === undefined
-    ? undefined
-    : context.relations?.readTimes(keyOf(splitKey(key).namespace, name));
-}
-
-/** A missing calendar excludes no time. @returns undefined when the spec is not valid */
-export function timesOfSpec(
-  context: Needs<Schedules>,
-  key: Key,
-  spec: Parameters<typeof parseSpec>[0] = {},
-): Schedule | undefined {
-  const { parsed } = withoutMissingCalendars(context, key, spec);
-  return parsed.ok ? parsed.schedule : undefined;
-}
-
-/** @returns `isKnown` is false if a calendar is missing. Then any time of the schedule may have been a holiday */
-function withoutMissingCalendars(
-  context: Needs<Schedules>,
-  key: Key,
-  spec: Parameters<typeof parseSpec>[0],
-  followed = hasInheritedTimes(spec) ? context.relations?.timesFor(key) : undefined,
-): { parsed: ParseScheduleResult; isKnown: boolean } {
-  if (followed !== undefined) return { parsed: { ok: true, schedule: followed }, isKnown: true };
-  let isKnown = true;
-  const parsed = parseSpec(spec, key, (name) => {
-    const calendar = context.calendars.of(name);
-    isKnown &&= calendar.ok;
-    return calendar.ok ? calendar : { ok: true, times: allTimes([]) };
-  });
-  if (parsed.ok || parsed.reason !== Reason.NoBusinessDay) return { parsed, isKnown };
-  return { parsed: parseSpec({ ...spec, excludes: [] }, key), isKnown: false };
-}
 
 /** Marks the ledger as suspended, so that onResume can be obeyed later. */
 export const noteSuspend: Step<"noteSuspend", Writes | "owners"> = async (
@@ -296,7 +149,7 @@ export async function isUpstreamNewer(
 }
 
 /** Writes `ledger` with these runs as missed, and tells of them. @returns what to do instead if the ledger has changed */
-async function writeMissed(
+export async function writeMissed(
   context: Needs<Writes>,
   input: StepInput,
   ledger: Ledger,

@@ -27,7 +27,8 @@ import { warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
-import { liveOwner, timesOfSpec } from "../ledger/change.ts";
+import { liveOwner } from "../ledger/change.ts";
+import { timesOfSpec } from "../ledger/edit.ts";
 import { withMoves } from "../../domain/restore/moved.ts";
 
 export function sceneOf(

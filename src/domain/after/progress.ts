@@ -186,7 +186,8 @@ export function resultAt(
   }
   if (outcome === "Succeeded")
     return { ...progressAt(upstream, time, "succeeded", `has succeeded in ${run}`), endedAt };
-  const is = isLeftOut(line) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
+  const isOpen = upstream.outcomes.get(time)?.listed !== undefined;
+  const is = (isLeftOut(line) && !isOpen) || isLeftToNextRun(upstream, line) ? "skipped" : "failed";
   const text =
     isOpenState(reason) && line.replica === ""
       ? `has ${run} open (${reason})`

@@ -65,7 +65,7 @@ export interface Versioning {
 /**
  * Which scheduled times are decided. runs/claim.ts raises `lastTick`, and so do `miss` and `skipTo` of ledger/ledger.ts.
  * ledger/backlog.ts puts a time back. It also computes `anchor` and `carried` for an edit of the schedule and for a resume, which are
- * steps of controller/ledger/change.ts. periods/edit-warning.ts carries a dropped time that a person backfills.
+ * steps of controller/ledger/. periods/edit-cure.ts carries the times of dropped dates, and edit-warning.ts one that a person backfills.
  */
 export interface ScheduleState {
   /** The schedule that `anchor` belongs to. */
@@ -126,7 +126,7 @@ export interface PeriodState {
   openTimes?: OpenTimes;
   /** The moved times that runs have got, oldest first. periods/moved-periods.ts adds them at a claim and at an edit. */
   movedTimes?: MovedTime[];
-  /** periods/edit-warning.ts writes it at each edit of the schedule. `span` names the date, the week or the month. */
+  /** periods/edit-cure.ts writes it at each edit of the schedule. `span` names the date, the week or the month. */
   editWarning?: { reason: "DateRepeated" | "DateDropped"; tick: number; span: string };
 }
 

@@ -1,6 +1,8 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { unitOfWork } from "../ledger/each-time.ts";
+import { unitOf } from "../schedule/units.ts";
 import { isUnlimited } from "../ledger/ledger.ts";
 import { hasAllTimes } from "../requests/backfill-end.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -70,7 +72,10 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
   }
   // While its origin is being created again, a follower knows none of its times. That is no edit.
   const isRemoved = hasAllTimes(ledger, schedule) && !hasTime(schedule, tick);
-  if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && isRemoved) {
+  // Monday 02:00 waits for a mutex, and the job is moved to 04:00. That time is skipped as a second run, so this one has to stay.
+  const isRunOfDate = (): boolean =>
+    unitOfWork(owner.spec) !== undefined && unitOf([schedule], ledger.anchor) !== undefined;
+  if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && isRemoved && !isRunOfDate()) {
     return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
   }
   // A newer time takes its place in the queue: see outdated.ts.

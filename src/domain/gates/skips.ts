@@ -7,6 +7,7 @@ import type { PastRun } from "../formats/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { PlannedSkip } from "../formats/open-times.ts";
+import { isOfEdit } from "../periods/edit-cure.ts";
 import { skipAt } from "../periods/open-times/skips.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
@@ -24,7 +25,10 @@ export function plannedSkip({ due, tick }: Candidate, { ledger }: GateInput): An
   const before = due.schedule.lastFire(due.from, skip.tick - 1);
   if (before !== null)
     return { is: "skip", reason: Reason.Superseded, message: ONLY_LATEST, tick: before };
-  const message = `${skip.by.unverifiedUser ?? "a person"} asked for that. The next run gets its period`;
+  const why = isOfEdit(skip)
+    ? skip.by.note
+    : `${skip.by.unverifiedUser ?? "a person"} asked for that`;
+  const message = `${why}. The next run gets its period`;
   return { is: "skip", reason: Reason.SkipRequested, message, tick: skip.tick };
 }
 

@@ -75,6 +75,10 @@ export const isLeftOut = ({ reason, job }: PastRun): boolean =>
   isSkippedByPerson(reason) ||
   (POLICY_REASONS.includes(reason) && job === undefined);
 
+/** Whether a newer run has taken the place of this one. That leaves its time open in a job that needs each time. */
+export const isPassedOver = ({ reason, job }: PastRun): boolean =>
+  reason === Reason.Replaced || (reason === Reason.Superseded && job === undefined);
+
 /** What one line says of its time. */
 export function stateOfLine(line: PastRun): OutcomeState {
   const { outcome, reason, exitCode } = line;
@@ -226,7 +230,7 @@ function lineOfOpen(
   { first: tick, ms, state, job }: OpenRange,
   line: PastRun | undefined,
 ): PastRun {
-  if (line !== undefined && isOpenState(stateOfLine(line))) return line;
+  if (line !== undefined && (isOpenState(stateOfLine(line)) || isPassedOver(line))) return line;
   const { startedAt, seconds } = job !== undefined && line?.job === job ? line : {};
   return {
     tick,

@@ -10,7 +10,7 @@ import { carriedTimes, ticksFrom } from "./ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */
-const MAX_CARRIED = 1_000;
+export const MAX_CARRIED = 1_000;
 
 /** Missed runs are counted up to here. A larger number means "at least". */
 export const MAX_COUNTED = 10_000;

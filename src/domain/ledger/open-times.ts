@@ -9,7 +9,7 @@ import { orNone, present } from "../../base/present.ts";
 import type { Past, TimeRange } from "../formats/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../formats/period-ranges.ts";
 import type { TimeSpan } from "../formats/span.ts";
-import { isManual } from "../schedule/spec.ts";
+import { unitOfWork } from "./each-time.ts";
 import type { OpenTimes, OpenRange, SharedTimes } from "../formats/open-times.ts";
 
 interface WithList {
@@ -21,8 +21,7 @@ interface WithList {
 export const MAX_OPEN_RANGES = 200;
 
 /** Whether the spec wants a run for each scheduled time, so that the job's open times are listed. */
-export const needsEachTime = (spec: LockedCronJobSpec): boolean =>
-  (spec.concurrencyPolicy === "Queue" || spec.catchUp?.policy === "All") && !isManual(spec);
+export const needsEachTime = (spec: LockedCronJobSpec): boolean => unitOfWork(spec) !== undefined;
 
 /** Whether the ledger has lines that the list does not know. Releases up to 0.2.0 add lines, and leave the list alone. */
 export const isBehind = ({ openTimes, past }: WithList): boolean =>

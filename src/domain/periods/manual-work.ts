@@ -72,7 +72,7 @@ export function timeOfManualWork(
 }
 
 /**
- * A manual run has started at 09:00. At 09:01, an edit and the backfill that it advises give the job today's 08:00, which that program
+ * A manual run has started at 09:00. At 09:01, an edit, or the backfill that it advises, gives the job today's 08:00, which that program
  * has not billed. The anchor alone does not tell, because a resume moves it too.
  */
 function timeAddedSince(
@@ -82,5 +82,5 @@ function timeAddedSince(
   if (editWarning?.reason !== Reason.DateDropped || anchor <= startedAt) return undefined;
   const { tick } = editWarning;
   const first = requests.find(({ from, to }) => from <= tick && tick <= to);
-  return first !== undefined && first.at > startedAt ? tick : undefined;
+  return first === undefined || first.at > startedAt ? tick : undefined;
 }

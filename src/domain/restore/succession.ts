@@ -9,7 +9,7 @@ import { adopt } from "../legacy/ahead.ts";
 import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
 import { describesRun, jobOf, type JobView } from "../job/job.ts";
-import { withEditWarning } from "../periods/edit-warning.ts";
+import { cureOf } from "../periods/edit-cure.ts";
 import { withFirstPeriodKept } from "../periods/first.ts";
 import { findRun, hasUnsettled, MAX_RUNS, miss, replaceRun } from "../ledger/ledger.ts";
 import { newLedger, type Ledger } from "../formats/ledger.ts";
@@ -94,8 +94,8 @@ export function withOwnTimes(ledger: Ledger, scene: RestoreFacts): Ledger {
   const old = mayHaveRunElsewhere ? undefined : scene.scheduleOf(ledger.schedule);
   if (old !== undefined && scene.schedule !== undefined) {
     const edit = carryOver({ ...ledger, schedule }, old, scene.schedule, created);
-    const edited = withFirstPeriodKept(scene.owner, ledger, edit, { old, now: created });
-    return withEditWarning(ledger, edited, old, scene.schedule);
+    const after = withFirstPeriodKept(scene.owner, ledger, edit, { old, now: created });
+    return cureOf(scene.owner, { before: ledger, after, old, edited: scene.schedule }).ledger;
   }
   const { carried: _, ...rest } = ledger;
   const anchorsBySchedule = schedule === ledger.schedule || scene.schedule?.isMoved === true;

@@ -1,7 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { DONE_UNTIL_ANNOTATION, RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import { Reason } from "../../../src/api/reasons.ts";
-import { rebase, resetFailures, resume } from "../../../src/controller/ledger/change.ts";
+import { resetFailures, resume } from "../../../src/controller/ledger/change.ts";
+import { rebase } from "../../../src/controller/ledger/edit.ts";
 import { parseSchedule, parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { runOfLine } from "../../../src/domain/formats/past-run.ts";

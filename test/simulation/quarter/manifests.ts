@@ -1,5 +1,6 @@
 /** The team's deploys: its jobs and calendars, and their edits. */
 import { POLICY_REFUSAL } from "../../../src/api/cron-job.ts";
+import { isNativePolicy } from "../../../src/api/native-policy.ts";
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
@@ -7,6 +8,7 @@ import { NAMESPACE } from "../world/replicas.ts";
 import { podSpecWith } from "../world/spec.ts";
 import type { Stage } from "../world/stage.ts";
 import type { BookedJob, Books } from "./books/books.ts";
+import { POLICIES } from "./dates/policies.ts";
 import type { TeamJob } from "./plan.ts";
 import { cronOf, type Timetable } from "./timetable.ts";
 
@@ -28,9 +30,10 @@ export function createJob(
   books: Books,
   { timetable, ...job }: TeamJob,
 ): void {
-  const { name, after, tries, hasDefaults, isReference } = job;
+  const { name, after, tries, hasDefaults, isReference, dates } = job;
   const own = {
     concurrencyPolicy: hasDefaults ? "Forbid" : "Queue",
+    ...(dates && POLICIES[dates]),
     ...(isReference && { cronJobRef: { name } }),
     ...(timetable?.holidays && { excludes: [{ calendar: name }] }),
     ...(after.length > 0 && { after }),
@@ -50,12 +53,14 @@ export function createJob(
   });
   if (timetable?.holidays)
     api.create(resources.configMaps, calendarOf(name, timetable.holidays) as unknown as Stored);
+  const pod = podSpecWith("billing:1");
+  if (dates) Object.assign(pod.containers[0]!, { args: ["$(LOCKEDCRON_SCHEDULED_DATE)"] });
   const native = {
     ...times,
-    concurrencyPolicy: "Forbid",
+    concurrencyPolicy: isNativePolicy(own.concurrencyPolicy) ? own.concurrencyPolicy : "Forbid",
     successfulJobsHistoryLimit: 1,
     failedJobsHistoryLimit: 1,
-    jobTemplate: { spec: { backoffLimit: 0, template: { spec: podSpecWith("billing:1") } } },
+    jobTemplate: { spec: { backoffLimit: 0, template: { spec: pod } } },
   };
   if (isReference)
     api.create(resources.cronJobs, { metadata: placeOf(name), spec: native } as Stored);

@@ -13,6 +13,8 @@ import {
   type Cadence,
   type Timetable,
 } from "./timetable.ts";
+import { OF_DATES } from "./dates/incidents.ts";
+import { POLICIES, type Policy } from "./dates/policies.ts";
 import { LOSSES } from "./losses.ts";
 
 export interface TeamJob {
@@ -26,6 +28,8 @@ export interface TeamJob {
   hasDefaults?: boolean;
   /** It has taken over a CronJob, which has its schedule and its template. */
   isReference?: boolean;
+  /** Its program books its date, and its manifest has this policy. */
+  dates?: Policy;
 }
 
 export interface Pipeline {
@@ -40,7 +44,7 @@ export interface QuarterStep {
   at: number;
   /** The name of its first job. */
   pipeline: string;
-  incident: Incident | keyof typeof LOSSES;
+  incident: Incident | keyof typeof OF_DATES;
   seed: number;
 }
 
@@ -109,6 +113,19 @@ function pipelineOf(dice: Dice, shape: Record<string, string[]>, isDaily: boolea
   return { jobs, from, to: from + between(6, 9) * DAY };
 }
 
+/** It lives as long as the daily pipeline. */
+function datedPipelineOf({ pick, chance }: Dice, { from, to }: Pipeline): Pipeline {
+  const job: TeamJob = {
+    name: "bill",
+    timetable: { cadence: pick("daily", "weekdays"), hour: pick(...HOURS), zone: pick(...ZONES) },
+    after: [],
+    tries: pick(0, 0, 1),
+    dates: pick("defaults", ...(Object.keys(POLICIES) as Policy[])),
+    ...(chance(0.3) && { isReference: true }),
+  };
+  return { jobs: [job], from, to };
+}
+
 /** A calendar begins with some of the job's own days, so that there are holidays to remove. */
 function withHolidays({ chance }: Dice, pipeline: Pipeline): Pipeline {
   const jobs = pipeline.jobs.map((job) => {
@@ -160,6 +177,9 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   for (const { jobs } of pipelines) if (dice.chance(0.4)) jobs[0]!.isReference = true;
   for (const [incident, act] of Object.entries(LOSSES))
     steps.push(stepsOf(dice, dice.pick(pipelines[0]!, ...pipelines), 1, { [incident]: act })[0]!);
+  const dated = datedPipelineOf(dice, pipelines[isDaily ? 0 : 1]!);
+  pipelines.push(dated);
+  steps.push(...stepsOf(dice, dated, 3, OF_DATES));
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

@@ -34,12 +34,15 @@ import {
   watchPrograms,
   watchStatus,
 } from "./witness.ts";
-import { LOSSES } from "./losses.ts";
+import { watchDates } from "./dates/books.ts";
+import { OF_DATES, openTimesOf, repairOpenDates } from "./dates/incidents.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
 /** How many further scheduled times the team waits for, before it takes a failing check as final. */
 const MOST_WAITS = 4;
+/** A round of repairs decides one time of each range in doubt. */
+const MOST_REPAIRS = 10;
 
 /** It depends only on the run, so that a smaller plan has the same failures. */
 function workOf(plan: QuarterPlan, books: Books, { metadata }: Job, broken: Set<string>): Work {
@@ -112,7 +115,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const scene = sceneOf(pipeline, seed);
     await (scene.chance(0.75) ? review(pipeline) : operator.wait(scene.between(1, 5_000)));
     stage.say?.(`INCIDENT ${incident}`);
-    await { ...INCIDENTS, ...LOSSES }[incident](scene);
+    await { ...INCIDENTS, ...OF_DATES }[incident](scene);
     if (!scene.chance(0.85)) return;
     // Runs and requests of the incident are still under way.
     await checkParts(pipeline, 1);
@@ -157,6 +160,17 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     await operator.wait(1_000);
   }
 
+  /** The team repairs what the status shows, and nothing else. */
+  async function removeDated(pipeline: Pipeline): Promise<void> {
+    const scene = sceneOf(pipeline, plan.seed);
+    stage.say?.("CLOSING the dates");
+    for (let round = 0; round < MOST_REPAIRS && openTimesOf(scene)?.count; round++)
+      await repairOpenDates(scene);
+    await review(pipeline);
+    stage.api.delete("lockedcronjobs", placeOf(scene.jobs[0]!.name));
+    await operator.wait(1_000);
+  }
+
   const agenda = plan.pipelines.flatMap((pipeline) => [
     { at: pipeline.from, act: () => open(pipeline) },
     ...plan.steps
@@ -165,7 +179,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     { at: pipeline.to, act: () => close(pipeline) },
     {
       at: pipeline.to + (pipeline.jobs.length > 1 ? LAST_WAIT_MS : 0),
-      act: () => remove(pipeline),
+      act: () => (pipeline.jobs[0]!.dates ? removeDated : remove)(pipeline),
     },
   ]);
   try {
@@ -200,6 +214,7 @@ export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books
       cluster.stage.answersAccessReviews = true;
       cluster.stage.admit = refuseCronJobController;
       watchJobs(cluster, books, doubtful);
+      watchDates(cluster, books);
       watchPrograms(cluster, books);
       watchStatus(cluster, books);
       return playDays(plan, cluster, books, broken);

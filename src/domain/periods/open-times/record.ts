@@ -23,6 +23,8 @@ import {
 } from "../done-record.ts";
 import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
+import { withOneTimePerDate } from "./dates.ts";
+import { unitOfWork } from "../../ledger/each-time.ts";
 import type { PeriodRecords } from "../../history/records.ts";
 import type { TimesFacts } from "../facts.ts";
 import { contains, spanOf, spanOfEqual, without } from "../../formats/span.ts";
@@ -41,7 +43,12 @@ import {
 } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
 import { beginBeforeWrite, timesOfMiss, withTimesNotInherited, type NamedTimes } from "./missed.ts";
-import { isOpenState, stateOfLine } from "../../history/outcome.ts";
+import {
+  isOpenState,
+  isPassedOver,
+  stateOfLine,
+  type OutcomeState,
+} from "../../history/outcome.ts";
 import { withoutPastSkips, withRestOfSkipped } from "./skipped-period.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
 
@@ -103,6 +110,10 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     if (fresh.some(({ mayHaveDone }) => mayHaveDone !== undefined))
       list = withDoubts(list, records);
     list = withManualRepairs(list, past, fresh);
+    if (unitOfWork(owner.spec) === "date" && facts.schedule !== undefined) {
+      const byDate = withOneTimePerDate(list, fresh, facts.schedule);
+      if (byDate !== list) list = withIncomplete(byDate, facts);
+    }
   }
   const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
   const isInFleet = ledger.turn !== undefined;
@@ -148,7 +159,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   if (line.reason === Reason.Confirmed && previous !== undefined)
     return withTimesInDoubt(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
-  const told = stateOfLine(line);
+  const told = stateForList(line);
   if (told === "Done") {
     // A follower's run of Monday was at work while `--downstream` replaced the result that it reads. Its success leaves Monday outdated.
     const hasUsedReplacedResult = listed?.state === "Outdated" && listed.job === job;
@@ -157,6 +168,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   // A job that no longer needs each time lists no further times.
   const mayListTime = list.since !== undefined || listed !== undefined;
   if (!isOpenState(told) || !mayListTime) return list;
+  if (listed === undefined && isDroppedByNone(line, facts)) return withIncomplete(list, facts);
 
   // A request that got no Job changes no result: Monday stays done if its backfill never starts. The exception is a follower's
   // part of `--downstream`, without which the follower's Monday is outdated.
@@ -178,6 +190,24 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFa
   );
   return withTimesOpen(unknown ? withUnknown(list, unknown) : list, ranges);
 }
+
+/**
+ * The state of a line's time in a job that needs each time. A newer run has taken the place of Saturday's, but has another date. Nobody
+ * has looked at the pods of a replaced run, which may have finished.
+ */
+function stateForList(line: PastRun): OutcomeState {
+  if (!isPassedOver(line)) return stateOfLine(line);
+  return hasStarted(line) ? "InDoubt" : "Missed";
+}
+
+const isDroppedByNone = ({ reason, job }: PastRun, { owner }: WriteFacts): boolean =>
+  owner?.spec.catchUp?.policy === "None" &&
+  job === undefined &&
+  (reason === Reason.NotCaughtUp || reason === Reason.Superseded);
+
+/** The list lacks a time that is not done. It is complete only from now on, or readers would take that time for repaired. */
+const withIncomplete = (list: OpenTimes, { now }: WriteFacts): OpenTimes =>
+  list.since === undefined ? list : { ...list, since: Math.floor(now) };
 
 /** The times that a failure or a miss opens, with their periods. */
 function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): NamedTimes {

@@ -1,5 +1,5 @@
 /** Which scheduled times a job has had, through all edits. */
-import { timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
+import { dateOf, timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
 import {
   closingsOf,
   flagOf,
@@ -140,6 +140,26 @@ export function isBookedElsewhere(
     ({ kind, from, to }) => kind !== "giveUp" && to !== time && from < time && start < to,
   );
 }
+
+/** An edit has put the time into the past, where no scheduled run has had its date. Only a job with the defaults leaves that to a person. */
+export function isDateOfEdit(books: Books, job: BookedJob, time: number, by: number): boolean {
+  const origin = originOf(books, job);
+  if (origin.hasDefaults && !origin.isReference) return false;
+  const earlier = startedTimes(books, job, by).filter((one) => one !== time);
+  return origin.timetables.some(
+    (table, i) =>
+      i > 0 &&
+      table.since <= by &&
+      knownBy(books, table.since) > time &&
+      hasTime({ ...table, holidays: undefined }, time) &&
+      earlier.every((one) => one > time || !hasSameDate(origin, one, dateOf(table.zone, time))),
+  );
+}
+
+const hasSameDate = ({ timetables }: BookedJob, time: number, date: string): boolean =>
+  timetables
+    .filter((table) => hasTime({ ...table, holidays: undefined }, time))
+    .every(({ zone }) => dateOf(zone, time) === date);
 
 /** The cure of `DateDropped`: a backfill of a time that an edit has put into the past, and that is later than each scheduled run. */
 export function isDroppedTime(books: Books, job: BookedJob, time: number): boolean {

@@ -14,7 +14,13 @@ import {
 import { entriesOf, isBooked, piecesOf } from "../books/entries.ts";
 import { isClaimedAfter, knownBy } from "../books/order.ts";
 import { cancelsOf, idOf, requestOfRun, type Request } from "../books/requests.ts";
-import { isDroppedTime, isRemovedUnstarted, isWaived, timetablesOf } from "../books/times.ts";
+import {
+  isDateOfEdit,
+  isDroppedTime,
+  isRemovedUnstarted,
+  isWaived,
+  timetablesOf,
+} from "../books/times.ts";
 import { hasTime } from "../timetable.ts";
 import { ofRun } from "./violations.ts";
 
@@ -41,7 +47,11 @@ function faultOfScheduled(books: Books, run: Run): string | undefined {
     timetablesOf(books, job, run.time).some((table) =>
       calendars.some(({ holidays }) => hasTime({ ...table, holidays }, run.time)),
     );
-  if (!isDue && !isDroppedTime(books, job, run.time))
+  if (
+    !isDue &&
+    !isDroppedTime(books, job, run.time) &&
+    !isDateOfEdit(books, job, run.time, run.createdAt)
+  )
     return "the schedule starts a time that it never had";
   if (
     closingsOf(books, run.name, run.time).some(({ wroteAt }) => isClaimedAfter(books, run, wroteAt))

@@ -1,0 +1,134 @@
+/**
+ * For a job whose times have work of their own, the write that applies an edit of the schedule also gives each date one run
+ * (docs/design/scheduling.md#edits-and-dates). Any other job gets the warning of edit-warning.ts. Pure.
+ */
+import { commandFor } from "../../api/commands.ts";
+import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { orNone, present } from "../../base/present.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { PlannedSkip } from "../formats/open-times.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
+import { hasTime } from "../ledger/backlog.ts";
+import { namesDate, unitOfWork } from "../ledger/each-time.ts";
+import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
+import { withList } from "../ledger/open-times.ts";
+import { DATE, unitOf } from "../schedule/units.ts";
+import { endOfLastPeriod } from "./cursor-record.ts";
+import { editedDates, lastTimeOf, promisedTimes, type ScheduleEdit } from "./edited-dates.ts";
+
+/** It also tells the operator's skips from those of people, in a status and in the other clusters of a fleet. */
+const SECOND_RUN = "an edit of the schedule has given this date a second run";
+
+export const isOfEdit = ({ by }: PlannedSkip): boolean => by.note === SECOND_RUN;
+
+export interface Cure {
+  ledger: Ledger;
+  /** What was done, for an event. */
+  told?: { reason: "DateRepeated" | "DateDropped"; message: string };
+}
+
+/** The ledger after the edit, with its warning and the cure. The warning and the skips of an earlier edit are removed. */
+export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
+  const { editWarning: _, ...ledger } = withSkipsOfEdit(edit.after, []);
+  const found = editedDates(edit, namesDate(owner.spec));
+  const tick = found?.repeated[0] ?? found?.dropped.at(-1);
+  if (found === undefined || tick === undefined) return { ledger };
+  const { unit, last, repeated, dropped } = found;
+  const reason = repeated.length > 0 ? Reason.DateRepeated : Reason.DateDropped;
+  const span = unit(edit.edited, tick);
+  const warned = { ...ledger, editWarning: { reason, tick, span } };
+  const time = rfc3339(tick);
+  if (reason === Reason.DateRepeated) {
+    if (unitOfWork(owner.spec) === undefined) return { ledger: warned };
+    const message = `after the edit of the schedule, ${span} would get a second run, so ${repeated.map(rfc3339).join(" and ")} is skipped. To run it anyway: ${commandFor(owner.metadata, "skip", "--run", time, "--undo")}`;
+    return { ledger: withSkipsOfEdit(warned, repeated), told: { reason, message } };
+  }
+  // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
+  const since = last > 0 ? 0 : parseTime(owner.metadata.creationTimestamp);
+  const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
+  if (late.length === 0 || !runsDroppedTimes(owner)) return { ledger: warned };
+  const others = late.length > 1 ? `, like the ${late.length - 1} before it` : "";
+  const message = `after the edit of the schedule, ${span} would get no run, so ${time} is due now${others}`;
+  const carried = [...(ledger.carried ?? []), ...late];
+  return { ledger: { ...warned, carried }, told: { reason, message } };
+}
+
+/** The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. */
+const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
+  spec.onScheduleChange !== "FromNow" &&
+  (unitOfWork(spec) !== undefined || spec.cronJobRef !== undefined);
+
+function withSkipsOfEdit(ledger: Ledger, times: readonly number[]): Ledger {
+  const { skips: all = [] } = ledger.openTimes ?? {};
+  if (times.length === 0 && !all.some(isOfEdit)) return ledger;
+  const ofPeople = all.filter((skip) => !isOfEdit(skip));
+  const added = times
+    .filter((time) => ofPeople.every(({ tick }) => tick !== time))
+    .map((tick) => ({ tick, by: { note: SECOND_RUN } }));
+  return withList(ledger, {
+    skips: orNone([...ofPeople, ...added].toSorted((a, b) => a.tick - b.tick)),
+  });
+}
+
+/** Whether the times that an edit drops, and that no scheduled run can make up for, have to be open. */
+function opensDroppedTimes(owner: LockedCronJob, { suspended }: Ledger): boolean {
+  const { spec, metadata } = owner;
+  // The CronJob of a copy may have run the times of the copy's suspension.
+  const isCopy = metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
+  const isWaived = suspended === true && (spec.onResume === "FromNow" || isCopy);
+  return namesDate(spec) && runsDroppedTimes(owner) && !isWaived;
+}
+
+/**
+ * The newest due time whose date the edited schedule lacks; undefined if there is none. Friday to Sunday wait, and the daily job becomes
+ * weekly. The next run would get their period, but not their dates. So they are missed before the edit counts, and are open.
+ * @param edit its `after` has the cure
+ */
+export function lastTimeWithoutDate(
+  owner: LockedCronJob,
+  edit: ScheduleEdit,
+  now: number,
+): number | undefined {
+  const { before, after, old, edited } = edit;
+  if (!opensDroppedTimes(owner, before)) return undefined;
+  const unit = unitOf([old, edited], ticksFrom(after)) ?? DATE;
+  const next = edited.next(ticksFrom(after));
+  const passed = timeBehindLastRun(owner, edit, now);
+  const served = new Set([
+    unit(old, lastTimeOf({ ...edit, after: { ...after, carried: [] } })),
+    ...[...carriedTimes(after), next, passed?.tick].flatMap((tick) =>
+      typeof tick === "number" ? unit(edited, tick) : [],
+    ),
+  ]);
+  return promisedTimes(edit, old.unmovedAt(now)).findLast((tick) => !served.has(unit(old, tick)));
+}
+
+/**
+ * A time for a date that the edited schedule has only before the last run; undefined if there is no such date. Friday 22:00 has run in
+ * New York, and the job is moved to 04:00 in Sydney, where that run was on Saturday at 14:00. Periods must not go back, so Saturday's
+ * open time is the second after that run.
+ */
+export function timeBehindLastRun(
+  owner: LockedCronJob,
+  edit: ScheduleEdit,
+  now: number,
+): RunPeriod | undefined {
+  const { before, after, old, edited } = edit;
+  const unit = unitOf([old, edited], ticksFrom(after));
+  const last = lastTimeOf({ ...edit, after: { ...after, carried: [] } });
+  const tick = Math.max(last, after.lastTick) + 1_000;
+  if (unit === undefined || last === 0 || tick > now || !opensDroppedTimes(owner, before))
+    return undefined;
+  const name = unit(edited, tick);
+  const passed = edited.previous(edited.next(tick - 1_000) ?? tick);
+  const isLost =
+    passed !== null &&
+    hasTime(edited, passed) &&
+    unit(edited, passed) === name &&
+    unit(old, last) < name &&
+    promisedTimes(edit, old.next(tick) ?? tick).some((time) => unit(old, time) === name);
+  return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;
+}

@@ -1,0 +1,105 @@
+/**
+ * An edit of the schedule may give a day, a week or a month two runs, or none. The periods still join, but a program that works by its
+ * date would bill twice, or not at all. This file finds those times:
+ *
+ * - Repeated: at noon, the job is moved from 02:00 to 22:00, so today gets a second run.
+ * - Dropped: on the 22nd, the job is moved from the 25th to the 20th, so this month gets no run.
+ *
+ * Pure.
+ */
+import { Reason } from "../../api/reasons.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { runsOfLines } from "../formats/past-run.ts";
+import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
+import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import { hasStarted } from "../ledger/lines.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { DATE, unitOf, type Unit } from "../schedule/units.ts";
+import { cursorOfPeriods } from "./cursor-record.ts";
+import { skipAt } from "./open-times/skips.ts";
+
+export interface ScheduleEdit {
+  before: Ledger;
+  /** `before`, with the edit. */
+  after: Ledger;
+  old: Schedule;
+  edited: Schedule;
+}
+
+export interface EditedDates {
+  unit: Unit;
+  /** The newest time that has had its run, or is to get it; 0 if there is none. */
+  last: number;
+  /** The coming times of units that have had their run. A change of the zone can make them two. */
+  repeated: number[];
+  /** The past times of the edited schedule, for each unit that has lost its run. Oldest first. */
+  dropped: number[];
+}
+
+/**
+ * undefined if the edited schedule has no further time, or the schedules have several times a day.
+ * @param needsDate each date needs a run, also then
+ */
+export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates | undefined {
+  const { before, after, old, edited } = edit;
+  const next = edited.next(ticksFrom(after));
+  // The shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted.
+  const single = unitOf([old, edited], ticksFrom(after));
+  const unit = single ?? (needsDate && edited.intervalSeconds === null ? DATE : undefined);
+  if (next === null || unit === undefined) return undefined;
+  const last = lastTimeOf(edit);
+  const skipped = skippedPeriod(cursorOfPeriods(before, old));
+  // If today's 02:00 was skipped, a run at 22:00 is the first one of this date.
+  const lastRun = skipped?.tick === last ? skipped.previous : last;
+  const repeated = listTimes(edited, next, { most: 2 }).filter(
+    (tick) => single !== undefined && unit(edited, tick) <= unit(old, lastRun),
+  );
+  return { unit, last, repeated, dropped: droppedTimes(edit, unit, last, next) };
+}
+
+export function lastTimeOf({ before, after, old }: ScheduleEdit): number {
+  const { lastLaunched = 0, runs, carried = [] } = after;
+  return Math.max(
+    newestTime(cursorOfPeriods(before, old)),
+    // The checkpoint of a deleted job has only its lines.
+    ...runsOfLines(lastLaunched === 0 ? before.past?.lines : [])
+      .filter((run) => hasStarted(run) && hasTime(old, run.tick))
+      .map(({ tick }) => tick),
+    ...carried,
+    ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
+  );
+}
+
+/** The undecided times of the old schedule up to `to` that nobody has skipped, at most the newest MAX_CARRIED. */
+export function promisedTimes({ before, old }: ScheduleEdit, to: number): number[] {
+  const { from, schedule } = backlogOf(before, old);
+  const oldest = schedule.lastFire(from, to, MAX_CARRIED - 1) ?? schedule.next(from);
+  return listTimes(schedule, oldest, { to }).filter((tick) => skipAt(before, tick) === undefined);
+}
+
+function droppedTimes(edit: ScheduleEdit, unit: Unit, last: number, next: number): number[] {
+  const { before, old, edited } = edit;
+  const promised = new Set(
+    promisedTimes(edit, old.next(next) ?? next).map((tick) => unit(old, tick)),
+  );
+  // On the 22nd, the job is moved from the 25th to the 20th, and then to the 19th. The schedule of the 20th has no run in this
+  // month either, so only the first warning shows that one is missing.
+  const { editWarning: earlier } = before;
+  if (earlier?.reason === Reason.DateDropped && earlier.tick > last)
+    promised.add(unit(old, earlier.tick));
+  promised.delete(unit(edited, next));
+  const [oldest] = [...promised].toSorted();
+  if (oldest === undefined) return [];
+  const times: number[] = [];
+  for (
+    let tick = edited.previous(next);
+    tick !== null && tick > last;
+    tick = edited.previous(tick)
+  ) {
+    const name = unit(edited, tick);
+    if (name <= unit(old, last) || name < oldest) break;
+    if (hasTime(edited, tick) && promised.delete(name)) times.unshift(tick);
+  }
+  return times;
+}

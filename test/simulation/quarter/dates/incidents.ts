@@ -1,0 +1,67 @@
+/** What happens to a job that books its date. Its team never backfills, so no date may be booked twice. */
+import type { LockedCronJob } from "../../../../src/api/types.ts";
+import { INCIDENTS } from "../incidents.ts";
+import { LOSSES } from "../losses.ts";
+import { editJob, placeOf } from "../manifests.ts";
+import { editFrequency, type Scene } from "../people.ts";
+import { DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
+import { bookedRuns, runsOfJob } from "./books.ts";
+
+export const openTimesOf = ({ stage, jobs }: Scene) =>
+  (stage.api.get("lockedcronjobs", placeOf(jobs[0]!.name)) as LockedCronJob).status?.openTimes;
+
+function editHour({ stage, jobs: [job], pick }: Scene): void {
+  const { hour } = job!.timetables.at(-1)!;
+  editJob(stage, job!, { hour: pick(...HOURS.filter((one) => one !== hour)) });
+}
+
+/** The times of the outage before this day may still wait. */
+async function moveRun(scene: Scene): Promise<void> {
+  scene.pick(editHour, editHour, editFrequency)(scene, scene.jobs[0]!);
+  await scene.operator.rest();
+}
+
+/** A retry gets its date from the present zone, so the team repairs its open times first. */
+async function moveZone(scene: Scene): Promise<void> {
+  const { stage, jobs, operator, pick } = scene;
+  await operator.rest();
+  await repairOpenDates(scene);
+  if (openTimesOf(scene)?.count !== 0) return;
+  editJob(stage, jobs[0]!, { zone: pick(...ZONES) });
+  await operator.rest();
+}
+
+async function moveWhileSuspended(scene: Scene): Promise<void> {
+  const { stage, jobs, type, later, between } = scene;
+  await type(`suspend ${jobs[0]!.name}`);
+  later(stage.time.now + between(1, (3 * DAY) / HOUR) * HOUR, async () => {
+    await moveRun(scene);
+    if (scene.chance(0.3)) await moveRun(scene);
+    await type(`resume ${jobs[0]!.name}`);
+  });
+}
+
+/** The team knows only what the status shows. It looks into its books for a time in doubt. */
+export async function repairOpenDates(scene: Scene): Promise<void> {
+  const { books, jobs, operator, type } = scene;
+  const job = jobs[0]!;
+  for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
+    if (state !== "InDoubt" && state !== "MayHaveRun") continue;
+    const runs = runsOfJob(books, job).filter(({ time }) => time === Date.parse(first));
+    const isBooked = bookedRuns(books, job).some((run) => runs.includes(run));
+    const target = `${job.name} --run ${first}`;
+    await type(isBooked ? `confirm ${target}` : `retry ${target} --unfinished`);
+    await operator.rest();
+  }
+  if (openTimesOf(scene)?.count) await type(`retry ${job.name} --all`);
+  await operator.rest();
+}
+
+export const OF_DATES = {
+  moveRun,
+  moveZone,
+  moveWhileSuspended,
+  repairOpenDates,
+  skipNext: INCIDENTS.skipNext,
+  ...LOSSES,
+};

@@ -1,0 +1,90 @@
+/** Judges a job that books its date by its dates: none twice, and none lost without a word. */
+import type { Violation } from "../../judge/seen.ts";
+import { timeOf, writesOf, type BookedJob, type Books } from "../books/books.ts";
+import { timetablesOf } from "../books/times.ts";
+import { ofProof, ofRun } from "../judge/violations.ts";
+import { dateOf, DAY, hasTime } from "../timetable.ts";
+import { bookedRuns, owedDates, runsOfJob, type DatedRun, type OwedDate } from "./books.ts";
+
+/** A try or a retry of an older time takes no longer. */
+const BUSY_MS = 60_000;
+
+function* doubles(books: Books, job: BookedJob): Iterable<Violation> {
+  const isOneOfTwo = ({ time }: DatedRun): boolean =>
+    job.timetables.some((table) => table.cadence === "twiceDaily" && hasTime(table, time));
+  const runs = bookedRuns(books, job);
+  for (const [index, run] of runs.entries()) {
+    const isSecond = runs
+      .slice(0, index)
+      .some(
+        (one) =>
+          one.date === run.date && (one.time === run.time || !(isOneOfTwo(one) || isOneOfTwo(run))),
+      );
+    if (isSecond) yield ofRun("a date is booked twice", run);
+  }
+}
+
+/** Whether a person or a written policy wants no run of this date. */
+function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boolean {
+  const isSkipped = writesOf(books, "skip", job.name).some((command) => {
+    const skipped = timeOf(books, command);
+    const tables = timetablesOf(books, job, command.startedAt);
+    return tables.some(({ zone }) => dateOf(zone, skipped) === date);
+  });
+  if (isSkipped) return true;
+  const runs = runsOfJob(books, job);
+  if (runs.some((run) => run.date === date)) return false;
+  if (job.dates === "Skip")
+    return runs.some((run) => run.createdAt < time + BUSY_MS && time < run.endedAt + BUSY_MS);
+  if (job.dates !== "FromNow") return job.dates === "None";
+  return writesOf(books, "suspend", job.name).some(({ wroteAt }) => {
+    const resume = writesOf(books, "resume", job.name).find((one) => one.wroteAt > wroteAt);
+    // The times of an outage may still wait when the suspension begins.
+    const outage = books.outages.findLast(({ to }) => to <= wroteAt && wroteAt < to + BUSY_MS);
+    return (outage?.from ?? wroteAt) <= time && time <= (resume?.wroteAt ?? Infinity) + BUSY_MS;
+  });
+}
+
+function lackingDates(books: Books, job: BookedJob, dueBy: number, at: number): OwedDate[] {
+  const booked = new Set(bookedRuns(books, job, at).map(({ date }) => date));
+  return owedDates(job, dueBy).filter(
+    (owed) => !booked.has(owed.date) && !isWaived(books, job, owed),
+  );
+}
+
+/** At the end, the team has repaired all that the status has shown. */
+function* losses(books: Books, job: BookedJob): Iterable<Violation> {
+  // An edit may have moved the last date's run to a later hour.
+  for (const { date } of lackingDates(books, job, job.closedAt - 2 * DAY, Infinity))
+    yield { kind: "a date is lost", at: job.closedAt, text: `${job.name} ${date}` };
+}
+
+function* falseProofs(books: Books, job: BookedJob): Iterable<Violation> {
+  for (const proof of books.proofs.filter(({ name, passes }) => name === job.name && passes)) {
+    const { rows, at } = proof;
+    const [first, last] = [rows[0]?.time ?? 0, rows.at(-1)?.time ?? 0];
+    const gap = lackingDates(books, job, last - DAY, at).find(({ time }) => time > first + DAY);
+    if (gap) yield ofProof("the check passes over a date", proof, gap.date);
+  }
+}
+
+export const wrongDates = (books: Books): Violation[] =>
+  books.jobs
+    .filter(({ dates }) => dates !== undefined)
+    .flatMap((job) => [doubles, losses, falseProofs].flatMap((rule) => [...rule(books, job)]));
+
+/** The books of the programs that book their periods. */
+export function withoutDatedJobs(books: Books): Books {
+  const jobs = books.jobs.filter(({ dates }) => dates === undefined);
+  const isOther = ({ name }: { name: string | undefined }): boolean =>
+    !books.jobs.some((job) => job.name === name && job.dates !== undefined);
+  return {
+    ...books,
+    jobs,
+    runs: books.runs.filter(isOther),
+    commands: books.commands.filter(({ argv }) => isOther({ name: argv[1] })),
+    entries: books.entries.filter(isOther),
+    reviews: books.reviews.filter(isOther),
+    proofs: books.proofs.filter(isOther),
+  };
+}
