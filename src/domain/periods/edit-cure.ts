@@ -14,10 +14,17 @@ import type { RunPeriod } from "../formats/period-ranges.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { namesDate, unitOfWork } from "../ledger/each-time.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
-import { withList } from "../ledger/open-times.ts";
-import { DATE, unitOf } from "../schedule/units.ts";
+import { openAt, periodsOf, withList, withTimesInDoubt } from "../ledger/open-times.ts";
+import { DATE, localDate, unitOf } from "../schedule/units.ts";
 import { endOfLastPeriod } from "./cursor-record.ts";
-import { editedDates, lastTimeOf, promisedTimes, type ScheduleEdit } from "./edited-dates.ts";
+import {
+  editedDates,
+  lastTimeOf,
+  nameOfRun,
+  promisedTimes,
+  type EditedDates,
+  type ScheduleEdit,
+} from "./edited-dates.ts";
 
 /** It also tells the operator's skips from those of people, in a status and in the other clusters of a fleet. */
 const SECOND_RUN = "an edit of the schedule has given this date a second run";
@@ -32,34 +39,70 @@ export interface Cure {
 
 /** The ledger after the edit, with its warning and the cure. The warning and the skips of an earlier edit are removed. */
 export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
-  const { editWarning: _, ...ledger } = withSkipsOfEdit(edit.after, []);
+  const { editWarning: _, ...rest } = withSkipsOfEdit(edit.after, []);
+  const ledger = namesDate(owner.spec) ? withShiftedTimesInDoubt(rest, edit) : rest;
   const found = editedDates(edit, namesDate(owner.spec));
-  const tick = found?.repeated[0] ?? found?.dropped.at(-1);
-  if (found === undefined || tick === undefined) return { ledger };
-  const { unit, last, repeated, dropped } = found;
-  const reason = repeated.length > 0 ? Reason.DateRepeated : Reason.DateDropped;
-  const span = unit(edit.edited, tick);
-  const warned = { ...ledger, editWarning: { reason, tick, span } };
-  const time = rfc3339(tick);
-  if (reason === Reason.DateRepeated) {
-    if (unitOfWork(owner.spec) === undefined) return { ledger: warned };
-    const message = `after the edit of the schedule, ${span} would get a second run, so ${repeated.map(rfc3339).join(" and ")} is skipped. To run it anyway: ${commandFor(owner.metadata, "skip", "--run", time, "--undo")}`;
-    return { ledger: withSkipsOfEdit(warned, repeated), told: { reason, message } };
+  if (found === undefined) return { ledger };
+  if (found.repeated.length > 0) return withoutSecondRun(owner, ledger, found);
+  const { unit, last, served, dropped } = found;
+  const tick = dropped.at(-1);
+  if (tick === undefined) {
+    // For `nameOfRun`. It names a decided time, so nobody is warned.
+    const editWarning = { reason: Reason.DateRepeated, tick: last, span: served };
+    const isShifted = last > 0 && served !== unit(edit.edited, last);
+    return { ledger: isShifted ? { ...ledger, editWarning } : ledger };
   }
+  const [reason, span] = [Reason.DateDropped, unit(edit.edited, tick)];
+  const warned = { ...ledger, editWarning: { reason, tick, span } };
   // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
   const since = last > 0 ? 0 : parseTime(owner.metadata.creationTimestamp);
   const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
   if (late.length === 0 || !runsDroppedTimes(owner)) return { ledger: warned };
   const others = late.length > 1 ? `, like the ${late.length - 1} before it` : "";
-  const message = `after the edit of the schedule, ${span} would get no run, so ${time} is due now${others}`;
+  const message = `after the edit of the schedule, ${span} would get no run, so ${rfc3339(tick)} is due now${others}`;
   const carried = [...(ledger.carried ?? []), ...late];
   return { ledger: { ...warned, carried }, told: { reason, message } };
+}
+
+function withoutSecondRun(
+  { metadata, spec }: LockedCronJob,
+  ledger: Ledger,
+  { served: span, repeated }: EditedDates,
+): Cure {
+  const [reason, tick = 0] = [Reason.DateRepeated, repeated[0]];
+  const warned = { ...ledger, editWarning: { reason, tick, span } };
+  if (unitOfWork(spec) === undefined) return { ledger: warned };
+  const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
+  const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}. To run it anyway: ${undo}`;
+  return { ledger: withSkipsOfEdit(warned, repeated), told: { reason, message } };
+}
+
+/**
+ * A run gets its date in the present zone. Saturday 00:00 has failed in Berlin, and the job is moved to UTC. A retry would then bill
+ * Friday again, so `retry --all` must leave it to a person.
+ */
+function withShiftedTimesInDoubt(ledger: Ledger, { old, edited }: ScheduleEdit): Ledger {
+  const { openTimes: list } = ledger;
+  if (list?.ranges === undefined) return ledger;
+  const shifted = periodsOf(list.ranges)
+    .filter(({ tick }) => hasTime(old, tick) && localDate(old, tick) !== localDate(edited, tick))
+    .flatMap(({ tick }) => openAt(list, tick) ?? []);
+  return { ...ledger, openTimes: withTimesInDoubt(list, "InDoubt", shifted) };
 }
 
 /** The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. */
 const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
   spec.onScheduleChange !== "FromNow" &&
   (unitOfWork(spec) !== undefined || spec.cronJobRef !== undefined);
+
+/** The list of a checkpoint has replaced that of `cured`, whose job was created again with another schedule. */
+export const withSkipsOfCure = (ledger: Ledger, cured: Ledger | undefined): Ledger =>
+  cured?.editWarning === undefined
+    ? ledger
+    : withSkipsOfEdit(
+        ledger,
+        (cured.openTimes?.skips ?? []).filter(isOfEdit).map(({ tick }) => tick),
+      );
 
 function withSkipsOfEdit(ledger: Ledger, times: readonly number[]): Ledger {
   const { skips: all = [] } = ledger.openTimes ?? {};
@@ -98,7 +141,7 @@ export function lastTimeWithoutDate(
   const next = edited.next(ticksFrom(after));
   const passed = timeBehindLastRun(owner, edit, now);
   const served = new Set([
-    unit(old, lastTimeOf({ ...edit, after: { ...after, carried: [] } })),
+    nameOfRun(edit, unit, lastTimeOf({ ...edit, after: { ...after, carried: [] } })),
     ...[...carriedTimes(after), next, passed?.tick].flatMap((tick) =>
       typeof tick === "number" ? unit(edited, tick) : [],
     ),
@@ -128,7 +171,7 @@ export function timeBehindLastRun(
     passed !== null &&
     hasTime(edited, passed) &&
     unit(edited, passed) === name &&
-    unit(old, last) < name &&
+    nameOfRun(edit, unit, last) < name &&
     promisedTimes(edit, old.next(tick) ?? tick).some((time) => unit(old, time) === name);
   return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;
 }

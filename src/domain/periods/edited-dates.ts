@@ -31,6 +31,8 @@ export interface EditedDates {
   unit: Unit;
   /** The newest time that has had its run, or is to get it; 0 if there is none. */
   last: number;
+  /** The name of the newest unit that has had its run. */
+  served: string;
   /** The coming times of units that have had their run. A change of the zone can make them two. */
   repeated: number[];
   /** The past times of the edited schedule, for each unit that has lost its run. Oldest first. */
@@ -52,10 +54,24 @@ export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates
   const skipped = skippedPeriod(cursorOfPeriods(before, old));
   // If today's 02:00 was skipped, a run at 22:00 is the first one of this date.
   const lastRun = skipped?.tick === last ? skipped.previous : last;
+  const served = nameOfRun(edit, unit, lastRun);
   const repeated = listTimes(edited, next, { most: 2 }).filter(
-    (tick) => single !== undefined && unit(edited, tick) <= unit(old, lastRun),
+    (tick) => single !== undefined && unit(edited, tick) <= served,
   );
-  return { unit, last, repeated, dropped: droppedTimes(edit, unit, last, next) };
+  return { unit, last, served, repeated, dropped: droppedTimes(edit, unit, last, next) };
+}
+
+const kindOf = (name: string): string => name.replace(/\d.*/, "");
+
+/**
+ * The unit that the newest run has had. Tuesday 00:00 has run in Berlin, and two edits move the job to UTC and then to 22:00. In UTC that
+ * run was on Monday, so only the record of the first edit shows that Tuesday has had it.
+ */
+export function nameOfRun({ before, old }: ScheduleEdit, unit: Unit, tick: number): string {
+  const name = unit(old, tick);
+  const { editWarning: earlier } = before;
+  const isRecorded = earlier?.reason === Reason.DateRepeated && tick > 0 && tick <= earlier.tick;
+  return isRecorded && kindOf(earlier.span) === kindOf(name) ? earlier.span : name;
 }
 
 export function lastTimeOf({ before, after, old }: ScheduleEdit): number {
@@ -98,7 +114,7 @@ function droppedTimes(edit: ScheduleEdit, unit: Unit, last: number, next: number
     tick = edited.previous(tick)
   ) {
     const name = unit(edited, tick);
-    if (name <= unit(old, last) || name < oldest) break;
+    if (name <= nameOfRun(edit, unit, last) || name < oldest) break;
     if (hasTime(edited, tick) && promised.delete(name)) times.unshift(tick);
   }
   return times;

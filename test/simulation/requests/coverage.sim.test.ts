@@ -247,7 +247,7 @@ describe("an edit", () => {
 
   it("during a suspension prints no backfill that the next run would repeat", () =>
     withJobs(
-      { load: { schedule: "0 2 * * *" } },
+      { load: { schedule: "0 2 * * *", ...DEFAULTS } },
       async (w) => {
         await skipTo(w, "2027-01-15T03:00Z");
         await w.ask("suspend load");

@@ -143,7 +143,7 @@ describe("skip", () => {
 });
 
 describe("an edit", () => {
-  it.each(["a skip", "a re-creation"])("warns of a second run also after %s", (how) =>
+  it.each(["a skip", "a re-creation"])("skips a second run also after %s", (how) =>
     withJobs({ load: { schedule: "1 12 * * *" } }, async (w) => {
       await w.until("12:01:20");
       if (how === "a skip") {
@@ -153,7 +153,7 @@ describe("an edit", () => {
       await w.until("12:02:20");
       (how === "a skip" ? w.edit : w.create)("load", { schedule: "9 12 * * *" });
       await w.wait(10);
-      expect(await w.ask("status load")).toContain(`gets a second run at ${at(9)}`);
+      expect(w.get("load").status!.skips).toMatchObject([{ scheduledTime: at(9) }]);
     }),
   );
 
@@ -175,10 +175,10 @@ describe("an edit", () => {
       periods: ["01-25T00:00 02-20T00:00", "02-20T00:00 03-20T00:00"],
     },
   ])(
-    "warns that $warning, and its command cures that",
+    "warns a job with the defaults that $warning, and its command cures that",
     ({ old, edited, on, until, warning, periods }) =>
       withJobs(
-        { load: { schedule: old }, mail: after("load") },
+        { load: { schedule: old, concurrencyPolicy: "Forbid" }, mail: after("load") },
         async (w) => {
           await skipTo(w, on);
           w.edit("load", { schedule: edited });

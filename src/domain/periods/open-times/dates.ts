@@ -2,6 +2,7 @@
 import { Reason } from "../../../api/reasons.ts";
 import type { OpenRange, OpenTimes } from "../../formats/open-times.ts";
 import type { PastRun } from "../../formats/past-run.ts";
+import { hasTime } from "../../ledger/backlog.ts";
 import { isRepeatable, openAt, periodsOf, withTimesOpen } from "../../ledger/open-times.ts";
 import { localDate } from "../../schedule/units.ts";
 import type { Schedule } from "../../schedule/schedule.ts";
@@ -18,7 +19,9 @@ export function withOneTimePerDate(
   schedule: Schedule,
 ): OpenTimes {
   const { ranges = [], done, ...rest } = list;
-  const dateOf = (tick: number): string => localDate(schedule, tick);
+  // A time of an earlier schedule may have had another zone, so its date is unknown, and it stands alone.
+  const dateOf = (tick: number): string | number =>
+    hasTime(schedule, tick) ? localDate(schedule, tick) : tick;
   const successes = Map.groupBy(
     [
       ...(done?.succeeded ?? []).map(({ to }) => to),

@@ -1,5 +1,5 @@
 /** Which scheduled times a job has had, through all edits. */
-import { dateOf, timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
+import { dateOf, DAY, timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
 import {
   closingsOf,
   flagOf,
@@ -153,6 +153,28 @@ export function isDateOfEdit(books: Books, job: BookedJob, time: number, by: num
       knownBy(books, table.since) > time &&
       hasTime({ ...table, holidays: undefined }, time) &&
       earlier.every((one) => one > time || !hasSameDate(origin, one, dateOf(table.zone, time))),
+  );
+}
+
+const WEEK = 7 * DAY;
+const FIRST_MONDAY = 4 * DAY;
+
+/** Since an earlier time of the same date has come, an edit has moved the job. Jobs that run at most weekly count in weeks. */
+export function isSecondOfDate(books: Books, job: BookedJob, time: number): boolean {
+  const { timetables } = originOf(books, job);
+  const tables = timetables.filter((table) => hasTime({ ...table, holidays: undefined }, time));
+  return timetables.some((old) =>
+    timesIn({ ...old, holidays: undefined }, time - WEEK, time - 1).some((earlier) =>
+      tables.some((table) => {
+        const isDaily = [old, table].some(({ cadence }) => /daily|weekdays/i.test(cadence));
+        const unitOf = (date: string): number =>
+          Math.floor((Date.parse(date) - FIRST_MONDAY) / (isDaily ? DAY : WEEK));
+        return (
+          old.since < table.since &&
+          unitOf(dateOf(table.zone, time)) <= unitOf(dateOf(old.zone, earlier))
+        );
+      }),
+    ),
   );
 }
 

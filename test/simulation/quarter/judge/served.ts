@@ -20,6 +20,7 @@ import {
   dueTimes,
   isBookedElsewhere,
   isRemovedByEdit,
+  isSecondOfDate,
   isRemovedUnstarted,
   skippedTimes,
   timesBehind,
@@ -215,6 +216,8 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
     if (isRemovedByEdit(books, job, time)) continue;
     const lines = job.history.filter((line) => covers(line, time));
     if (lines.some(({ reason = "" }) => MISSES.has(reason))) continue;
+    const isSkipped = lines.some(({ reason }) => reason === "SkipRequested");
+    if (isSkipped && isSecondOfDate(books, job, time)) continue;
     const isHeld = lines.some(({ reason }) => reason === "MayHaveRun");
     if (isHeld && hasLostLedger(job, time - 10_000, books.end)) continue;
     if (originOf(books, job).hasDefaults && lines.some(({ job: started }) => started === undefined))

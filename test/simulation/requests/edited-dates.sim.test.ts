@@ -1,0 +1,238 @@
+/** An edit of the schedule gives each date one run, in a job whose times have work of their own. */
+import { describe, expect, it } from "vitest";
+import { resources } from "../../../src/kube/kinds.ts";
+import { refuseCronJobController } from "../quarter/manifests.ts";
+import { DATED, naming, withBilling, type Billing } from "./named-date.ts";
+import { skipTo } from "./open-times.ts";
+
+const QUEUE = { ...DATED, concurrencyPolicy: "Queue" };
+const MONTHLY = { ...DATED, schedule: "0 2 25 * *" };
+const MAIL = { after: [{ name: "bill" }] };
+
+async function edit(w: Billing, spec: object) {
+  w.edit("bill", spec);
+  await w.wait();
+}
+
+/** January has run, and it is 22 February. */
+async function inFebruary(w: Billing) {
+  await skipTo(w, "2027-01-25T03:00Z");
+  await skipTo(w, "2027-02-22T12:00Z");
+}
+
+describe("a second run of a date", () => {
+  it.each([
+    ["a job that names its date", DATED],
+    ["a job with Queue", { ...QUEUE, ...naming() }],
+  ])("is skipped in %s, and in its dependent job", (_, bill) =>
+    withBilling({ bill, mail: MAIL }, async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      const status = await w.ask("status bill");
+      expect(status).toContain("an edit of the schedule has given this date a second run");
+      expect(status).not.toContain("Warning:");
+      await skipTo(w, "2027-01-15T23:00Z");
+      await skipTo(w, "2027-01-16T23:00Z");
+      for (const name of ["bill", "mail"]) {
+        expect(w.dates(name)).toEqual(["01-15", "01-16"]);
+        expect(w.periods(name)[1]).toBe("01-15T02:00 01-16T22:00");
+        await w.ask(`history ${name} --periods --check`);
+      }
+      expect(await w.ask("list --problems")).toBe("");
+    }),
+  );
+
+  it("starts if a person takes the skip back", () =>
+    withBilling({ bill: DATED }, async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      await w.ask("skip bill --run 2027-01-15T22:00:00Z --undo");
+      await skipTo(w, "2027-01-15T23:00Z");
+      expect(w.dates()).toEqual(["01-15", "01-15"]);
+    }));
+
+  it("leaves no skip behind if the edit is taken back", () =>
+    withBilling({ bill: DATED }, async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      await edit(w, { schedule: "0 2 * * *" });
+      expect(await w.ask("list --problems")).toBe("");
+      expect(w.ledgerText("bill")).not.toContain("skips");
+    }));
+
+  it("is skipped if the first one still waits for a mutex", () =>
+    withBilling(
+      {
+        bill: { ...QUEUE, schedule: "2 12 * * *", lock: { mutexes: ["db"], waitSeconds: 600 } },
+        vacuum: { schedule: "1 12 * * *", lock: { mutexes: ["db"], waitSeconds: 600 } },
+      },
+      async (w) => {
+        w.pods("vacuum", { seconds: 150 });
+        await w.until("12:02:10");
+        await edit(w, { schedule: "5 12 * * *" });
+        await w.until("12:05:30");
+        expect(w.times("bill")).toEqual(["12:02"]);
+      },
+    ));
+});
+
+describe("a date that an edit drops", () => {
+  it("gets a scheduled run, which its dependent job follows", () =>
+    withBilling({ bill: MONTHLY, mail: MAIL }, async (w) => {
+      await inFebruary(w);
+      await edit(w, { schedule: "0 2 20 * *" });
+      expect(w.get("bill").status!.requests).toEqual([]);
+      expect(await w.ask("list --problems")).toBe("");
+      await skipTo(w, "2027-03-20T03:00Z");
+      for (const name of ["bill", "mail"]) {
+        expect(w.periods(name).slice(1)).toEqual([
+          "01-25T02:00 02-20T02:00",
+          "02-20T02:00 03-20T02:00",
+        ]);
+        await w.ask(`history ${name} --periods --check`);
+      }
+    }));
+
+  it("waits for the end of a suspension, also through a second edit", () =>
+    withBilling({ bill: MONTHLY }, async (w) => {
+      await inFebruary(w);
+      await edit(w, { schedule: "0 2 20 * *", suspend: true });
+      await edit(w, { schedule: "0 2 19 * *" });
+      expect(w.dates()).toEqual(["01-25"]);
+      await edit(w, { suspend: false });
+      expect(w.dates()).toEqual(["01-25", "02-19"]);
+      await w.ask("history bill --periods --check");
+    }));
+
+  it("is open if its deadline has passed", () =>
+    withBilling({ bill: { ...MONTHLY, startingDeadlineSeconds: 7200 } }, async (w) => {
+      await inFebruary(w);
+      await edit(w, { schedule: "0 2 20 * *" });
+      expect([w.dates(), w.open()]).toEqual([["01-25"], ["02-20T02:00 Missed"]]);
+    }));
+
+  it("runs in a job that a deploy has created again", () =>
+    withBilling({ bill: MONTHLY }, async (w) => {
+      await inFebruary(w);
+      w.api.delete("lockedcronjobs", w.keyOf("bill"));
+      await w.wait(5);
+      w.create("bill", { ...MONTHLY, schedule: "0 2 20 * *" });
+      await w.wait();
+      expect(w.dates()).toEqual(["01-25", "02-20"]);
+    }));
+
+  it("runs for a taken-over CronJob that names no variable", () =>
+    withBilling({}, async (w) => {
+      w.stage.admit = refuseCronJobController;
+      const spec = { schedule: "0 2 25 * *", ...naming() };
+      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec } as never);
+      w.create("bill", {
+        cronJobRef: { name: "bill" },
+        concurrencyPolicy: "Forbid",
+        jobTemplate: undefined,
+      });
+      await w.wait();
+      await inFebruary(w);
+      w.api.patch("cronjobs", w.keyOf("bill"), { spec: { schedule: "0 2 20 * *" } });
+      await w.wait();
+      expect(w.dates()).toEqual(["01-25", "02-20"]);
+    }));
+
+  it.each([
+    ["onScheduleChange says FromNow", (w: Billing) => edit(w, { onScheduleChange: "FromNow" })],
+    ["a person has skipped it", (w: Billing) => w.ask("skip bill --next").then(() => w.wait())],
+  ])("does not run if %s", (_, prepare) =>
+    withBilling({ bill: MONTHLY }, async (w) => {
+      await inFebruary(w);
+      await prepare(w);
+      await edit(w, { schedule: "0 2 20 * *" });
+      expect([w.dates(), w.open()]).toEqual([["01-25"], []]);
+    }),
+  );
+
+  it("does not run if its time was before the job's creation", () =>
+    withBilling({ bill: { ...DATED, schedule: "0 22 * * *" } }, async (w) => {
+      await edit(w, { schedule: "0 2 * * *" });
+      expect(w.dates()).toEqual([]);
+      expect(await w.ask("list --problems")).toContain("DateDropped");
+    }));
+});
+
+describe("the dates that wait in a suspension", () => {
+  /** Saturday to Monday wait. */
+  async function editOnMonday(w: Billing, schedule: string) {
+    await skipTo(w, "2027-01-15T03:00Z");
+    await edit(w, { suspend: true });
+    await skipTo(w, "2027-01-18T12:00Z");
+    await edit(w, { schedule });
+    await edit(w, { suspend: false });
+  }
+
+  it.each(["0 1 * * *", "0 4 * * *"])("each run at the new hour of %s", (schedule) =>
+    withBilling({ bill: QUEUE, mail: MAIL }, async (w) => {
+      await editOnMonday(w, schedule);
+      await skipTo(w, "2027-01-19T05:00Z");
+      for (const name of ["bill", "mail"]) {
+        expect(w.dates(name)).toEqual(["01-15", "01-16", "01-17", "01-18", "01-19"]);
+        await w.ask(`history ${name} --periods --check`);
+      }
+    }),
+  );
+
+  it("are open if the new schedule lacks them", () =>
+    withBilling({ bill: QUEUE }, async (w) => {
+      await editOnMonday(w, "0 2 * * 1");
+      expect([w.dates(), w.open()]).toEqual([["01-15", "01-18"], ["01-16T02:00 Missed 2"]]);
+      await w.ask("retry bill --all --wait");
+      expect(w.dates().slice(2)).toEqual(["01-16", "01-17"]);
+      await w.ask("history bill --periods --check");
+    }));
+});
+
+describe("an edit of the zone", () => {
+  it("skips each date that the old zone has had", () =>
+    withBilling({ bill: { ...DATED, timeZone: "Australia/Sydney" } }, async (w) => {
+      await skipTo(w, "2027-01-14T16:00Z");
+      await skipTo(w, "2027-01-15T16:00Z");
+      await edit(w, { schedule: "0 22 * * *", timeZone: "America/New_York" });
+      await skipTo(w, "2027-01-18T04:00Z");
+      expect([w.dates(), w.open()]).toEqual([["01-15", "01-16", "01-17"], []]);
+    }));
+
+  it("is remembered by the next edit", () =>
+    withBilling(
+      { bill: { ...DATED, schedule: "0 0 * * *", timeZone: "Europe/Berlin" } },
+      async (w) => {
+        await skipTo(w, "2027-01-15T09:00Z");
+        await edit(w, { timeZone: "UTC" });
+        expect(await w.ask("list --problems")).toBe("");
+        await edit(w, { schedule: "0 22 * * *" });
+        await skipTo(w, "2027-01-16T23:00Z");
+        expect([w.dates(), w.open()]).toEqual([["01-15", "01-16"], []]);
+      },
+    ));
+
+  it("opens a date whose new time is before the last run", () =>
+    withBilling(
+      { bill: { ...DATED, schedule: "0 22 * * *", timeZone: "America/New_York" } },
+      async (w) => {
+        await skipTo(w, "2027-01-15T04:00Z");
+        await edit(w, { schedule: "0 4 * * *", timeZone: "Australia/Sydney" });
+        expect(w.open()).toEqual(["01-15T03:00 Missed"]);
+        await w.ask("retry bill --all --wait");
+        await skipTo(w, "2027-01-15T18:00Z");
+        expect(w.dates()).toEqual(["01-14", "01-15", "01-16"]);
+        await w.ask("history bill --periods --check");
+      },
+    ));
+
+  it("keeps a retry from an open time that has another date there", () =>
+    withBilling(
+      { bill: { ...DATED, schedule: "0 0 * * *", timeZone: "Europe/Berlin" } },
+      async (w) => {
+        await skipTo(w, "2027-01-16T09:00Z");
+        await edit(w, { timeZone: "UTC" });
+        expect(w.open()).toEqual(["01-14T23:00 InDoubt"]);
+      },
+    ));
+});
