@@ -91,7 +91,7 @@ test("lint warns if businessDays would move the Fridays that a calendar is to le
 test("a warning about the variables of a template has its line", async () => {
   const text = job("pay", 'schedule: "@daily"').replace(
     /( +)image:.*/,
-    "$&\n$1args: [$(LOCKEDCRON_PREVIOUS_TIME)]",
+    "$&\n$1args: [$(LOCKEDCRON_MOVED_TIME)]",
   );
   const line = text.split("\n").indexOf("  jobTemplate:") + 1;
   expect((await lint(text)).out).toContain(`-:${line}: warning: spec.jobTemplate: it names`);

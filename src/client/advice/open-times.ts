@@ -147,7 +147,7 @@ export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenT
   if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
   const why = needsEachTime(spec)
     ? "its operator is of an older release, or has not recorded a run since the upgrade or the edit"
-    : "it has neither concurrencyPolicy Queue nor catchUp.policy All";
+    : "it has neither concurrencyPolicy Queue nor catchUp.policy All, and its template names no date";
   throw new Refusal(
     `${metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,
   );

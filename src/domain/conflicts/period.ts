@@ -6,7 +6,6 @@ import {
   PREVIOUS_TIME_ENV as PREVIOUS,
   SCHEDULED_TIME_ENV as SCHEDULED,
 } from "../../api/names.ts";
-import { timesFrom } from "../schedule/spec.ts";
 import { droppingJobs } from "./after.ts";
 import { runsEachTime } from "./late-runs.ts";
 import { conflictAt, type Conflict, type ConflictFacts, type NamedSpec } from "./rule.ts";
@@ -70,6 +69,7 @@ function whenEarly(owner: NamedSpec, year: number): string | undefined {
     : undefined;
 }
 
+/** Any other time that gets no run is open, and alerts. */
 export function periodDropped(facts: ConflictFacts): Conflict[] {
   const [{ variables = [] } = {}, { spec }, owner] = [
     facts.template(),
@@ -84,21 +84,15 @@ export function periodDropped(facts: ConflictFacts): Conflict[] {
     recurringTimes(owner) === undefined
   )
     return [];
-  const jobs = [
-    ...droppingJobs(facts, timesFrom(spec)),
-    ...(runsEachTime(spec) ? [] : ["this job"]),
-  ].join(" and ");
-  if (jobs === "" && spec.onResume !== "FromNow") return [];
-  const [cause, cure] =
-    jobs === ""
-      ? ["onResume FromNow drops the times of a suspension", "Remove onResume"]
-      : [
-          `${jobs} can drop a time after an outage or a long run`,
-          `Give ${jobs} concurrencyPolicy Queue`,
-        ];
+  const setting = [
+    spec.concurrencyPolicy === "Skip" && "concurrencyPolicy Skip",
+    spec.catchUp?.policy === "None" && "catchUp.policy None",
+    spec.onResume === "FromNow" && "onResume FromNow",
+  ].find((text) => text !== false);
+  if (setting === undefined) return [];
   return conflictAt(
     "jobTemplate",
-    `it names ${begin}, but ${cause}, and no run gets that period. ${cure}, or begin at ${LAST_SUCCESS}`,
+    `it names ${begin}, but ${setting} drops times without an alert, and no run gets their periods. Remove that setting, or begin at ${LAST_SUCCESS}`,
   );
 }
 
@@ -106,8 +100,6 @@ export function periodDropped(facts: ConflictFacts): Conflict[] {
 export function inheritedTimeDropped(facts: ConflictFacts): Conflict[] {
   const { key, spec } = facts;
   if (spec.after === undefined || !runsEachTime(spec)) return [];
-  // That rule has the same cure.
-  if (periodDropped(facts).length > 0) return [];
   const ours = scheduleOwner(facts);
   if (ours === undefined || recurringTimes(ours) === undefined) return [];
   return spec.after.flatMap(({ name }, index) => {
