@@ -16,8 +16,12 @@ export interface Latency {
   readonly wholeMs: number;
 }
 
-export async function measureLatency(lock: QuorumLock, plain: Redis): Promise<Latency[]> {
-  const at = Date.now();
+/** @param at a scheduled time on which the nodes vote */
+export async function measureLatency(
+  lock: QuorumLock,
+  plain: Redis,
+  at: number,
+): Promise<Latency[]> {
   const ways: Record<string, Way> = {
     "SET NX PX": (begin) => plain.set(randomUUID(), "1", "PX", 30_000, "NX").then(begin),
     async acquire(begin) {

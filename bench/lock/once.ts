@@ -16,6 +16,13 @@ const TASKS = 100;
 /** The default `distributedLease` of node-cron. */
 const TTL_MS = 30_000;
 
+/** Waits for the next whole second, which can be a scheduled time. */
+async function nextSecond(): Promise<number> {
+  const at = Math.ceil(Date.now() / 1000) * 1000;
+  await until("the time has come", () => Date.now() > at);
+  return at;
+}
+
 interface Stage {
   /** The first server is the master of `group`. */
   readonly servers: readonly RedisServer[];
@@ -112,7 +119,7 @@ async function play(
     new Redis({ sentinels, name: "main" }).on("error", () => undefined),
   );
   await Promise.all(clients.map((client) => client.ping()));
-  const [once, plain, at] = [createTally(), createTally(), Date.now()];
+  const [once, plain, at] = [createTally(), createTally(), await nextSecond()];
   const ask = (caller: number, task: number): Promise<void>[] => [
     once.count(
       task,
@@ -141,7 +148,7 @@ async function latencyOnIdleServers(): ReturnType<typeof measureLatency> {
   const plain = new Redis(servers[0]!.url);
   try {
     await using lock = await votingLock(servers.map(({ url }) => url));
-    return await measureLatency(lock, plain);
+    return await measureLatency(lock, plain, await nextSecond());
   } finally {
     plain.disconnect();
     await Promise.all(servers.map((server) => server.stop()));

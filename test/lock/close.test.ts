@@ -4,7 +4,7 @@ import { expect, it } from "vitest";
 import type { CloseOptions } from "../../src/lock/index.ts";
 import { until } from "../../tools/until.ts";
 import { freshKey, LEASE_MS, LockTime, passUntil, redisBed, takeStock } from "./fixture.ts";
-import { catchWarnings, nextTime, openWork, outcomeOf } from "./once/instances.ts";
+import { catchWarnings, comingTime, nextTime, openWork, outcomeOf } from "./once/instances.ts";
 
 const bed = redisBed(3);
 const warnings = catchWarnings();
@@ -47,10 +47,10 @@ it("takes no new locks, and ends the calls that wait for one", async () => {
   const [lock, key] = [await bed.lock({ ...new LockTime() }), freshKey()];
   const held = await lock.acquire(key, { leaseMs: LEASE_MS });
   const waiting = lock.acquire(key, { waitMs: Infinity }).catch(String);
-  const waitingTime = outcomeOf(lock.once(key, Date.now(), () => undefined));
+  const waitingTime = outcomeOf(lock.once(key, comingTime(), () => undefined));
   const closed = lock.close(WAIT);
   await expect(lock.tryLock(freshKey())).rejects.toThrow("close() was called before");
-  expect(await outcomeOf(lock.once(freshKey(), await nextTime(), () => undefined))).toBe("closed");
+  expect(await outcomeOf(lock.once(freshKey(), comingTime(), () => undefined))).toBe("closed");
   expect([await waiting, await waitingTime]).toEqual([
     expect.stringContaining("close()"),
     "closed",

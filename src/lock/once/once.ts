@@ -11,7 +11,8 @@ export interface Once {
   /**
    * Runs `work` on one of all instances that call it with this name and time, under the lock `name` as in `using`. It waits for
    * an earlier time that still runs, and for new nodes. A time whose work throws, or whose process dies, is not started again.
-   * @param scheduledTime the same on all instances: the time of the schedule, not of the clock. A number is in milliseconds.
+   * @param scheduledTime a whole second, and the same on all instances: the time of the schedule, not of the clock. A number is in
+   * milliseconds.
    * @returns true when the work has run here, and false when another call has started it
    * @throws UndecidedError when it may have run nowhere; the error of `work`; LockLostError when the lock was lost before `work`
    * ended; LockConfigError
@@ -29,20 +30,6 @@ export function createOnce(parts: ElectionParts): Once {
   const { clock, closing } = parts;
   /** By name: resolves when the last call of this process has its decision. */
   const queues = new Map<string, Promise<unknown>>();
-  let hasWarnedOfFraction = false;
-
-  /**
-   * With `new Date()`, each instance has a time of its own and runs the work. It is not refused, because instances may also share a
-   * time with milliseconds, as from a row of a database.
-   */
-  function warnOfFraction(name: string, at: number): void {
-    if (at % 1000 === 0 || hasWarnedOfFraction) return;
-    hasWarnedOfFraction = true;
-    process.emitWarning(
-      `scheduledTime: ${new Date(at).toISOString()} of "${name}" is not a whole second. If it comes from new Date() or Date.now(), ` +
-        "each instance runs the work; give the time of the schedule. If all instances have exactly this time, round it down to a second",
-    );
-  }
 
   /** The calls for one name take turns, so times that had to wait start in their order, and only the first of them polls. */
   function start(
@@ -68,9 +55,7 @@ export function createOnce(parts: ElectionParts): Once {
         const text = `has the type ${typeof work}, not function; write once(name, scheduledTime, () => …)`;
         throw new LockConfigError("work", text);
       }
-      const decision = start(name, scheduledTime);
-      warnOfFraction(name, Number(scheduledTime));
-      const held = await decision;
+      const held = await start(name, scheduledTime);
       if (held !== null) await closing.waitFor(runAndRelease(held, work as Work<unknown>));
       return held !== null;
     },
@@ -95,6 +80,13 @@ function parseTime(given: unknown, now: number): number {
   }
   if (at > now + MOST_EARLY_MS) {
     const text = `${inspect(given)} is over a minute ahead; call once() when that time has come`;
+    throw new LockConfigError("scheduledTime", text);
+  }
+  // With `new Date()`, one instance would ask for 03:00:00.003 and another for 03:00:00.007, and both would run the work.
+  if (at % 1000 !== 0) {
+    const text =
+      `${new Date(at).toISOString()} is not a whole second. With new Date() or Date.now(), each instance would run the work; give ` +
+      "the time of the schedule, such as context.date of node-cron. If all instances read this time from one record, round it down to a second";
     throw new LockConfigError("scheduledTime", text);
   }
   return at;

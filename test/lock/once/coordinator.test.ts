@@ -1,21 +1,22 @@
 /** `runCoordinator` with node-cron in this process. */
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { createTask, type TaskOptions } from "node-cron";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import type { RunCoordinator } from "../../../src/lock/index.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
-import { catchWarnings, instancesOn, nextTime, voting } from "./instances.ts";
+import { ageServers, catchWarnings, instancesOn, pastTime, voting } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
 const warnings = catchWarnings();
+beforeEach(() => ageServers(bed, connect));
 
 const keyOf = (name: string, at: number) => `${name}:${new Date(at).toISOString()}`;
 
 it("holds the lock of a name with colons from the yes to the end of the task", async () => {
   const [a, b] = [await voting(connect()), await voting(connect())];
-  const [coordinator, at] = [a.runCoordinator(), await nextTime()];
+  const [coordinator, at] = [a.runCoordinator(), pastTime()];
   expect(await coordinator.shouldRun(keyOf("mail:eu", at), 30_000)).toBe(true);
   expect(await b.tryLock("mail:eu")).toBeNull();
   expect(await b.runCoordinator().shouldRun(keyOf("mail:eu", at), 30_000)).toBe(false);
@@ -26,7 +27,7 @@ it("holds the lock of a name with colons from the yes to the end of the task", a
 
 it("shares its times with once, during the task and after it", async () => {
   const [a, b] = [await voting(connect()), await voting(connect())];
-  const [coordinator, at] = [a.runCoordinator(), await nextTime()];
+  const [coordinator, at] = [a.runCoordinator(), pastTime()];
   expect(await coordinator.shouldRun(keyOf("mail:eu", at), 30_000)).toBe(true);
   expect(await b.once("mail:eu", at, () => 1)).toBe(false);
   await coordinator.onComplete(keyOf("mail:eu", at));
@@ -34,7 +35,7 @@ it("shares its times with once, during the task and after it", async () => {
 });
 
 it("keeps the lock beyond the default lease, and frees it after an hour without an end", async () => {
-  const [a, key] = [await voting(connect()), keyOf("report", await nextTime())];
+  const [a, key] = [await voting(connect()), keyOf("report", pastTime())];
   const coordinator = a.runCoordinator();
   const timers = vi.spyOn(globalThis, "setTimeout");
   onTestFinished(() => timers.mockRestore());
@@ -47,7 +48,7 @@ it("keeps the lock beyond the default lease, and frees it after an hour without 
 });
 
 it("reports a lock that was lost during the task", async () => {
-  const [a, key] = [await voting(connect()), keyOf("report", await nextTime())];
+  const [a, key] = [await voting(connect()), keyOf("report", pastTime())];
   const coordinator = a.runCoordinator();
   await coordinator.shouldRun(key, 30_000);
   a.pass(10_000);
@@ -146,6 +147,6 @@ describe("a background task", () => {
     const { answers, task } = await schedule(a.runCoordinator(), { distributedLease: 200 });
     await until("the child process has died", () => task.getStatus() === "stopped");
     expect(answers).toContain(true);
-    expect(await b.once("report", await nextTime(), () => undefined)).toBe(true);
+    expect(await b.once("report", pastTime(), () => undefined)).toBe(true);
   });
 });

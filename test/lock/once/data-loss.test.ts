@@ -5,11 +5,18 @@ import { lagBehind, startSentinelGroup } from "../../../tools/redis/sentinel.ts"
 import type { RedisServer } from "../../../tools/redis/server.ts";
 import { until } from "../../../tools/until.ts";
 import { LIST, redisBed } from "../fixture.ts";
-import { catchWarnings, instancesOn, nextTime, outcomeOf, voting } from "./instances.ts";
+import {
+  ageServers,
+  comingTime,
+  instancesOn,
+  nextTime,
+  outcomeOf,
+  pastTime,
+  voting,
+} from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
-catchWarnings();
 const idle = (): void => undefined;
 
 /** Each gets the server before the scheduled time, and returns the loss. */
@@ -25,9 +32,10 @@ const LOSSES: Record<string, (server: RedisServer) => Promise<() => Promise<unkn
 describe.each(Object.entries(LOSSES))("after %s", (_, prepare) => {
   /** The first instance runs a time, and then so many servers lose it. */
   async function runAndLose(count: number) {
+    await ageServers(bed, connect);
     const [first, late] = [await voting(connect()), await voting(connect())];
     const losses = await Promise.all(bed.servers.slice(0, count).map(prepare));
-    const at = await nextTime();
+    const at = pastTime();
     expect(await first.once("report", at, idle)).toBe(true);
     await first.close();
     await Promise.all(losses.map((lose) => lose()));
@@ -49,14 +57,14 @@ describe.each(Object.entries(LOSSES))("after %s", (_, prepare) => {
 });
 
 it("a time starts although one server has lost its data since", async () => {
-  const a = await voting(connect());
-  const at = await nextTime();
+  await ageServers(bed, connect);
+  const [a, at] = [await voting(connect()), pastTime()];
   await bed.servers[0]!.wipe();
   expect(await a.once("report", at, idle)).toBe(true);
 });
 
 it("the error for a forgotten time is that of the manual", async () => {
-  const at = Date.now() - 1;
+  const at = pastTime();
   const a = await connect({ nodes: [{ url: bed.servers[0]!.url, name: "redis:6379" }] });
   const error = await a.once("nightly-report", at, idle).catch(String);
   const withoutTimes = (text: unknown) =>
@@ -67,9 +75,9 @@ it("the error for a forgotten time is that of the manual", async () => {
 });
 
 it("a seat of an earlier release counts from the first look of this one", async () => {
-  await connect();
+  await ageServers(bed, connect);
   await bed.all("DEL", "lockedcron:probe:since");
-  const before = await nextTime();
+  const before = comingTime() - 1000;
   const a = await voting(connect());
   expect(await outcomeOf(a.once("report", before, idle))).toBe("forgotten");
   expect(await a.once("report", await nextTime(), idle)).toBe(true);
@@ -94,6 +102,7 @@ describe("under Sentinel", () => {
     const group = await startSentinelGroup("main", { replicas: 1 });
     onTestFinished(() => group.stop());
     const nodes = [{ sentinels: group.sentinels.map(({ url }) => url), masterName: "main" }];
+    await ageServers({ servers: group.servers.slice(0, 1) }, () => connect({ nodes }));
     return { group, open: () => voting(connect({ nodes })) };
   }
 
@@ -101,7 +110,7 @@ describe("under Sentinel", () => {
     const { group, open } = await groupWithTwoInstances();
     const [a, work] = [await open(), vi.fn<() => void>()];
     await lagBehind(group);
-    const at = await nextTime();
+    const at = comingTime() - 1000;
     expect(await a.once("report", at, work)).toBe(true);
     const master = await group.failover();
     const b = await open();
@@ -111,13 +120,14 @@ describe("under Sentinel", () => {
       String(await master.command("GET", "lockedcron:probe:since")),
       10,
     );
-    expect(await outcomeOf(b.once("report", since + 5_000, work))).toBe("forgotten");
+    const last = Math.floor(since / 1000) * 1000 + 6_000;
+    expect(await outcomeOf(b.once("report", last, work))).toBe("forgotten");
     expect(work).toHaveBeenCalledOnce();
   });
 
   it("a master that has got the mark says that the time has started", async () => {
     const { group, open } = await groupWithTwoInstances();
-    const [a, at] = [await open(), await nextTime()];
+    const [a, at] = [await open(), pastTime()];
     await a.once("report", at, idle);
     const mark = `lockedcron:probe:once:report:${new Date(at).toISOString()}`;
     await until("the replica has the start", async () =>

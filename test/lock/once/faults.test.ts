@@ -2,11 +2,10 @@ import { expect, it } from "vitest";
 import { samples } from "../../../tools/ci/scope.ts";
 import { redisBed } from "../fixture.ts";
 import { openRounds, violationsOf } from "./faults.ts";
-import { catchWarnings, instancesOn } from "./instances.ts";
+import { instancesOn } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
-catchWarnings();
 const ROUNDS = Number(process.env["ONCE_ROUNDS"] ?? samples(80));
 
 it("under seeded faults, a time starts at most once, and once while a majority is healthy", async () => {

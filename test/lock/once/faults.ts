@@ -4,7 +4,14 @@ import type { FaultProxy } from "../../../tools/redis/proxy.ts";
 import type { RedisServer } from "../../../tools/redis/server.ts";
 import type { Bed } from "../fixture.ts";
 import { dice } from "../history/seeded.ts";
-import { type Instance, type instancesOn, nextTime, outcomeOf, voting } from "./instances.ts";
+import {
+  ageServers,
+  comingTime,
+  type Instance,
+  type instancesOn,
+  outcomeOf,
+  voting,
+} from "./instances.ts";
 
 /** `ways` lead from each caller to the server. */
 type Fault = (server: RedisServer, ways: readonly FaultProxy[]) => Promise<unknown>;
@@ -48,24 +55,24 @@ export function violationsOf({ hasMajority, starts, outcomes }: Round): string[]
 
 /** @returns what plays the round of a seed */
 export async function openRounds(bed: Bed, connect: ReturnType<typeof instancesOn>) {
-  await connect();
   const ways = await Promise.all([0, 1, 2].map(() => Promise.all([0, 1, 2].map(bed.proxy))));
-  const callers: Instance[] = await Promise.all(
-    ways.map(async (way) => (await connect({ nodes: way.map(({ url }) => url) })).hurry()),
-  );
 
-  async function heal(): Promise<void> {
+  /** @returns the callers of the next round */
+  async function heal(): Promise<Instance[]> {
     for (const server of bed.servers) if (!server.alive()) await server.start();
-    // A new client takes the seats that a flush has deleted.
-    await (await connect()).close();
+    await ageServers(bed, connect);
     await bed.all("SAVE");
-    await Promise.all(callers.map(voting));
+    return Promise.all(
+      ways.map(async (way) =>
+        (await voting(connect({ nodes: way.map(({ url }) => url) }))).hurry(),
+      ),
+    );
   }
 
   return async (seed: number): Promise<Round> => {
-    await heal();
+    const callers = await heal();
     const d = dice(seed);
-    const [at, steps, hit] = [await nextTime(), [] as string[], new Set<number>()];
+    const [at, steps, hit] = [comingTime() - 1000, [] as string[], new Set<number>()];
     const targets = d.pick([[d.below(3)], [0, 1, 2], [0, 1, 2]]);
     const calls: Promise<boolean | string>[] = [];
     let starts = 0;
@@ -88,6 +95,7 @@ export async function openRounds(bed: Bed, connect: ReturnType<typeof instancesO
       }
     }
     const outcomes = await Promise.all(calls);
+    await Promise.all(callers.map((caller) => caller.close()));
     return { steps, hasMajority: hit.size <= 1, starts, outcomes };
   };
 }

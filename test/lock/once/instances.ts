@@ -22,6 +22,7 @@ export interface Instance extends QuorumLock {
 
 /** Longer than the wait of any new node. */
 const QUARANTINE_MS = 31_000;
+const SINCE = "lockedcron:probe:since";
 
 /** Each test begins on empty servers. @returns what connects an instance, without waiting for the votes of new nodes */
 export function instancesOn(bed: Bed) {
@@ -90,11 +91,35 @@ export async function voting(connecting: Instance | Promise<Instance>): Promise<
   return instance;
 }
 
-/** A scheduled time that has come, and is after all that has happened so far. */
+/** The next whole second, which is after all that has happened so far. */
+export const comingTime = (): number => Math.floor(Date.now() / 1000) * 1000 + 1000;
+
+/** Waits for `comingTime`, so use `pastTime` unless the test needs a time after a server got its seat. */
 export async function nextTime(): Promise<number> {
-  const at = Date.now() + 1;
+  const at = comingTime();
   await until("the time has come", () => Date.now() > at);
   return at;
+}
+
+let lastPastTime = 0;
+
+/** Another scheduled time of the last half hour on each call. The servers vote on it after `ageServers`. */
+export function pastTime(): number {
+  lastPastTime = Math.max(lastPastTime + 1000, comingTime() - 1_800_000);
+  return lastPastTime;
+}
+
+/** As if the servers had had their data for two hours. Only the instances that connect afterwards see that. */
+export async function ageServers(
+  bed: Pick<Bed, "servers">,
+  connect: () => Promise<Instance>,
+): Promise<void> {
+  // A client takes the seats that a flush has deleted.
+  await (await connect()).close();
+  for (const server of bed.servers) {
+    const since = String(await server.command("GET", SINCE));
+    await server.command("SET", SINCE, since.replace(/^\S+/, String(Date.now() - 7_200_000)));
+  }
 }
 
 /** The result of `once`, or the reason of its `UndecidedError`. */

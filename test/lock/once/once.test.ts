@@ -1,40 +1,32 @@
 /** `once` while the servers keep their data. */
-import { describe, expect, it, vi } from "vitest";
+import { beforeEach, describe, expect, it, vi } from "vitest";
 import { LockConfigError, LockLostError } from "../../../src/lock/index.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
 import {
-  catchWarnings,
+  ageServers,
+  comingTime,
   instancesOn,
-  nextTime,
   openWork,
   outcomeOf,
+  pastTime,
   triesOn,
   voting,
 } from "./instances.ts";
 
 const bed = redisBed(3);
 const connect = instancesOn(bed);
-const warnings = catchWarnings();
 const three = () => Promise.all([voting(connect()), voting(connect()), voting(connect())]);
 const HOUR_MS = 3_600_000;
-const SINCE = "lockedcron:probe:since";
 
 const markOf = (name: string, at: number) =>
   `lockedcron:probe:once:${name}:${new Date(at).toISOString()}`;
 
-/** As if the servers had had their data for two hours. */
-async function ageServers(): Promise<void> {
-  await connect();
-  for (const server of bed.servers) {
-    const since = String(await server.command("GET", SINCE));
-    await server.command("SET", SINCE, since.replace(/^\S+/, String(Date.now() - 2 * HOUR_MS)));
-  }
-}
+beforeEach(() => ageServers(bed, connect));
 
 describe("of several callers", () => {
   it("that come together, one starts each time", async () => {
-    const [all, at] = [await three(), await nextTime()];
+    const [all, at] = [await three(), pastTime()];
     for (let task = 0; task < 30; task += 1) {
       const work = vi.fn<() => void>();
       const ran = await Promise.all(all.map((one) => one.once(`task-${task}`, at, work)));
@@ -43,12 +35,11 @@ describe("of several callers", () => {
   });
 
   it("that each get the votes of one node, one starts the time", async () => {
-    await connect();
     const ways = await Promise.all([0, 1, 2].map(() => Promise.all([0, 1, 2].map(bed.proxy))));
     const all = await Promise.all(
       ways.map((way) => voting(connect({ nodes: way.map(({ url }) => url) }))),
     );
-    const [at, split] = [await nextTime(), Promise.withResolvers<void>()];
+    const [at, split] = [pastTime(), Promise.withResolvers<void>()];
     for (const [i, way] of ways.entries()) {
       for (const proxy of way.toSpliced(i, 1)) proxy.faults.holdRequests = split.promise;
     }
@@ -63,7 +54,7 @@ describe("of several callers", () => {
   });
 
   it("the others hear of the start while the work still runs", async () => {
-    const [[a, b], at, { work, begun, end }] = [await three(), await nextTime(), openWork()];
+    const [[a, b], at, { work, begun, end }] = [await three(), pastTime(), openWork()];
     const running = a.once("report", at, work);
     await begun;
     expect([await b.once("report", new Date(at), work), await a.once("report", at, work)]).toEqual([
@@ -75,19 +66,19 @@ describe("of several callers", () => {
   });
 
   it("none repeats work that has thrown, and the next time runs", async () => {
-    const [[a, b], at] = [await three(), await nextTime()];
+    const [[a, b], at] = [await three(), pastTime()];
     await expect(a.once("report", at, () => Promise.reject(new Error("no mail")))).rejects.toThrow(
       "no mail",
     );
     expect(await b.once("report", at, () => undefined)).toBe(false);
-    expect(await b.once("report", await nextTime(), () => undefined)).toBe(true);
+    expect(await b.once("report", pastTime(), () => undefined)).toBe(true);
   });
 
   it("another one takes over from one whose answers were lost", async () => {
     const b = await voting(connect());
     const way = await Promise.all([0, 1, 2].map(bed.proxy));
     const a = await voting(connect({ nodes: way.map(({ url }) => url) }));
-    const [at, work] = [await nextTime(), vi.fn<() => void>()];
+    const [at, work] = [pastTime(), vi.fn<() => void>()];
     for (const { faults } of way) faults.dropReplies = true;
     const deaf = outcomeOf(a.once("report", at, work));
     await until("all nodes have its claim", async () =>
@@ -100,7 +91,7 @@ describe("of several callers", () => {
   });
 
   it("all fail if one has died with its claim", async () => {
-    const [a, at] = [await voting(connect()), await nextTime()];
+    const [a, at] = [await voting(connect()), pastTime()];
     await bed.all("SET", markOf("report", at), "claimed by web-1:7/id");
     await expect(a.hurry().once("report", at, () => undefined)).rejects.toMatchObject({
       reason: "noQuorum",
@@ -112,9 +103,9 @@ describe("of several callers", () => {
 describe("the lock of the name", () => {
   it("lets later times wait for longer than acquire would, and start in their order", async () => {
     const [[a, b], { work, begun, end }] = [await three(), openWork()];
-    const running = a.once("report", await nextTime(), work);
+    const running = a.once("report", pastTime(), work);
     await begun;
-    const times = [await nextTime(), await nextTime(), await nextTime()];
+    const times = [pastTime(), pastTime(), pastTime()];
     const started: number[] = [];
     const waiting = times.map((at) => b.hurry().once("report", at, () => started.push(at)));
     await triesOn(b, 10);
@@ -127,7 +118,7 @@ describe("the lock of the name", () => {
   it("is waited for until an hour after the time", async () => {
     const [a, b] = await three();
     await using held = await a.acquire("report");
-    const waiting = b.once("report", await nextTime(), () => undefined);
+    const waiting = b.once("report", pastTime(), () => undefined);
     await triesOn(b);
     b.shift(HOUR_MS);
     await expect(waiting).rejects.toMatchObject({
@@ -139,15 +130,16 @@ describe("the lock of the name", () => {
   it("is not waited for if its key never expires", async () => {
     const a = await voting(connect());
     await bed.all("SET", "report", "data of the application");
-    await expect(a.once("report", await nextTime(), () => undefined)).rejects.toThrow(
+    await expect(a.once("report", pastTime(), () => undefined)).rejects.toThrow(
       /^name: the key "report" has no expiry/,
     );
   });
 
   it("is renewed during the work, which hears of its loss", async () => {
     const [[a, b], { work, begun, end }] = [await three(), openWork()];
-    const running = a.once("report", await nextTime(), work);
+    const running = a.once("report", pastTime(), work);
     const signal = await begun;
+    await until("all nodes have the lock", async () => (await bed.values("report")).every(Boolean));
     await b.forceRelease("report");
     await bed.everywhere("report", null);
     a.pass(4_000);
@@ -163,7 +155,7 @@ describe("the lock of the name", () => {
       waited: ({ outcome }: { outcome: string }) => void seen.push(outcome),
       held: ({ end }: { end: string }) => void seen.push(end),
     };
-    const [a, at] = [await voting(connect({ observer })), await nextTime()];
+    const [a, at] = [await voting(connect({ observer })), pastTime()];
     await a.once("report", at, () => undefined);
     await using _ = await (await voting(connect())).acquire("report");
     await a.once("report", at, () => undefined);
@@ -173,30 +165,29 @@ describe("the lock of the name", () => {
 
 describe("a time", () => {
   it("starts on new servers when their wait is over, however long that is", async () => {
+    await bed.all("FLUSHALL");
     const a = await connect({ maxLeaseMs: 20_000 });
     expect(a.health().up).toBe(0);
-    expect(await a.hurry().once("report", await nextTime(), () => undefined)).toBe(true);
+    expect(await a.hurry().once("report", comingTime(), () => undefined)).toBe(true);
   });
 
   it("starts while a node is down, and fails while two are", async () => {
     const [a, b] = await three();
     await bed.servers[0]!.kill();
-    const at = await nextTime();
+    const at = pastTime();
     expect([
       await a.once("report", at, () => undefined),
       await b.once("report", at, () => undefined),
     ]).toEqual([true, false]);
     await bed.servers[1]!.kill();
     expect(await b.once("report", at, () => undefined)).toBe(false);
-    expect(await outcomeOf(b.hurry().once("report", await nextTime(), () => undefined))).toBe(
-      "noQuorum",
-    );
+    expect(await outcomeOf(b.hurry().once("report", pastTime(), () => undefined))).toBe("noQuorum");
   });
 
   it("does not start before the clocks of the servers have reached it", async () => {
     const a = await voting(connect());
-    const at = Date.now() + 300;
-    a.shift(300);
+    const at = comingTime();
+    a.shift(1000);
     let startedAt = 0;
     await a.once("report", at, () => (startedAt = Date.now()));
     expect(startedAt).toBeGreaterThanOrEqual(at);
@@ -205,14 +196,13 @@ describe("a time", () => {
   it("fails for a caller whose clock is minutes ahead, and names the clocks", async () => {
     const a = await voting(connect());
     a.shift(300_000);
-    await expect(a.hurry().once("report", Date.now() + 300_000, () => undefined)).rejects.toThrow(
+    await expect(a.hurry().once("report", comingTime() + 300_000, () => undefined)).rejects.toThrow(
       /CLOCK.*over a minute ahead; run NTP/,
     );
   });
 
   it("starts within an hour, and its mark then outlives that hour and expires", async () => {
-    await ageServers();
-    const [a, at] = [await voting(connect()), Date.now() - HOUR_MS + 600_000];
+    const [a, at] = [await voting(connect()), comingTime() - HOUR_MS + 600_000];
     expect(await a.once("report", at, () => undefined)).toBe(true);
     await until("all have the start", async () =>
       (await bed.values(markOf("report", at))).every((value) =>
@@ -226,8 +216,7 @@ describe("a time", () => {
   });
 
   it("whose mark may have expired is refused, also to a caller whose clock is behind", async () => {
-    await ageServers();
-    const [[a, b], at, work] = [await three(), Date.now() - HOUR_MS, vi.fn<() => void>()];
+    const [[a, b], at, work] = [await three(), comingTime() - 1000 - HOUR_MS, vi.fn<() => void>()];
     expect(await outcomeOf(a.once("report", at, work))).toBe("late");
     b.shift(-HOUR_MS);
     await expect(b.hurry().once("report", at, work)).rejects.toThrow(/CLOCK.*over an hour ago/);
@@ -235,18 +224,19 @@ describe("a time", () => {
   });
 });
 
-it("warns of the first time that looks like a reading of the clock", async () => {
-  await ageServers();
-  const [a, second] = [await voting(connect()), Math.floor(Date.now() / 1000) * 1000 - 1000];
-  await a.once("report", new Date(second), () => undefined);
-  expect(warnings).toEqual([]);
-  expect(await a.once("report", new Date(second + 3), () => undefined)).toBe(true);
-  await a.once("report", second + 4, () => undefined);
-  expect(warnings).toEqual([expect.stringMatching(/\.003Z of "report" is not a whole second/)]);
+it("a reading of the clock is refused on each instance, before anything is sent", async () => {
+  const [all, second, work] = [await three(), pastTime(), vi.fn<() => void>()];
+  for (const [i, one] of all.entries()) {
+    const call = one.once("report", new Date(second + 3 + i), work);
+    await expect(call).rejects.toThrow(LockConfigError);
+    await expect(call).rejects.toThrow(/\.00\dZ is not a whole second.*the time of the schedule/);
+    expect(one.tries()).toBe(0);
+  }
+  expect(work).not.toHaveBeenCalled();
 });
 
 it("runs a time that a deploy has dropped, when a person asks for it again", async () => {
-  const [[old, other], at, work] = [await three(), await nextTime(), vi.fn<() => void>()];
+  const [[old, other], at, work] = [await three(), pastTime(), vi.fn<() => void>()];
   const slowRun = await other.acquire("report");
   const waiting = old.once("report", at, work).catch(String);
   await triesOn(old);
@@ -262,11 +252,11 @@ it("runs a time that a deploy has dropped, when a person asks for it again", asy
 });
 
 it.each<[string, unknown[], RegExp]>([
-  ["no name", ["", Date.now(), () => 1], /^name: is empty/],
+  ["no name", ["", pastTime(), () => 1], /^name: is empty/],
   ["a text as time", ["a", "2027-01-03", () => 1], /^scheduledTime: '2027-01-03' is not a Date/],
   ["an invalid date", ["a", new Date("x"), () => 1], /^scheduledTime: Invalid Date is not/],
   ["seconds", ["a", 1_800_000_000, () => 1], /^scheduledTime: 1800000000 .* multiply it by 1000/],
-  ["a time far ahead", ["a", Date.now() + 24 * HOUR_MS, () => 1], /is over a minute ahead/],
+  ["a time far ahead", ["a", comingTime() + 24 * HOUR_MS, () => 1], /is over a minute ahead/],
   ["no time", ["a", () => 1], /^work: .*write once\(name, scheduledTime/],
 ])("%s is refused with the way out", async (_, args, message) => {
   const a = await connect();
