@@ -107,10 +107,12 @@ export class LockLostError extends Error {
   /** Of the last renewal, if there was one. */
   readonly perNode: readonly NodeVerdict[];
 
+  /** @param blockedMs for how long a blocked event loop has held up the renewal; 0 if that is not the cause */
   constructor(
     reason: LockLostReason,
     keys: readonly string[],
     perNode: readonly NodeVerdict[] = [],
+    blockedMs = 0,
   ) {
     const why = {
       deadline: "its lease ran out before a majority renewed it",
@@ -119,7 +121,12 @@ export class LockLostError extends Error {
       released: "it was released before",
     }[reason];
     const nodes = perNode.length === 0 ? "" : ` (${describeNodes(perNode)})`;
-    super(`lock ${keys.map((key) => `"${key}"`).join(", ")} is not held: ${why}${nodes}`);
+    const blocked =
+      blockedMs === 0
+        ? ""
+        : `. The event loop was blocked for at least ${Math.floor(blockedMs)} ms, so no renewal could be sent. Make calls such as ` +
+          "execSync asynchronous, or set leaseMs and maxLeaseMs to twice the longest block";
+    super(`lock ${keys.map((key) => `"${key}"`).join(", ")} is not held: ${why}${nodes}${blocked}`);
     this.name = "LockLostError";
     this.reason = reason;
     this.keys = keys;

@@ -19,5 +19,6 @@ export { describeHealth } from "./health.ts";
 export type { AcquireOptions } from "./hold/acquisition.ts";
 export type { LockHandle } from "./hold/handle.ts";
 export type { Locker } from "./hold/locker.ts";
+export type { OnceOptions } from "./once/once.ts";
 export type { RunCoordinator } from "./once/run-coordinator.ts";
 export type * from "./types.ts";

@@ -119,7 +119,7 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
     quorum: quorumOf(nodes.length),
     ...port,
     ...createLocker(parts, closing),
-    ...createOnce({ ...parts, nodes, closing }),
+    ...createOnce({ ...parts, nodes, mostMs: group.mostMs, closing }),
     async inspect(key) {
       checkKey(key);
       await allTried();

@@ -166,6 +166,57 @@ describe("the watchdog", () => {
     expect(renewals.map(({ atMs }) => atMs)).toEqual([1_000, 1_200, 2_200]);
     expect([handle.isHeld(), handle.signal.aborted]).toEqual([true, false]);
   });
+
+  describe("names the event loop in its error", () => {
+    const ALL = Array.from({ length: 100 }, (_, i) => i + 1);
+    let idleMs = 0;
+    beforeEach(() => {
+      vi.spyOn(performance.nodeTiming, "idleTime", "get").mockImplementation(() => idleMs);
+    });
+    const block = (ms: number) => vi.setSystemTime(Date.now() + ms);
+    const errorOf = ({ signal }: { signal: AbortSignal }) => String(signal.reason);
+    const PLAIN = /ran out before a majority renewed it$/;
+
+    it("after a block beyond the deadline", async () => {
+      const { handle } = await held({});
+      block(31_000);
+      expect(errorOf(handle)).toContain("event loop was blocked for at least 30000 ms");
+    });
+
+    it("after a block that left no time for the renewal", async () => {
+      const { handle } = await held({}, ALL);
+      block(28_000);
+      await vi.advanceTimersByTimeAsync(2_000);
+      expect(errorOf(handle)).toContain("event loop was blocked");
+    });
+
+    it("not after a short block during an outage", async () => {
+      const { handle } = await held({}, ALL);
+      await vi.advanceTimersByTimeAsync(29_000);
+      block(2_000);
+      expect(errorOf(handle)).toMatch(PLAIN);
+    });
+
+    it("not for a block that a renewal has followed", async () => {
+      const { handle } = await held({}, ALL.slice(1));
+      block(20_000);
+      await vi.advanceTimersByTimeAsync(40_000);
+      expect(errorOf(handle)).toMatch(PLAIN);
+    });
+
+    it("not for a process that was stopped while it waited", async () => {
+      const { handle } = await held({});
+      block(31_000);
+      idleMs += 31_000;
+      expect(errorOf(handle)).toMatch(PLAIN);
+    });
+
+    it("not for a lock that is not renewed", async () => {
+      const { handle } = await held({ leaseMs: 30_000 });
+      block(31_000);
+      expect(errorOf(handle)).toMatch(PLAIN);
+    });
+  });
 });
 
 describe("a hold that is not renewed", () => {

@@ -12,6 +12,7 @@ import type {
   ReleaseResult,
 } from "../types.ts";
 import type { Alarm, Alarms } from "./alarms.ts";
+import { blockedMs, busyMs } from "./blocked.ts";
 import { checkBeforeReads } from "./signal.ts";
 
 /** The functions of the quorum lock that a hold needs. */
@@ -53,7 +54,7 @@ export class Hold {
   readonly #options: HoldOptions;
   readonly #began: Stamp;
   readonly #alarm: Alarm = {
-    dueAt: 0,
+    dueAt: Infinity,
     place: -1,
     ring: () => this.#watch(),
     interrupt: (reason) => this.#abortable().abort(reason),
@@ -66,6 +67,10 @@ export class Hold {
   /** In milliseconds since the start of the hold. */
   #renewAt: number;
   #renewing = false;
+  /** `busyMs()` when the alarm was set. */
+  #busyMs = 0;
+  /** The longest that a blocked event loop has delayed the alarm since the last renewal. */
+  #blockedMs = 0;
   #lastVerdicts: readonly NodeVerdict[] = [];
   /** Made when it is needed, because it is the most expensive part of a hold. */
   #aborter: AbortController | undefined;
@@ -152,15 +157,22 @@ export class Hold {
   /** After a long turn of the event loop, the alarm has not rung yet. */
   #checkDeadline(): void {
     if (this.#state !== "held" || this.#leftMs() > 0) return;
+    this.#noteBlock();
     const { maxHoldMs = Infinity } = this.#options;
     // Only compat/ gives `maxHoldMs`, and only its types have this reason.
     this.#lose(this.#heldMs() >= maxHoldMs ? ("maxHold" as LockLostReason) : "deadline");
+  }
+
+  #noteBlock(): void {
+    this.#blockedMs = Math.max(this.#blockedMs, blockedMs(this.#alarm.dueAt, this.#busyMs));
   }
 
   /** Ends the hold at its deadline, renews it when it is time, and sets the alarm for the next look. */
   #watch(): void {
     this.#checkDeadline();
     if (this.#state !== "held") return;
+    // A block can also end just before the deadline, and leave no time for the renewal.
+    this.#noteBlock();
     const { autoRenew, alarms, maxHoldMs } = this.#options;
     const isEnough = maxHoldMs !== undefined && this.#heldMs() >= maxHoldMs;
     let wakeMs = Math.min(this.#leftMs(), LOOK_MS);
@@ -171,6 +183,7 @@ export class Hold {
       else wakeMs = Math.min(wakeMs, dueMs);
     }
     this.#alarm.dueAt = performance.now() + wakeMs;
+    this.#busyMs = busyMs();
     alarms.set(this.#alarm);
   }
 
@@ -187,6 +200,7 @@ export class Hold {
     const share = renewed ? RENEWAL_SHARE : RETRY_SHARE;
     this.#renewAt = this.#heldMs() + this.#leaseMs * share;
     this.#watchAgain();
+    if (renewed) this.#blockedMs = 0;
   }
 
   /** @returns whether all keys were renewed */
@@ -235,7 +249,10 @@ export class Hold {
   }
 
   #lostError(reason: LockLostReason): LockLostError {
-    return new LockLostError(reason, this.keys, this.#lastVerdicts);
+    // A block of 0.2 s is not why a lease of 10 s has run out during an outage of Redis.
+    const isLong = this.#blockedMs >= this.#leaseMs * RENEWAL_SHARE;
+    const isCause = reason === "deadline" && this.#options.autoRenew && isLong;
+    return new LockLostError(reason, this.keys, this.#lastVerdicts, isCause ? this.#blockedMs : 0);
   }
 
   async #releaseAll(): Promise<ReleaseResult["outcome"]> {

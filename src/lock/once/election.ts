@@ -29,6 +29,8 @@ import {
 
 export interface ElectionParts extends AcquireParts {
   readonly nodes: readonly LockNode[];
+  /** The longest lease; 0 when it is not limited. */
+  readonly mostMs: number;
   readonly closing: Closing;
 }
 
@@ -37,6 +39,8 @@ export interface Candidate {
   readonly name: string;
   /** The scheduled time, ms since the epoch. */
   readonly at: number;
+  /** Of the lock of the name. */
+  readonly leaseMs: number;
   /** Of the call, on the monotonic clock. */
   readonly began: number;
   /** For a caller that does not listen for longer than `ms` after the call, and why. */
@@ -95,13 +99,13 @@ export async function elect(
  * callers that came together cannot split its votes again, and one that is killed while it waits leaves no claim behind.
  */
 async function tryToStart(
-  { port, nodes, clock, alarms, observer, defaultLeaseMs, closing }: ElectionParts,
+  { port, nodes, clock, alarms, observer, closing }: ElectionParts,
   candidate: Candidate,
   mark: Mark,
   isFirst: boolean,
 ): Promise<Handle | Failure> {
-  const { name: key } = candidate;
-  const locking = port.tryAcquire(key, `${OWNER}/${randomUUID()}`, defaultLeaseMs);
+  const { name: key, leaseMs } = candidate;
+  const locking = port.tryAcquire(key, `${OWNER}/${randomUUID()}`, leaseMs);
   // A claim that is sent while the connections close could not be withdrawn.
   const claiming = isFirst && !closing.hasBegun() ? claim(nodes, mark) : undefined;
   const result = await locking;

@@ -2,10 +2,22 @@ import { inspect, types } from "node:util";
 import { LockConfigError } from "../errors.ts";
 import type { LockHandle } from "../hold/handle.ts";
 import { runAndRelease, type Work } from "../hold/locker.ts";
-import { checkKey } from "../options/checks.ts";
+import { checkKey, checkLease, checkOptions, type OptionTypes } from "../options/checks.ts";
 import { MOST_EARLY_MS } from "../scripts.ts";
 import { type Candidate, elect, type ElectionParts } from "./election.ts";
 import { createRunCoordinator, type RunCoordinator } from "./run-coordinator.ts";
+
+export interface OnceOptions {
+  /**
+   * The lease of the lock, in milliseconds, and at most `maxLeaseMs`. It is renewed every third of it, unless the work blocks the
+   * event loop. Default: `maxLeaseMs`, but at most 10 s.
+   */
+  readonly leaseMs?: number;
+}
+
+const OPTIONS: OptionTypes<OnceOptions> = { number: ["leaseMs"] };
+
+type OnceWork = (signal: AbortSignal, lock: LockHandle) => unknown;
 
 export interface Once {
   /**
@@ -17,17 +29,19 @@ export interface Once {
    * @throws UndecidedError when it may have run nowhere; the error of `work`; LockLostError when the lock was lost before `work`
    * ended; LockConfigError
    */
+  once(name: string, scheduledTime: Date | number, work: OnceWork): Promise<boolean>;
   once(
     name: string,
     scheduledTime: Date | number,
-    work: (signal: AbortSignal, lock: LockHandle) => unknown,
+    options: OnceOptions,
+    work: OnceWork,
   ): Promise<boolean>;
   /** `once` for `setRunCoordinator` of node-cron. */
   runCoordinator(): RunCoordinator;
 }
 
 export function createOnce(parts: ElectionParts): Once {
-  const { clock, closing } = parts;
+  const { clock, closing, defaultLeaseMs, mostMs } = parts;
   /** By name: resolves when the last call of this process has its decision. */
   const queues = new Map<string, Promise<unknown>>();
 
@@ -36,10 +50,13 @@ export function createOnce(parts: ElectionParts): Once {
     name: string,
     scheduledTime: Date | number,
     limit?: Candidate["limit"],
+    leaseMs: number = defaultLeaseMs,
   ): Promise<LockHandle | null> {
     checkKey(name, "name");
     const at = parseTime(scheduledTime, clock.now());
-    const candidate = { name, at, began: clock.monotonic(), limit };
+    // ORDER: before the first try, which claims the time beside the lock. If the lock threw, nobody would withdraw that claim.
+    checkLease(leaseMs, mostMs);
+    const candidate = { name, at, leaseMs, began: clock.monotonic(), limit };
     const decide = (): Promise<LockHandle | null> => elect(parts, candidate);
     const decision = queues.get(name)?.then(decide) ?? decide();
     const leave = (): void => void (queues.get(name) === turn && queues.delete(name));
@@ -50,12 +67,18 @@ export function createOnce(parts: ElectionParts): Once {
   }
 
   return {
-    async once(name, scheduledTime, work) {
+    async once(
+      name: string,
+      scheduledTime: Date | number,
+      ...rest: [OnceWork] | [OnceOptions, OnceWork]
+    ): Promise<boolean> {
+      const [options, work] = rest.length === 2 ? rest : [{}, rest[0]];
       if (typeof work !== "function") {
-        const text = `has the type ${typeof work}, not function; write once(name, scheduledTime, () => …)`;
+        const text = `has the type ${typeof work}, not function; write once(name, scheduledTime, () => …), or once(name, scheduledTime, { leaseMs }, () => …)`;
         throw new LockConfigError("work", text);
       }
-      const held = await start(name, scheduledTime);
+      checkOptions(options, OPTIONS);
+      const held = await start(name, scheduledTime, undefined, options.leaseMs);
       if (held !== null) await closing.waitFor(runAndRelease(held, work as Work<unknown>));
       return held !== null;
     },

@@ -46,19 +46,19 @@ export function checkEntry(key: string, value: string, leaseMs: number, mostMs =
   if (typeof value !== "string" || value === "") {
     throw new LockConfigError("value", "is empty; give each attempt a unique value");
   }
-  checkLease(leaseMs);
-  if (mostMs > 0 && leaseMs > mostMs) {
-    const text = `${leaseMs} is longer than maxLeaseMs, ${mostMs}; renew the lock, or give all users of these nodes a longer maxLeaseMs`;
-    throw new LockConfigError("leaseMs", text);
-  }
+  checkLease(leaseMs, mostMs);
 }
 
-export function checkLease(leaseMs: number): void {
+export function checkLease(leaseMs: number, mostMs = 0): void {
   if (!Number.isInteger(leaseMs) || leaseMs < MIN_LEASE_MS || leaseMs > MAX_LEASE_MS) {
     throw new LockConfigError(
       "leaseMs",
       `${String(leaseMs)} is not a whole number from ${MIN_LEASE_MS} to ${MAX_LEASE_MS}`,
     );
+  }
+  if (mostMs > 0 && leaseMs > mostMs) {
+    const text = `${leaseMs} is longer than maxLeaseMs, ${mostMs}; renew the lock, or give all users of these nodes a longer maxLeaseMs`;
+    throw new LockConfigError("leaseMs", text);
   }
 }
 

@@ -1,6 +1,8 @@
 /** `once` while the servers keep their data. */
-import { beforeEach, describe, expect, it, vi } from "vitest";
+import { compileFunction } from "node:vm";
+import { beforeEach, describe, expect, it, onTestFinished, vi } from "vitest";
 import { LockConfigError, LockLostError } from "../../../src/lock/index.ts";
+import { blockWith } from "../../../tools/docs/blocks.ts";
 import { until } from "../../../tools/until.ts";
 import { redisBed } from "../fixture.ts";
 import {
@@ -163,6 +165,42 @@ describe("the lock of the name", () => {
   });
 });
 
+describe("work that blocks the event loop for twelve seconds", () => {
+  /** The clock goes on while no timer fires, as in `execSync`. */
+  function block(): void {
+    const now = performance.now.bind(performance);
+    const spy = vi.spyOn(performance, "now").mockImplementation(() => now() + 12_000);
+    onTestFinished(() => spy.mockRestore());
+  }
+
+  it("loses the default lease, and the error names the cause and the option", async () => {
+    const a = await voting(connect());
+    await expect(a.once("report", pastTime(), block)).rejects.toMatchObject({
+      reason: "deadline",
+      message: expect.stringMatching(/event loop was blocked .* leaseMs and maxLeaseMs/),
+    });
+  });
+
+  it("keeps the lock with the leaseMs of the manual's example", async () => {
+    await bed.all("FLUSHALL");
+    const withLongLeases = () => connect({ maxLeaseMs: 60_000 });
+    await ageServers(bed, withLongLeases);
+    const [a, execSync] = [await voting(withLongLeases()), vi.fn<() => void>(block)];
+    const names = { createQuorumLock: () => a, nodes: [], scheduledTime: pastTime(), execSync };
+    const code = `return (async () => {${blockWith("docs/lock.md", "nightly-dump")}})()`;
+    await compileFunction(code, Object.keys(names))(...Object.values(names));
+    expect(execSync).toHaveBeenCalledOnce();
+  });
+});
+
+it("a lease above maxLeaseMs is refused, and leaves the time to the next call", async () => {
+  const [a, at] = [await voting(connect()), pastTime()];
+  await expect(a.once("report", at, { leaseMs: 30_000 }, () => undefined)).rejects.toThrow(
+    /^leaseMs: 30000 is longer than maxLeaseMs/,
+  );
+  expect(await a.hurry().once("report", at, () => undefined)).toBe(true);
+});
+
 describe("a time", () => {
   it("starts on new servers when their wait is over, however long that is", async () => {
     await bed.all("FLUSHALL");
@@ -257,6 +295,9 @@ it.each<[string, unknown[], RegExp]>([
   ["an invalid date", ["a", new Date("x"), () => 1], /^scheduledTime: Invalid Date is not/],
   ["seconds", ["a", 1_800_000_000, () => 1], /^scheduledTime: 1800000000 .* multiply it by 1000/],
   ["a time far ahead", ["a", comingTime() + 24 * HOUR_MS, () => 1], /is over a minute ahead/],
+  ["an option of acquire", ["a", pastTime(), { waitMs: 1 }, () => 1], /^waitMs: is not an option/],
+  ["a number as options", ["a", pastTime(), 5_000, () => 1], /write \{ leaseMs: 5000 \}/],
+  ["options after the work", ["a", pastTime(), () => 1, {}], /^work: .*\{ leaseMs \}, \(\) =>/],
   ["no time", ["a", () => 1], /^work: .*write once\(name, scheduledTime/],
 ])("%s is refused with the way out", async (_, args, message) => {
   const a = await connect();
