@@ -37,6 +37,14 @@ it.each<[string, File]>([
   ["the year in its title", "Holidays 2027\nMarch 1st - Spring\nDec. 24 - Winter"],
   ["a column for each year", "| Holiday | 2027 | 2028 |\n|--|--|--|\n| Spring | Monday, March 1* | — |\n| Winter | December 24 (observed) | N/A |"],
   ["the date of its last update", `name,date\nSpring,${A}\nWinter,${B}\nLast updated,${C}`],
+  ["names that begin as a label does", `name,date\nValid Day,${A}\nStand Down,${B}\nValid until,${C}`],
+  ["such names in plain text", `Valid Day: ${A}\nRevised Winter Holiday: ${B}\nRevised on ${C} by HR`],
+  ["such names after its dates", `${A},Valid Day\n${B},Stand Down`],
+  ["such names as keys", json({ country: "DE", updated: C, "Valid Day": A, metalworkers: B })],
+  ["the marks of footnotes in its rows", `name,date\n*Spring,${A}\nWinter,*${B}`],
+  ["bullets", `* Spring ${A}\n* Winter ${B}`],
+  ["a date within a footnote", `${A} Spring\n${B} Winter\n* If December 25 is a Saturday, we close`],
+  ["the span of its request", json({ start: C, requested_at: C, effective_holidays: [A, B] })],
   ["weekend days above its dates", `Saturday\nSunday\n${A}\n${B}`],
   ["the operator's format", `# ours\n${A} # Spring, early\n# more\n${B} # Winter`],
   ["prose about working days", `date,name,info\n${A},Labour,It recalls the fight for a working day of eight hours\n${B},Winter,`],
@@ -67,6 +75,10 @@ it.each([
   ["a closing time", `${A} Spring\n${C} Fair, until 1 p.m.\n${B} Winter`, "--except=Fair*"],
   ["a regional remark", `${A} Spring\n${C} Fair (West only)\n${B} Winter`, "--except=Fair*"],
   ["an early close", EARLY, "--except=Early Close"],
+  ["a line that may be the date of the file", `Spring ${A}\nWinter ${B}\nPublished in the Gazette on ${C}`, "--skip=3"],
+  ["a line that may be a footnote", `Spring ${A}\nWinter ${B}\n* Fair ${C}`, "--skip=3"],
+  ["a named date beside a list", json({ Fair: C, days: [A, B] }), "--where=section=days"],
+  ["its dates under a label", `Name,Effective date\nSpring,${A}\nWinter,${B}`, "--column=2"],
   ["a date as its footer", `${A},Spring\n${B},Winter\n${C}`, "--skip=3"],
   ["a period as its title", "From 1 Jan 2027 to 31 Dec 2027\nSpring 1 Mar 2027\nWinter 24 Dec 2027", "--skip=1"],
 ])("a list with %s is refused until it gets the flag that the message names", async (_, file, flag) => {
@@ -83,6 +95,7 @@ it.each([
   "Tuesday 3 May 2027,Fair",
   "2027-07-04,Fair (observed July 5)",
   "2027-05-03,last updated",
+  "Stand Down,3-5 May 2027",
 ])("the row %s is refused with its line", async (row) => {
   expect(await daysIn(`date,name\n${A},Spring\n${row}\n${B},Winter`)).toMatch(/line 3: .*--skip 3/);
 });

@@ -2,6 +2,7 @@
 import { shellWord } from "../../../base/text.ts";
 import { excludedTimes, labelOf, matcherOf } from "../../../domain/schedule/index.ts";
 import { quote } from "../../framework/command.ts";
+import { isFileLabel, mayBeFileLabel } from "./file-dates.ts";
 import { findDate, weekdayOf } from "./spellings.ts";
 import {
   cellOf,
@@ -10,7 +11,6 @@ import {
   columnsOf,
   distinct,
   listed,
-  METADATA,
   SECTION,
   valuesOf,
   type Row,
@@ -95,8 +95,7 @@ export function rowsWhere(
 }
 
 /** Names such as "1 May" and opening times count only where no column has whole dates. */
-export function dateColumns(rows: readonly Row[]): string[] {
-  const columns = columnsOf(rows).filter((column) => column !== SECTION && !METADATA.test(column));
+function withDates(rows: readonly Row[], columns: readonly string[]): string[] {
   const found = (isStrict: boolean): string[] =>
     columns.filter((column) => {
       const dates = valuesOf(rows, column)
@@ -111,6 +110,17 @@ export function dateColumns(rows: readonly Row[]): string[] {
   return strict.length > 0 ? strict : found(false);
 }
 
+export function dateColumns(rows: readonly Row[]): string[] {
+  return withDates(
+    rows,
+    columnsOf(rows).filter((column) => column !== SECTION && !isFileLabel(column)),
+  );
+}
+
+/** Columns such as "Updated" and "Effective date", which have the days off only if the user says so. */
+export const fileDateColumns = (rows: readonly Row[]): string[] =>
+  withDates(rows, columnsOf(rows).filter(isFileLabel));
+
 /** The columns that may say more of a day than its date does, the one with its name first. */
 export function textColumns(
   rows: readonly Row[],
@@ -119,7 +129,7 @@ export function textColumns(
   const columns = columnsOf(rows).filter(
     (column) =>
       (!dates.has(column) &&
-        !METADATA.test(column) &&
+        !mayBeFileLabel(column) &&
         !valuesOf(rows, column).every(
           (cell) => cell === "" || /^\d{4}$/.test(cell) || weekdayOf(cell) !== undefined,
         )) ||

@@ -8,7 +8,14 @@ import {
   type Period,
 } from "../../../domain/schedule/index.ts";
 import { quote, type Call } from "../../framework/command.ts";
-import { dateColumns, requireOneGroup, rowsWhere, textColumns } from "./columns.ts";
+import {
+  dateColumns,
+  fileDateColumns,
+  requireOneGroup,
+  rowsWhere,
+  textColumns,
+} from "./columns.ts";
+import { isFileLabel } from "./file-dates.ts";
 import { dayOf, findDate, rangeEnd, weekdayOf } from "./spellings.ts";
 import {
   cellOf,
@@ -17,7 +24,6 @@ import {
   columnsOf,
   distinct,
   listed,
-  METADATA,
   SECTION,
   wrongRow,
   type Row,
@@ -72,6 +78,11 @@ function orderOf(all: readonly Entry[]): string {
 function chosenColumns(rows: Row[], dates: string[], given: readonly string[]): string[][] {
   if (given.length > 0)
     return given.map((text) => text.split("..").map((name) => columnNamed(rows, name, "--column")));
+  const doubtful = dates.length === 0 ? fileDateColumns(rows) : [];
+  if (doubtful.length > 0)
+    throw new Error(
+      `its only dates are in ${listed(doubtful)}, which may say when a row was written. If they are the days off, add --column COLUMN`,
+    );
   if (dates.length === 0)
     throw new Error(
       "it has no dates that can be read. Write them as 2027-12-24, and not as the serial numbers of a spreadsheet",
@@ -170,7 +181,7 @@ export function eventsOf(
     const odd = [
       title,
       ...kinds.filter((cell) => /observed/i.test(cell) && cell.length <= MAX_LABEL),
-    ].find((cell) => METADATA.test(cell) || namesOtherDay(cell, period, order));
+    ].find((cell) => isFileLabel(cell) || namesOtherDay(cell, period, order));
     if (odd !== undefined && !lists.only?.length)
       throw wrongRow(
         row.place,

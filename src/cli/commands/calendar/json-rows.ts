@@ -2,11 +2,14 @@
 import { isRecord } from "../../../base/is-record.ts";
 import { messageOf } from "../../../base/text.ts";
 import { quote } from "../../framework/command.ts";
+import { isFileLabel, isStampKey } from "./file-dates.ts";
 import { MAX_JSON_DEPTH } from "./limits.ts";
 import { beginsWithDate } from "./spellings.ts";
-import { METADATA, SECTION, tidy, type Row } from "./table.ts";
+import { SECTION, tidy, type Row } from "./table.ts";
 
 type Cells = [column: string, text: string][];
+
+const META = /^_?meta(?:data|info)?(?![a-z])/;
 
 const isNested = (value: unknown): value is object => typeof value === "object" && value !== null;
 const textOf = (value: unknown): string =>
@@ -51,7 +54,8 @@ function recordsOf(value: unknown, path: readonly string[], notes: string[]): Ce
   return Object.entries(value).flatMap(([key, inner]: [string, unknown]) => {
     if (isByDate && /\d/.test(key)) return record([["date", tidy(key)], ...cellsOf(inner, "")]);
     if (!hasDate(inner)) return [];
-    if (METADATA.test(key) || /^_?meta/.test(key) || (!isNested(inner) && !isByName)) {
+    const isStamp = !isNested(inner) && !isByName && isStampKey(key);
+    if (isFileLabel(key) || META.test(key) || isStamp) {
       notes.push(`left the key ${quote(key)}: ${quote(inner)}`);
       return [];
     }

@@ -14,10 +14,6 @@ export interface Row {
 /** The column for the heading above a row, or for the JSON keys that lead to it. */
 export const SECTION = "section";
 
-/** Begins a line or a key whose date is that of the file, and no holiday. */
-export const METADATA =
-  /^\W*(?:(?:page|last|date|report|file)[-_ ]?)*(?:updated?|modified|revised|reviewed|published|generated|created|exported|printed|fetched|retrieved|issued|valid|effective|version|as[-_ ]?(?:of|at)|stand|mise? à jour|ac?tualizado|更新日)(?:at|on|date)?(?![a-z])/i;
-
 /** On one line, and without the characters that YAML or a terminal would not take as text. */
 export const tidy = (text: string): string =>
   text

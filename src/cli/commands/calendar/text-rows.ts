@@ -2,8 +2,9 @@
 import { parse } from "csv-parse/sync";
 import { describe } from "../../../calendars/doubts.ts";
 import { quote } from "../../framework/command.ts";
+import { isFileLabel, mayBeFileLabel } from "./file-dates.ts";
 import { beginsWithDate, findDate, rangeEnd } from "./spellings.ts";
-import { METADATA, SECTION, tidy, wrongRow, type Row } from "./table.ts";
+import { SECTION, tidy, wrongRow, type Row } from "./table.ts";
 
 interface Line {
   number: number;
@@ -13,7 +14,19 @@ interface Line {
 const isYear = (text: string): boolean => /^(?:19|20)\d\d$/.test(text);
 const filled = ({ cells }: Line): string[] => cells.filter((cell) => cell !== "");
 const hasText = (text: string): boolean => /[\p{L}\d]/u.test(text);
-const isComment = (text: string): boolean => /^(?:#|\/\/|\*|†|\(?\d\) )/.test(text);
+const wordsOf = (line: Line): string => filled(line).join(" ");
+const hasDateCell = ({ cells }: Line): boolean => cells.some(beginsWithDate);
+const COMMENT = /^(?:#|\/\/)/;
+/** Begins a footnote, but also a holiday that has one, and each line of a list with bullets or numbers. */
+const MARK = /^(?:[*†]+ ?|\(?\d\d?\) )/;
+const isComment = (text: string): boolean => COMMENT.test(text) || MARK.test(text);
+
+/** A cell without the quotes or bold of Markdown, and a date without the mark of its footnote. */
+function withoutMarks(cell: string): string {
+  const text = cell.replace(/^(`|\*\*)(.+)\1$/, "$2");
+  const rest = text.replace(MARK, "");
+  return rest !== text && findDate(rest)?.text === rest ? rest : text;
+}
 
 function split(text: string, delimiter: string): Line[] | undefined {
   const lines: Line[] = [];
@@ -32,7 +45,7 @@ function split(text: string, delimiter: string): Line[] | undefined {
         if (more.some(beginsWithDate)) throw new Error("stray quote");
         lines.push({
           number: last - more.length,
-          cells: cells.map((cell) => tidy(cell).replace(/^(`|\*\*)(.+)\1$/, "$2")),
+          cells: cells.map((cell) => withoutMarks(tidy(cell))),
         });
         return null;
       },
@@ -64,7 +77,7 @@ function splitAtDate(line: string): string[] {
 }
 
 /** The separator is the one that gives the most lines a date in a cell of its own. */
-function linesOf(text: string): Line[] {
+function linesOf(text: string): { lines: Line[]; isTable: boolean } {
   const plain = text
     .split("\n")
     .flatMap((line, i) => (hasText(tidy(line)) ? { number: i + 1, cells: splitAtDate(line) } : []));
@@ -99,16 +112,56 @@ function linesOf(text: string): Line[] {
     ).length;
     if (lines !== undefined && score > Math.max(0, best.score)) best = { lines, score };
   }
-  return best.lines;
+  return { lines: best.lines, isTable: best.lines !== plain };
+}
+
+/** Whether a line tells of the file. "Stand Down;3-5 May 2027" does not: it is a row whose date cannot be read. */
+function isAboutFile(line: Line): boolean {
+  const words = wordsOf(line);
+  const isRow = hasDateCell(line) || (filled(line).length > 1 && findDate(words) !== undefined);
+  return isFileLabel(words) || (mayBeFileLabel(words) && !isRow);
+}
+
+/**
+ * The lines with days. Plain text has no cells that would show a row, so "Published in the Gazette on 1 March 2027" looks like
+ * "Stand Down 1 March 2027", and "* Open on 24.12.2027" like "* Christmas Eve 24.12.2027".
+ * @throws Error for such a line
+ */
+function datedLines(lines: readonly Line[], isTable: boolean): Line[] {
+  const all = lines.filter((line) => !COMMENT.test(line.cells[0] ?? "") && hasDateCell(line));
+  if (isTable) return all;
+  const label = all.find((line) => mayBeFileLabel(wordsOf(line)));
+  if (label !== undefined)
+    throw wrongRow(
+      `line ${label.number}`,
+      wordsOf(label),
+      "may be the date of the file. If it is a day off, write its date first",
+    );
+  const { marked = [], plain = [] } = Object.groupBy(all, ({ cells }) =>
+    MARK.test(cells[0] ?? "") ? "marked" : "plain",
+  );
+  if (plain.length === 0) return marked;
+  // "* If December 25 is a Saturday, …" has its date within a sentence, which is a footnote unless the days have that form too.
+  const isWithin = ({ cells }: Line): boolean =>
+    cells.length > 2 && hasText(cells[0]?.replace(MARK, "") ?? "");
+  const hasSuchDays = plain.some(isWithin);
+  const doubtful = marked.find((line) => hasSuchDays || !isWithin(line));
+  if (doubtful !== undefined)
+    throw wrongRow(
+      `line ${doubtful.number}`,
+      wordsOf(doubtful),
+      "may be a footnote. If it is a day off, remove its mark",
+    );
+  return plain;
 }
 
 export function textRows(text: string, skip: readonly string[], notes: string[]): Row[] {
-  const lines = linesOf(text.replaceAll(/\r{1,2}\n?/g, "\n"));
-  const isLeft = (line: Line): boolean =>
-    skip.includes(String(line.number)) || METADATA.test(filled(line).join(" "));
+  const { lines, isTable } = linesOf(text.replaceAll(/\r{1,2}\n?/g, "\n"));
+  const isLeft = (line: Line): boolean => skip.includes(String(line.number)) || isAboutFile(line);
   const dated = new Set(
-    lines.filter(
-      (line) => !isLeft(line) && !isComment(line.cells[0] ?? "") && line.cells.some(beginsWithDate),
+    datedLines(
+      lines.filter((line) => !isLeft(line)),
+      isTable,
     ),
   );
   const [first, last] = [[...dated][0]?.number ?? 0, [...dated].at(-1)?.number ?? 0];
@@ -128,7 +181,7 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
   let [section, year]: [string, string | undefined] = ["", undefined];
   const rows: Row[] = [];
   for (const line of lines) {
-    const [place, words] = [`line ${line.number}`, filled(line).join(" ")];
+    const [place, words] = [`line ${line.number}`, wordsOf(line)];
     if (dated.has(line)) {
       rows.push(...rowsOf(line, header, section, year));
       continue;
@@ -177,7 +230,7 @@ function headerOf(line: Line = { number: 0, cells: [] }): Header {
   }
   return {
     number: line.number,
-    words: filled(line).join(" "),
+    words: wordsOf(line),
     names,
     hasYears: names.some(isYear),
   };
