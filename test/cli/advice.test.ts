@@ -140,6 +140,19 @@ describe.each(["lint", "convert"])("%s", (command) => {
     expect(out + error).not.toContain("hunter2");
   });
 
+  // oxfmt-ignore
+  test.each([
+    ["CRON_TZ=America/Chicago\n45 8 * * 1-5 send", "zone is America/Chicago.", "America/Chicago"],
+    ['\uFEFFCRON_TZ = "Etc/GMT+5"\r\n45 8 * * 1-5 send\r\nCRON_TZ=UTC', "zone is Etc/GMT+5.", "Etc/GMT+5"],
+    ["0 1 * * * a\nCRON_TZ=Asia/Tokyo\n0 2 * * * b\n0 3 * * * c", "that of the machine from line 1, Asia/Tokyo from line 3.", "ZONE"],
+    ["TZ=Asia/Tokyo\n0 1 * * * send", "env of the container: Asia/Tokyo.", "ZONE"],
+    ["# CRON_TZ=Asia/Tokyo\n0 1 * * * send", "ZONE is the time zone of the machine", "ZONE"],
+  ])("keeps the time zone of the crontab %j", async (text, sentence, timeZone) => {
+    const { out, error } = await call([command, "-"], text);
+    expect(out + error).toContain(sentence);
+    expect(out + error).toContain(`-p '${JSON.stringify({ spec: { timeZone } })}'`);
+  });
+
   test("takes a ConfigMap with a crontab for a manifest", async () => {
     const text = "kind: ConfigMap\ndata:\n  tab: |\n    0 1 * * * rotate\n";
     expect((await call([command, "-"], text)).code).toBe(0);

@@ -7,6 +7,11 @@ import { suggestedWrites, writesIn } from "../../tools/docs/kubectl-writes.ts";
 const EXCEPTIONS: readonly (readonly [file: string, command: RegExp, why: string])[] = [
   ["docs/kubectl.md", /annotate .*-$/, "a removal leaves no field behind"],
   [
+    "src/cli/manifests/crontab.ts",
+    /patch --local/,
+    "it edits a manifest, and writes to no cluster",
+  ],
+  [
     "docs/install.md",
     /scale deployment/,
     "it has no such flag, and the Deployment is deleted next",

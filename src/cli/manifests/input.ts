@@ -4,7 +4,7 @@ import { createReadStream } from "node:fs";
 import { utf16ByMark } from "../../base/utf16.ts";
 import { messageOf, shellWord } from "../../base/text.ts";
 import type { Io } from "../framework/command.ts";
-import { crontabText } from "./other-schedulers.ts";
+import { crontabText } from "./crontab.ts";
 
 /** Of one file, or of standard input. */
 export const MAX_FILE_MB = 64;
