@@ -7,8 +7,7 @@ import type { PastRun } from "../formats/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { PlannedSkip } from "../formats/open-times.ts";
-import { isOfEdit } from "../periods/edit-cure.ts";
-import { skipAt } from "../periods/open-times/skips.ts";
+import { isOfEdit, skipAt } from "../periods/open-times/skips.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 

@@ -9,13 +9,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import type { PlannedSkip } from "../formats/open-times.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { namesDate, unitOfWork } from "../ledger/each-time.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import { openAt, periodsOf, withList, withTimesInDoubt } from "../ledger/open-times.ts";
 import { DATE, localDate, unitOf } from "../schedule/units.ts";
+import { isOfEdit, SECOND_RUN } from "./open-times/skips.ts";
 import { endOfLastPeriod } from "./cursor-record.ts";
 import {
   editedDates,
@@ -25,11 +25,6 @@ import {
   type EditedDates,
   type ScheduleEdit,
 } from "./edited-dates.ts";
-
-/** It also tells the operator's skips from those of people, in a status and in the other clusters of a fleet. */
-const SECOND_RUN = "an edit of the schedule has given this date a second run";
-
-export const isOfEdit = ({ by }: PlannedSkip): boolean => by.note === SECOND_RUN;
 
 export interface Cure {
   ledger: Ledger;

@@ -13,11 +13,12 @@ import { runsOfLines } from "../formats/past-run.ts";
 import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
 import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
+import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { DATE, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
-import { skipAt } from "./open-times/skips.ts";
+import { isOfEdit, skipAt } from "./open-times/skips.ts";
 
 export interface ScheduleEdit {
   before: Ledger;
@@ -44,21 +45,36 @@ export interface EditedDates {
  * @param needsDate each date needs a run, also then
  */
 export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates | undefined {
-  const { before, after, old, edited } = edit;
+  const { after, old, edited } = edit;
   const next = edited.next(ticksFrom(after));
   // The shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted.
   const single = unitOf([old, edited], ticksFrom(after));
   const unit = single ?? (needsDate && edited.intervalSeconds === null ? DATE : undefined);
   if (next === null || unit === undefined) return undefined;
   const last = lastTimeOf(edit);
-  const skipped = skippedPeriod(cursorOfPeriods(before, old));
-  // If today's 02:00 was skipped, a run at 22:00 is the first one of this date.
-  const lastRun = skipped?.tick === last ? skipped.previous : last;
-  const served = nameOfRun(edit, unit, lastRun);
+  const served = nameOfRun(edit, unit, lastRunUpTo(edit, last));
   const repeated = listTimes(edited, next, { most: 2 }).filter(
     (tick) => single !== undefined && unit(edited, tick) <= served,
   );
   return { unit, last, served, repeated, dropped: droppedTimes(edit, unit, last, next) };
+}
+
+const WRITTEN_DROPS: readonly string[] = [
+  Reason.Suspended,
+  Reason.JobAlreadyActive,
+  Reason.NotCaughtUp,
+];
+
+/** If a person or a written policy has left today's 02:00 out, a run at 22:00 is the first one of this date. */
+function lastRunUpTo({ before, old }: ScheduleEdit, last: number): number {
+  const skipped = skippedPeriod(cursorOfPeriods(before, old));
+  if (skipped?.tick === last) return skipped.previous;
+  const line = runsOfLines(before.past?.lines).findLast(({ tick }) => tick === last);
+  const mayGetRun =
+    openAt(before.openTimes, last) !== undefined ||
+    before.requests?.some(({ from, to }) => from <= last && last <= to) === true;
+  const isLeftOut = line !== undefined && WRITTEN_DROPS.includes(line.reason) && !mayGetRun;
+  return isLeftOut ? (line.previous ?? last) : last;
 }
 
 const kindOf = (name: string): string => name.replace(/\d.*/, "");
@@ -69,6 +85,9 @@ const kindOf = (name: string): string => name.replace(/\d.*/, "");
  */
 export function nameOfRun({ before, old }: ScheduleEdit, unit: Unit, tick: number): string {
   const name = unit(old, tick);
+  const second = before.openTimes?.skips?.findLast(isOfEdit);
+  // A checkpoint has the skip of that edit, but not its record.
+  if (second !== undefined) return unit(old, second.tick);
   const { editWarning: earlier } = before;
   const isRecorded = earlier?.reason === Reason.DateRepeated && tick > 0 && tick <= earlier.tick;
   return isRecorded && kindOf(earlier.span) === kindOf(name) ? earlier.span : name;

@@ -51,6 +51,15 @@ describe("a second run of a date", () => {
       expect(w.dates()).toEqual(["01-15", "01-15"]);
     }));
 
+  it("starts if FromNow has dropped the first one", () =>
+    withBilling({ bill: { ...DATED, onResume: "FromNow", suspend: true } }, async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { suspend: false });
+      await edit(w, { schedule: "0 22 * * *" });
+      await skipTo(w, "2027-01-15T23:00Z");
+      expect(w.dates()).toEqual(["01-15"]);
+    }));
+
   it("leaves no skip behind if the edit is taken back", () =>
     withBilling({ bill: DATED }, async (w) => {
       await skipTo(w, "2027-01-15T12:00Z");

@@ -10,6 +10,11 @@ import type { Schedule } from "../../schedule/schedule.ts";
 import type { PlannedSkip } from "../../formats/open-times.ts";
 import { cursorOfPeriods } from "../cursor-record.ts";
 
+/** The note of the operator's own skips. It tells them from those of people, also in a status and in the other clusters of a fleet. */
+export const SECOND_RUN = "an edit of the schedule has given this date a second run";
+
+export const isOfEdit = ({ by }: PlannedSkip): boolean => by.note === SECOND_RUN;
+
 export const skipAt = ({ openTimes }: Ledger, tick: number): PlannedSkip | undefined =>
   openTimes?.skips?.find((skip) => skip.tick === tick);
 
