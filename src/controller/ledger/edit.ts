@@ -8,7 +8,7 @@ import { withEndIfExhausted, withOpenState } from "../../domain/requests/backfil
 import { present } from "../../base/present.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { editWarningText, isOnlyRecord } from "../../domain/periods/edit-warning.ts";
+import { editWarningText } from "../../domain/periods/edit-warning.ts";
 import { type Ledger } from "../../domain/formats/ledger.ts";
 import { miss } from "../../domain/ledger/ledger.ts";
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
@@ -137,7 +137,7 @@ function tellOfEdit(
 ): void {
   const { editWarning } = ledger;
   if (told) recordEvent(context, { owner }, "Normal", told.reason, told.message);
-  else if (editWarning && !isOnlyRecord(ledger))
+  else if (editWarning)
     warn(context, { owner }, editWarning.reason, editWarningText(owner, ledger, editWarning));
   for (const skip of voidSkips(ledger, edited))
     warn(context, { owner }, EventReason.RequestRefused, voidSkipText(owner, skip));

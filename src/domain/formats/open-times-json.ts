@@ -18,7 +18,7 @@ import type {
 } from "./done-spans.ts";
 import type { TimeSpan } from "./span.ts";
 import { anyName, flag, instant, integer, number, openObject, text, texts } from "./schema.ts";
-import type { OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./open-times.ts";
+import type { FormerDate, OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./open-times.ts";
 import { OLD_LIST_FIELDS } from "./legacy-fields-json.ts";
 
 export const REQUESTED = openObject<Requested>()({
@@ -89,4 +89,5 @@ export const OPEN_TIMES = openObject<OpenTimes>()({
   since: v.optional(instant),
   lines: number,
   done: v.optional(DONE_SPANS),
+  formerDates: v.optional(v.array(openObject<FormerDate>()({ tick: instant, date: text }))),
 });

@@ -46,6 +46,14 @@ export interface OpenTimes extends SharedTimes {
   lines: number;
   /** Absent until a release after 0.3.0 has written a line. */
   done?: DoneSpans;
+  /** Oldest first. periods/former-dates.ts writes them at an edit of the schedule. */
+  formerDates?: FormerDate[];
+}
+
+/** The date that a scheduled time had in an earlier zone of the job. */
+export interface FormerDate {
+  tick: number;
+  date: string;
 }
 
 /** So many times are named in one step: a month of minutes. */

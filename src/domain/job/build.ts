@@ -56,6 +56,8 @@ import type { Schedule } from "../schedule/index.ts";
 export interface Occasion {
   /** RFC 3339, in the time zone of the schedule. */
   timestamp: string;
+  /** Its date, if the job had another zone then. */
+  formerDate?: string | undefined;
   /** The names of the schedules that it belongs to. */
   names: readonly string[];
   /** Earlier scheduled times, ms: see periods/period.ts and history/last-success.ts. */
@@ -230,7 +232,7 @@ const timeEnv = (name: string, ms: number | undefined): EnvVar[] =>
 
 function runEnv(
   run: Run,
-  { timestamp, names, previous, lastSuccess, moved, previousMoved }: Occasion,
+  { timestamp, formerDate, names, previous, lastSuccess, moved, previousMoved }: Occasion,
 ): EnvVar[] {
   return [
     { name: RUN_ID_ENV, value: run.runId },
@@ -241,7 +243,7 @@ function runEnv(
       ? [{ name: TRY_ENV, value: String(tryOf(run.manual)) }]
       : []),
     ...(names.length === 0 ? [] : [{ name: SCHEDULE_NAMES_ENV, value: names.join() }]),
-    { name: SCHEDULED_DATE_ENV, value: timestamp.slice(0, "2027-01-04".length) },
+    { name: SCHEDULED_DATE_ENV, value: formerDate ?? timestamp.slice(0, "2027-01-04".length) },
     ...timeEnv(PREVIOUS_TIME_ENV, previous),
     ...timeEnv(LAST_SUCCESS_TIME_ENV, lastSuccess),
     ...timeEnv(MOVED_TIME_ENV, moved),

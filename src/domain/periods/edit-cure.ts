@@ -13,14 +13,16 @@ import type { RunPeriod } from "../formats/period-ranges.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { namesDate, unitOfWork } from "../ledger/each-time.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
-import { openAt, periodsOf, withList, withTimesInDoubt } from "../ledger/open-times.ts";
-import { DATE, localDate, unitOf } from "../schedule/units.ts";
+import { withList } from "../ledger/open-times.ts";
+import { DATE, unitOf } from "../schedule/units.ts";
 import { isOfEdit, SECOND_RUN } from "./open-times/skips.ts";
+import { withFormerDates } from "./former-dates.ts";
 import { endOfLastPeriod } from "./cursor-record.ts";
 import {
   editedDates,
   lastTimeOf,
-  nameOfRun,
+  lastRunUpTo,
+  namesOf,
   promisedTimes,
   type EditedDates,
   type ScheduleEdit,
@@ -35,19 +37,18 @@ export interface Cure {
 /** The ledger after the edit, with its warning and the cure. The warning and the skips of an earlier edit are removed. */
 export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   const { editWarning: _, ...rest } = withSkipsOfEdit(edit.after, []);
-  const ledger = namesDate(owner.spec) ? withShiftedTimesInDoubt(rest, edit) : rest;
+  const ran = lastDecidedOf(edit);
+  const ledger =
+    unitOfWork(owner.spec) === undefined
+      ? rest
+      : withFormerDates(rest, edit, [lastRunUpTo(edit, ran), ran]);
   const found = editedDates(edit, namesDate(owner.spec));
   if (found === undefined) return { ledger };
   if (found.repeated.length > 0) return withoutSecondRun(owner, ledger, found);
-  const { unit, last, served, dropped } = found;
+  const { names, last, dropped } = found;
   const tick = dropped.at(-1);
-  if (tick === undefined) {
-    // For `nameOfRun`. It names a decided time, so nobody is warned.
-    const editWarning = { reason: Reason.DateRepeated, tick: last, span: served };
-    const isShifted = last > 0 && served !== unit(edit.edited, last);
-    return { ledger: isShifted ? { ...ledger, editWarning } : ledger };
-  }
-  const [reason, span] = [Reason.DateDropped, unit(edit.edited, tick)];
+  if (tick === undefined) return { ledger };
+  const [reason, span] = [Reason.DateDropped, names.edited(tick)];
   const warned = { ...ledger, editWarning: { reason, tick, span } };
   // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
   const since = last > 0 ? 0 : parseTime(owner.metadata.creationTimestamp);
@@ -62,9 +63,10 @@ export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
 function withoutSecondRun(
   { metadata, spec }: LockedCronJob,
   ledger: Ledger,
-  { served: span, repeated }: EditedDates,
+  { names, repeated }: EditedDates,
 ): Cure {
   const [reason, tick = 0] = [Reason.DateRepeated, repeated[0]];
+  const span = names.edited(tick);
   const warned = { ...ledger, editWarning: { reason, tick, span } };
   if (unitOfWork(spec) === undefined) return { ledger: warned };
   const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
@@ -72,18 +74,8 @@ function withoutSecondRun(
   return { ledger: withSkipsOfEdit(warned, repeated), told: { reason, message } };
 }
 
-/**
- * A run gets its date in the present zone. Saturday 00:00 has failed in Berlin, and the job is moved to UTC. A retry would then bill
- * Friday again, so `retry --all` must leave it to a person.
- */
-function withShiftedTimesInDoubt(ledger: Ledger, { old, edited }: ScheduleEdit): Ledger {
-  const { openTimes: list } = ledger;
-  if (list?.ranges === undefined) return ledger;
-  const shifted = periodsOf(list.ranges)
-    .filter(({ tick }) => hasTime(old, tick) && localDate(old, tick) !== localDate(edited, tick))
-    .flatMap(({ tick }) => openAt(list, tick) ?? []);
-  return { ...ledger, openTimes: withTimesInDoubt(list, "InDoubt", shifted) };
-}
+const lastDecidedOf = (edit: ScheduleEdit): number =>
+  lastTimeOf({ ...edit, after: { ...edit.after, carried: [] } });
 
 /** The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. */
 const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
@@ -91,13 +83,12 @@ const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
   (unitOfWork(spec) !== undefined || spec.cronJobRef !== undefined);
 
 /** The list of a checkpoint has replaced that of `cured`, whose job was created again with another schedule. */
-export const withSkipsOfCure = (ledger: Ledger, cured: Ledger | undefined): Ledger =>
-  cured?.editWarning === undefined
-    ? ledger
-    : withSkipsOfEdit(
-        ledger,
-        (cured.openTimes?.skips ?? []).filter(isOfEdit).map(({ tick }) => tick),
-      );
+export function withListOfCure(ledger: Ledger, { openTimes }: Ledger): Ledger {
+  if (openTimes === undefined) return ledger;
+  const { skips = [], formerDates } = openTimes;
+  const times = skips.filter(isOfEdit).map(({ tick }) => tick);
+  return withList(withSkipsOfEdit(ledger, times), { formerDates });
+}
 
 function withSkipsOfEdit(ledger: Ledger, times: readonly number[]): Ledger {
   const { skips: all = [] } = ledger.openTimes ?? {};
@@ -132,16 +123,16 @@ export function lastTimeWithoutDate(
 ): number | undefined {
   const { before, after, old, edited } = edit;
   if (!opensDroppedTimes(owner, before)) return undefined;
-  const unit = unitOf([old, edited], ticksFrom(after)) ?? DATE;
+  const names = namesOf(edit, unitOf([old, edited], ticksFrom(after)) ?? DATE);
   const next = edited.next(ticksFrom(after));
   const passed = timeBehindLastRun(owner, edit, now);
   const served = new Set([
-    nameOfRun(edit, unit, lastTimeOf({ ...edit, after: { ...after, carried: [] } })),
+    names.old(lastDecidedOf(edit)),
     ...[...carriedTimes(after), next, passed?.tick].flatMap((tick) =>
-      typeof tick === "number" ? unit(edited, tick) : [],
+      typeof tick === "number" ? names.edited(tick) : [],
     ),
   ]);
-  return promisedTimes(edit, old.unmovedAt(now)).findLast((tick) => !served.has(unit(old, tick)));
+  return promisedTimes(edit, old.unmovedAt(now)).findLast((tick) => !served.has(names.old(tick)));
 }
 
 /**
@@ -156,17 +147,18 @@ export function timeBehindLastRun(
 ): RunPeriod | undefined {
   const { before, after, old, edited } = edit;
   const unit = unitOf([old, edited], ticksFrom(after));
-  const last = lastTimeOf({ ...edit, after: { ...after, carried: [] } });
+  const last = lastDecidedOf(edit);
   const tick = Math.max(last, after.lastTick) + 1_000;
   if (unit === undefined || last === 0 || tick > now || !opensDroppedTimes(owner, before))
     return undefined;
-  const name = unit(edited, tick);
+  const names = namesOf(edit, unit);
+  const name = names.edited(tick);
   const passed = edited.previous(edited.next(tick - 1_000) ?? tick);
   const isLost =
     passed !== null &&
     hasTime(edited, passed) &&
-    unit(edited, passed) === name &&
-    nameOfRun(edit, unit, last) < name &&
-    promisedTimes(edit, old.next(tick) ?? tick).some((time) => unit(old, time) === name);
+    names.edited(passed) === name &&
+    names.old(last) < name &&
+    promisedTimes(edit, old.next(tick) ?? tick).some((time) => names.old(time) === name);
   return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;
 }

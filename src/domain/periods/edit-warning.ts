@@ -12,10 +12,6 @@ import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 
-/** Whether the stored warning names no coming run, and only keeps the date that the last one had in another zone. */
-export const isOnlyRecord = ({ editWarning, lastTick, anchor }: Ledger): boolean =>
-  editWarning?.reason === Reason.DateRepeated && editWarning.tick <= Math.max(lastTick, anchor);
-
 /**
  * The stored warning while it applies; undefined once it is cured, the schedule has decided a time since the edit, or a
  * calendar has made the time of the warning a holiday.
@@ -26,7 +22,7 @@ export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["ed
   if (schedule !== undefined && !hasTime(schedule, warning.tick)) return undefined;
   const isCured =
     warning.reason === Reason.DateRepeated
-      ? isOnlyRecord(ledger) || openTimes?.skips?.some(({ tick }) => tick === warning.tick)
+      ? openTimes?.skips?.some(({ tick }) => tick === warning.tick)
       : lastTick === warning.tick ||
         carried.includes(warning.tick) ||
         requests.some(

@@ -16,9 +16,10 @@ import { ticksFrom } from "../ledger/ledger.ts";
 import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
-import { DATE, unitOf, type Unit } from "../schedule/units.ts";
+import { dateOfTime } from "./former-dates.ts";
+import { DATE, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
-import { isOfEdit, skipAt } from "./open-times/skips.ts";
+import { skipAt } from "./open-times/skips.ts";
 
 export interface ScheduleEdit {
   before: Ledger;
@@ -29,11 +30,9 @@ export interface ScheduleEdit {
 }
 
 export interface EditedDates {
-  unit: Unit;
+  names: Names;
   /** The newest time that has had its run, or is to get it; 0 if there is none. */
   last: number;
-  /** The name of the newest unit that has had its run. */
-  served: string;
   /** The coming times of units that have had their run. A change of the zone can make them two. */
   repeated: number[];
   /** The past times of the edited schedule, for each unit that has lost its run. Oldest first. */
@@ -52,11 +51,12 @@ export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates
   const unit = single ?? (needsDate && edited.intervalSeconds === null ? DATE : undefined);
   if (next === null || unit === undefined) return undefined;
   const last = lastTimeOf(edit);
-  const served = nameOfRun(edit, unit, lastRunUpTo(edit, last));
+  const names = namesOf(edit, unit);
+  const served = names.old(lastRunUpTo(edit, last));
   const repeated = listTimes(edited, next, { most: 2 }).filter(
-    (tick) => single !== undefined && unit(edited, tick) <= served,
+    (tick) => single !== undefined && names.edited(tick) <= served,
   );
-  return { unit, last, served, repeated, dropped: droppedTimes(edit, unit, last, next) };
+  return { names, last, repeated, dropped: droppedTimes(edit, names, last, next) };
 }
 
 const WRITTEN_DROPS: readonly string[] = [
@@ -66,7 +66,7 @@ const WRITTEN_DROPS: readonly string[] = [
 ];
 
 /** If a person or a written policy has left today's 02:00 out, a run at 22:00 is the first one of this date. */
-function lastRunUpTo({ before, old }: ScheduleEdit, last: number): number {
+export function lastRunUpTo({ before, old }: ScheduleEdit, last: number): number {
   const skipped = skippedPeriod(cursorOfPeriods(before, old));
   if (skipped?.tick === last) return skipped.previous;
   const line = runsOfLines(before.past?.lines).findLast(({ tick }) => tick === last);
@@ -77,21 +77,16 @@ function lastRunUpTo({ before, old }: ScheduleEdit, last: number): number {
   return isLeftOut ? (line.previous ?? last) : last;
 }
 
-const kindOf = (name: string): string => name.replace(/\d.*/, "");
-
-/**
- * The unit that the newest run has had. Tuesday 00:00 has run in Berlin, and two edits move the job to UTC and then to 22:00. In UTC that
- * run was on Monday, so only the record of the first edit shows that Tuesday has had it.
- */
-export function nameOfRun({ before, old }: ScheduleEdit, unit: Unit, tick: number): string {
-  const name = unit(old, tick);
-  const second = before.openTimes?.skips?.findLast(isOfEdit);
-  // A checkpoint has the skip of that edit, but not its record.
-  if (second !== undefined) return unit(old, second.tick);
-  const { editWarning: earlier } = before;
-  const isRecorded = earlier?.reason === Reason.DateRepeated && tick > 0 && tick <= earlier.tick;
-  return isRecorded && kindOf(earlier.span) === kindOf(name) ? earlier.span : name;
+/** The units of a time of the old schedule, and of one of the edited schedule. */
+export interface Names {
+  old(tick: number): string;
+  edited(tick: number): string;
 }
+
+export const namesOf = ({ before, old, edited }: ScheduleEdit, unit: Unit): Names => ({
+  old: (tick) => unit(dateOfTime(before.openTimes, old, tick)),
+  edited: (tick) => unit(localDate(edited, tick)),
+});
 
 export function lastTimeOf({ before, after, old }: ScheduleEdit): number {
   const { lastLaunched = 0, runs, carried = [] } = after;
@@ -113,17 +108,17 @@ export function promisedTimes({ before, old }: ScheduleEdit, to: number): number
   return listTimes(schedule, oldest, { to }).filter((tick) => skipAt(before, tick) === undefined);
 }
 
-function droppedTimes(edit: ScheduleEdit, unit: Unit, last: number, next: number): number[] {
+function droppedTimes(edit: ScheduleEdit, names: Names, last: number, next: number): number[] {
   const { before, old, edited } = edit;
   const promised = new Set(
-    promisedTimes(edit, old.next(next) ?? next).map((tick) => unit(old, tick)),
+    promisedTimes(edit, old.next(next) ?? next).map((tick) => names.old(tick)),
   );
   // On the 22nd, the job is moved from the 25th to the 20th, and then to the 19th. The schedule of the 20th has no run in this
   // month either, so only the first warning shows that one is missing.
   const { editWarning: earlier } = before;
   if (earlier?.reason === Reason.DateDropped && earlier.tick > last)
-    promised.add(unit(old, earlier.tick));
-  promised.delete(unit(edited, next));
+    promised.add(names.old(earlier.tick));
+  promised.delete(names.edited(next));
   const [oldest] = [...promised].toSorted();
   if (oldest === undefined) return [];
   const times: number[] = [];
@@ -132,8 +127,8 @@ function droppedTimes(edit: ScheduleEdit, unit: Unit, last: number, next: number
     tick !== null && tick > last;
     tick = edited.previous(tick)
   ) {
-    const name = unit(edited, tick);
-    if (name <= nameOfRun(edit, unit, last) || name < oldest) break;
+    const name = names.edited(tick);
+    if (name <= names.old(last) || name < oldest) break;
     if (hasTime(edited, tick) && promised.delete(name)) times.unshift(tick);
   }
   return times;

@@ -5,7 +5,7 @@
 import { GROUP } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
-import { withSkipsOfCure } from "../periods/edit-cure.ts";
+import { withListOfCure } from "../periods/edit-cure.ts";
 import { withOpenTimes } from "../periods/open-times/record.ts";
 import { withKnownRequests } from "./requests.ts";
 import { withKnownList } from "./open-times.ts";
@@ -91,7 +91,7 @@ export function firstLedger(o: Origins, scene: RestoreFacts): Ledger {
   const newerMark = mark && (isOnlyMark || isAhead(mark, ledger, Infinity)) ? mark : undefined;
   if (newerMark !== undefined || unknownUntil !== undefined) {
     ledger = moveForward(ledger, { mark: newerMark, unknownUntil }, scene);
-    ledger = withSkipsOfCure(ledger, inherited);
+    if (isOnlyMark && inherited !== undefined) ledger = withListOfCure(ledger, inherited);
   }
   if (inherited !== undefined && !isRestored)
     ledger = afterGap(ledger, scene, o.namesakeUntil ?? mark?.endedAt);
@@ -138,7 +138,7 @@ function fromPredecessor(
   scene: RestoreFacts,
 ): Ledger | undefined {
   if (o.namesake === undefined) {
-    return mark && withOwnTimes(fromMark(mark, scene), scene);
+    return mark && withOwnTimes(fromMark(mark, scene), scene, mark.openTimes);
   }
   const old = withEndIfExhausted(scene.owner, o.namesake, scene.scheduleOf(o.namesake.schedule));
   const ledger = fromLedger(old, scene);

@@ -82,8 +82,13 @@ const createdAt = ({ metadata }: LockedCronJob): number => Date.parse(metadata.c
  * The undecided times of the predecessor are dropped if a CronJob or another cluster may have run them. A job is moved back to a
  * CronJob at 01:55 and migrated again at 02:03: its old ledger has not decided 02:00, but the CronJob has run it. If both the job and
  * its predecessor belong to a fleet, the register tells what has run.
+ * @param openTimes the predecessor's list, which a ledger from a checkpoint gets only later
  */
-export function withOwnTimes(ledger: Ledger, scene: RestoreFacts): Ledger {
+export function withOwnTimes(
+  ledger: Ledger,
+  scene: RestoreFacts,
+  openTimes = ledger.openTimes,
+): Ledger {
   const { metadata, spec } = scene.owner;
   const schedule = specText(spec);
   const mayHaveRunElsewhere =
@@ -95,7 +100,8 @@ export function withOwnTimes(ledger: Ledger, scene: RestoreFacts): Ledger {
   if (old !== undefined && scene.schedule !== undefined) {
     const edit = carryOver({ ...ledger, schedule }, old, scene.schedule, created);
     const after = withFirstPeriodKept(scene.owner, ledger, edit, { old, now: created });
-    return cureOf(scene.owner, { before: ledger, after, old, edited: scene.schedule }).ledger;
+    const before = { ...ledger, ...present({ openTimes }) };
+    return cureOf(scene.owner, { before, after, old, edited: scene.schedule }).ledger;
   }
   const { carried: _, ...rest } = ledger;
   const anchorsBySchedule = schedule === ledger.schedule || scene.schedule?.isMoved === true;

@@ -8,7 +8,7 @@ const SAMPLED_TIMES = 8;
 
 const dateOf = (timestamp: string): string => timestamp.slice(0, "2027-01-04".length);
 
-/** As in LOCKEDCRON_SCHEDULED_DATE. */
+/** In the zone of the schedule. */
 export const localDate = (schedule: Schedule, tick: number): string =>
   dateOf(schedule.timestamp(tick));
 
@@ -17,15 +17,15 @@ function mondayOf(date: string): string {
   return dateOf(rfc3339(Date.parse(date) - daysSinceMonday * DAY_MS));
 }
 
-/** Names the month, the week or the day of a time. The names of one unit sort as their dates do. */
-export type Unit = (schedule: Schedule, tick: number) => string;
+/** Names the month, the week or the day of a date. The names of one unit sort as their dates do. */
+export type Unit = (date: string) => string;
 
-export const DATE: Unit = (schedule, tick) => `the date ${localDate(schedule, tick)}`;
+export const DATE: Unit = (date) => `the date ${date}`;
 
 /** Longest first. */
 const UNITS: readonly Unit[] = [
-  (schedule, tick) => `the month ${localDate(schedule, tick).slice(0, "2027-01".length)}`,
-  (schedule, tick) => `the week of ${mondayOf(localDate(schedule, tick))}`,
+  (date) => `the month ${date.slice(0, "2027-01".length)}`,
+  (date) => `the week of ${mondayOf(date)}`,
   DATE,
 ];
 
@@ -37,7 +37,7 @@ function hasOneTimePer(unit: Unit, schedule: Schedule, from: number): boolean {
     tick !== null && names.length < SAMPLED_TIMES;
     tick = schedule.next(tick)
   )
-    names.push(unit(schedule, tick));
+    names.push(unit(localDate(schedule, tick)));
   return names.length > 1 && new Set(names).size === names.length;
 }
 

@@ -235,13 +235,14 @@ describe("an edit of the zone", () => {
       },
     ));
 
-  it("keeps a retry from an open time that has another date there", () =>
+  it("leaves an open time its date", () =>
     withBilling(
       { bill: { ...DATED, schedule: "0 0 * * *", timeZone: "Europe/Berlin" } },
       async (w) => {
         await skipTo(w, "2027-01-16T09:00Z");
         await edit(w, { timeZone: "UTC" });
-        expect(w.open()).toEqual(["01-14T23:00 InDoubt"]);
+        await w.ask("retry bill --all --wait");
+        expect(w.dates()).toEqual(["01-16", "01-15"]);
       },
     ));
 });

@@ -4,6 +4,7 @@ import type { OpenRange, OpenTimes } from "../../formats/open-times.ts";
 import type { PastRun } from "../../formats/past-run.ts";
 import { hasTime } from "../../ledger/backlog.ts";
 import { isRepeatable, openAt, periodsOf, withTimesOpen } from "../../ledger/open-times.ts";
+import { formerDate } from "../former-dates.ts";
 import { localDate } from "../../schedule/units.ts";
 import type { Schedule } from "../../schedule/schedule.ts";
 
@@ -19,9 +20,9 @@ export function withOneTimePerDate(
   schedule: Schedule,
 ): OpenTimes {
   const { ranges = [], done, ...rest } = list;
-  // A time of an earlier schedule may have had another zone, so its date is unknown, and it stands alone.
+  // A time of an earlier schedule may have had another zone. If its date is not stored, it stands alone.
   const dateOf = (tick: number): string | number =>
-    hasTime(schedule, tick) ? localDate(schedule, tick) : tick;
+    formerDate(list, tick) ?? (hasTime(schedule, tick) ? localDate(schedule, tick) : tick);
   const successes = Map.groupBy(
     [
       ...(done?.succeeded ?? []).map(({ to }) => to),

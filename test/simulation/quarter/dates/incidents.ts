@@ -1,6 +1,5 @@
 /** What happens to a job that books its date. Its team never backfills, so no date may be booked twice. */
 import type { LockedCronJob } from "../../../../src/api/types.ts";
-import { INCIDENTS } from "../incidents.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOf } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
@@ -21,14 +20,14 @@ async function moveRun(scene: Scene): Promise<void> {
   await scene.operator.rest();
 }
 
-/** A retry gets its date from the present zone, so the team repairs its open times first. */
-async function moveZone(scene: Scene): Promise<void> {
-  const { stage, jobs, operator, pick } = scene;
-  await operator.rest();
-  await repairOpenDates(scene);
-  if (openTimesOf(scene)?.count !== 0) return;
+async function moveZone({ stage, jobs, operator, pick }: Scene): Promise<void> {
   editJob(stage, jobs[0]!, { zone: pick(...ZONES) });
   await operator.rest();
+}
+
+async function skipNext({ jobs, operator, type }: Scene): Promise<void> {
+  await operator.rest();
+  await type(`skip ${jobs[0]!.name} --next`);
 }
 
 async function moveWhileSuspended(scene: Scene): Promise<void> {
@@ -62,6 +61,6 @@ export const OF_DATES = {
   moveZone,
   moveWhileSuspended,
   repairOpenDates,
-  skipNext: INCIDENTS.skipNext,
+  skipNext,
   ...LOSSES,
 };

@@ -1,0 +1,42 @@
+/**
+ * A scheduled time keeps its date through an edit of the zone. Saturday 00:00 has failed in Berlin, and the job is moved to UTC. By the
+ * present zone, its retry would bill Friday again. Pure.
+ */
+import { orNone } from "../../base/present.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import type { OpenTimes } from "../formats/open-times.ts";
+import { periodsOf, withList } from "../ledger/open-times.ts";
+import { workUnderWay } from "../ledger/retries.ts";
+import type { Schedule } from "../schedule/schedule.ts";
+import { localDate } from "../schedule/units.ts";
+
+/** Each run writes the ledger, so it has to stay small. */
+const MAX_FORMER_DATES = 100;
+
+export const formerDate = (list: OpenTimes | undefined, time: number): string | undefined =>
+  list?.formerDates?.find(({ tick }) => tick === time)?.date;
+
+/** As in LOCKEDCRON_SCHEDULED_DATE. */
+export const dateOfTime = (list: OpenTimes | undefined, schedule: Schedule, tick: number): string =>
+  formerDate(list, tick) ?? localDate(schedule, tick);
+
+/**
+ * The edited ledger, with the dates that differ in the edited zone, of the times that may still get a run.
+ * @param last the newest times that had one, which the next edit has to know
+ */
+export function withFormerDates(
+  ledger: Ledger,
+  { before, old, edited }: { before: Ledger; old: Schedule; edited: Schedule },
+  last: readonly number[],
+): Ledger {
+  const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
+  const formerDates = [...new Set([...undone.map(({ tick }) => tick), ...last])]
+    .filter((tick) => tick > 0)
+    .toSorted((a, b) => a - b)
+    .map((tick) => ({ tick, date: dateOfTime(before.openTimes, old, tick) }))
+    .filter(({ tick, date }) => date !== localDate(edited, tick))
+    .slice(-MAX_FORMER_DATES);
+  return formerDates.length === 0 && before.openTimes?.formerDates === undefined
+    ? ledger
+    : withList(ledger, { formerDates: orNone(formerDates) });
+}
