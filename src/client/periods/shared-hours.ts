@@ -1,19 +1,15 @@
 /** After an edit or a skip, other times can share the hours of a period. This file finds the runs and requests that are still to do them. */
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { overlapsOtherTime, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
-import { requestName } from "../../domain/ledger/request-queue.ts";
 import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
-import { newRequest, periodsOfAsked } from "../../domain/requests/accept.ts";
 import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { pendingBackfills, periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
-import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import { bisect } from "../../base/bisect.ts";
 import type { Records } from "../facts/records.ts";
 import { waitingTries } from "../facts/runs.ts";
-import { writtenTimes } from "../facts/schedule.ts";
 import { commandFor } from "../text/reader.ts";
 import { spansText } from "./proof.ts";
+import { waitingRequests } from "./waiting-requests.ts";
 
 /**
  * Saturday 02:00 is in doubt, and a backfill of Saturday 04:00 is active. A person who now does the missing hours by hand does
@@ -42,29 +38,6 @@ export function refuseSharedWithTry(records: Records, span: TimeSpan): void {
     stopped.every((one) => one.tick !== tick),
   );
   refuseSharedHours({ ...records, ledger: { ...ledger, runs: [], retries } }, [span]);
-}
-
-/** The periods that each backfill and retry has still to start, with a name such as `retry 5f1c`. */
-function waitingRequests({ object, ledger, past }: Records): [string, RunPeriod[]][] {
-  const accepted = pendingBackfills(object, ledger, undefined).flatMap(
-    ({ request }) => request ?? [],
-  );
-  const schedule = writtenTimes(object);
-  const asked =
-    schedule === undefined
-      ? []
-      : unacceptedBackfills(object, ledger).map((one): [string, RunPeriod[]] => [
-          requestName(newRequest(object, one, 0)),
-          periodsOfAsked(
-            { owner: object, ledger, past, schedule },
-            one,
-            backfillCursorOf(ledger, one.id),
-          ),
-        ]);
-  return [
-    ...accepted.map((one): [string, RunPeriod[]] => [requestName(one), periodsLeft(ledger, one)]),
-    ...asked,
-  ];
 }
 
 /**
