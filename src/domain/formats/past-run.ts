@@ -45,8 +45,8 @@ export interface PastRun {
    */
   alias?: string;
   /**
-   * A person has confirmed all from here to `tick`, ms, whatever times that has. The line has no `previous`, because a backfill of
-   * `tick` would get that whole span as its period.
+   * A person has confirmed or given up all from here to `tick`, ms, whatever times that has. The line has no `previous`, because
+   * a backfill of `tick` would get that whole span as its period.
    */
   spanFrom?: number;
 }

@@ -106,22 +106,22 @@ export function withResolution(
   if (action === "Skip" || action === "Unskip")
     return withSkip(finished, asked, signature.by, person);
   const verb = action === "Confirm" ? "confirmed" : "given up";
+  const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
   const unknown = closableUnknown(before, from, to);
   const [range = unlistedTime(before, asked), ...rest] = closableIn(before, from, to);
   const closedText = (count: number, first: number, last: number): string =>
     `${person} has ${verb} ${timesText(count, rfc3339(first), rfc3339(last))}`;
   const [span, ...further] = spansLeft(before, asked, past);
   if (span !== undefined) {
-    const line = { tick: span.to, reason: Reason.Confirmed, spanFrom: span.from };
+    const line = { tick: span.to, reason, spanFrom: span.from };
     const isLastPart = further.length === 0 && !range && !unknown;
     return {
       ledger: withWord(isLastPart ? finished : before, line, signature),
-      message: `${person} has confirmed the work from ${rfc3339(span.from)} to ${rfc3339(span.to)}`,
+      message: `${person} has ${verb} the work from ${rfc3339(span.from)} to ${rfc3339(span.to)}`,
     };
   }
   if (range !== undefined) {
     const message = closedText(range.count, range.first, lastOf(range));
-    const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
     const isLastPart = rest.length === 0 && !unknown;
     return {
       ledger: withClosed(isLastPart ? finished : before, range, {
