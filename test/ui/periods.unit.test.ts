@@ -72,8 +72,8 @@ describe("the days of a month", () => {
     expect(daysOf("2026-12", "done")).toContain(4);
   });
 
-  it("before the records are told apart from those whose record is lost", () => {
-    expect(daysOf("2026-11", "unrecorded")).toEqual(Array.from({ length: 15 }, (_, i) => i + 1));
+  it("before the first period are one span, up to the last of them", () => {
+    expect(daysOf("2026-11", "early")).toEqual([15]);
   });
 
   it("are planned unless they are excluded or suspended", () => {

@@ -2,11 +2,15 @@
 import { describe, expect, it } from "vitest";
 import { headlineOf } from "../../src/client/view/headline.ts";
 import type { Records } from "../../src/client/facts/records.ts";
+import type { Word } from "../../src/client/requests/close.ts";
+import { skipRequested } from "../../src/client/requests/skip.ts";
 import { stateOf } from "../../src/client/view/state.ts";
 import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { newLedger, type Ledger } from "../../src/domain/formats/ledger.ts";
+import { asRanges } from "../../src/domain/ledger/open-times.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { specText } from "../../src/domain/schedule/spec.ts";
+import { batchFlags } from "../../src/ui/actions/batches.ts";
 import { voidSkipTimes } from "../../src/ui/periods/coming.ts";
 import { offersBackfill, offersRetry } from "../../src/ui/periods/offered.ts";
 import { notablePeriods, periodsAt, periodsOfSheet } from "../../src/ui/periods/periods.ts";
@@ -77,11 +81,27 @@ function shown(records: Records, name = "2020-01") {
   };
 }
 
+it("giving up two chosen days from before the first period leaves the days between them alone", () => {
+  const ranges = asRanges(
+    [2, 9].map((one) => ({ tick: day(one), previous: day(one - 1) })),
+    "Failed",
+  );
+  const openTimes = { since: day(16) - 1_000, lines: 5, ranges };
+  const records = recordsOf(days(16, 20), "0 2 * * *", { openTimes });
+  const word = { id: "a", ...batchFlags(records.ledger, [day(2), day(9)]) };
+  const textOf = (more: Partial<Word>) =>
+    skipRequested(records, { ...word, ...more }, nowOf(records)).text;
+  expect(textOf({})).toContain("before the job's first period");
+  expect(textOf({ isOnlyOpen: true })).not.toContain("first period");
+});
+
+const EARLY = "and the time before the first period is unknown";
+
 describe("the verdict on a month", () => {
   it.each([
     ["31 of 31 done once or closed", days(1, 33)],
     ["10 of 10 done once or closed so far", days(1, 10)],
-    ["16 of 31 done once or closed", days(16, 33)],
+    [`16 of 16 done once or closed, ${EARLY}`, days(16, 33)],
     ["30 of 31 done once or closed", [...days(1, 33), backfill(day(5))]],
   ])("is %s", (verdict, past) => {
     expect(shown(recordsOf(past)).verdict).toBe(verdict);
@@ -89,9 +109,11 @@ describe("the verdict on a month", () => {
 
   it("does not pass where too many times are older than the records to count them", () => {
     const tick = day(31, 24) - 60_000;
-    expect(
-      shown(recordsOf([success(tick, { previous: tick - 60_000 })], "* * * * *")).verdict,
-    ).toBe("1 done once or closed, and earlier times are unknown");
+    const records = recordsOf([success(tick, { previous: tick - 60_000 })], "* * * * *");
+    expect(shown(records).verdict).toBe(`1 of 1 done once or closed, ${EARLY}`);
+    records.object.metadata.creationTimestamp = at(day(1));
+    const old = { ...records, ledger: { ...records.ledger, past: { count: 40_000, lines: [] } } };
+    expect(shown(old).verdict).toBe("1 done once or closed, and earlier times are unknown");
   });
 
   it("counts and lists the later row of times that an edit has dropped, and offers no run of it", () => {

@@ -62,6 +62,26 @@ beforeAll(async () => {
     }
 });
 
+it("shows the time before a new job's first period as one span, which a person gives up", async () => {
+  const spec = { concurrencyPolicy: "Queue", suspend: true } as const;
+  const sample: Sample = { key: `${SPACE}/new`, schedule: "0 * * * *", minutes: 1, spec };
+  await createSamples(site.admin, [sample], { runs: 8 });
+  await using page = await pages.open(`/jobs/${SPACE}/new?periods=${YEAR}-03`);
+  const button = (name: string) => page.getByRole("button", { name, exact: true });
+  const verdict = page.getByRole("heading", { name: /before the first period is unknown$/ });
+  await verdict.waitFor();
+  await page.getByText("1 span before the first period").waitFor();
+  await button(`1 March ${YEAR}`).click();
+  await button(`31 March ${YEAR}`).click({ modifiers: ["Shift"] });
+  await button("Give up").click();
+  await page.getByRole("dialog").getByRole("button", { name: "Give up" }).click();
+  await page.getByText("All done once or closed").waitFor();
+  expect(await page.locator(".sheet [data-standing=skipped]").count()).toBe(31);
+  const month = ["--from", `${YEAR}-03`, "--to", `${YEAR}-03`];
+  const check = await site.command("history", "new", "-n", SPACE, "--periods", "--check", ...month);
+  expect(check.code).toBe(0);
+});
+
 it.each(JOBS)("proves $sheet of $schedule, and finds one failed run in it", async (job) => {
   const open = (name: string) => pages.open(`/jobs/${SPACE}/${name}?periods=${job.sheet}`);
   await using healthy = await open(job.name);

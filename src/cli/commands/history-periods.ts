@@ -15,7 +15,6 @@ import type { Records } from "../../client/facts/records.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
 import { unknownTimesText } from "../../client/advice/open-times.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../../client/periods/rows.ts";
-import { recordsFrom } from "../../client/periods/gaps.ts";
 import {
   periodEntry,
   periodsCsv,
@@ -23,11 +22,11 @@ import {
   spanRunsText,
 } from "../../client/periods/proof.ts";
 import { writtenTimes } from "../../client/facts/schedule.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
 import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { spanOf, within } from "../../domain/formats/span.ts";
 import { mayBeDouble } from "../../domain/periods/repeats.ts";
-import { coverageOf } from "../../client/periods/row.ts";
+import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
 
@@ -100,9 +99,6 @@ export async function showPeriods(
   if (values.output !== undefined) io.error(summary);
   const unknown = unknownIn(ledger, span);
   if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);
-  const begin = recordsFrom(records, undefined);
-  if (ledger.openTimes?.done && rows[0]?.state === "Unknown" && rows[0].tick < begin)
-    io.error(`The records begin at ${jobTime(object, begin)}. Nothing is known of earlier runs.\n`);
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
@@ -111,9 +107,25 @@ export async function showPeriods(
     io.error(
       "If your data lacks the work of an unknown time, backfill it before you confirm it.\n",
     );
-  const advice = actionsText(object, proofActions(records, rows, io.now()));
+  const early = rows.find(isEarlyUnknown);
+  if (early && !hasInheritedTimes(object.spec))
+    io.error("If the job has no work before its first period, say so with spec.notBefore.\n");
+  const own = rows.filter((row) => !isEarlyUnknown(row));
+  const advice = actionsText(object, [
+    ...proofActions(records, own, io.now()),
+    ...(early ? earlyActions(object, early) : []),
+  ]);
   if (advice !== "") io.error(`${advice.trimStart()}\n`);
   return 1;
+}
+
+function earlyActions(object: LockedCronJob, row: PeriodRow): Action[] {
+  const first = row.span && writtenTimes(object)?.next(spanOf(row).from);
+  const confirm = toConfirmSpan(object, Math.min(first ?? Infinity, row.tick), row.tick);
+  return [
+    { ...confirm, purpose: "give up the time before the first period", verb: "skip" },
+    { ...confirm, purpose: "confirm that time, if your data has its work once" },
+  ];
 }
 
 const isUnproven = ({ state }: PeriodRow): boolean => state === "Unknown" || state === "Repeated";

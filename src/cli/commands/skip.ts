@@ -18,6 +18,8 @@ A time that failed, was stopped or was missed is given up. It is no longer open,
 
 In both cases, the jobs that have their times from this one skip it too. The history keeps your name and the note.
 
+With --from and --to, it also gives up the time before the job's first period, in this job only.
+
 ${TIME_DETAILS}`,
   operand: NAME,
   flags: [

@@ -1,17 +1,15 @@
 /** Rows for what lies between the periods of the known ones, so that the rows of a proof join. */
-import { parseTime } from "../../base/text.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { isScheduled } from "../../domain/ledger/lines.ts";
 import { between, lastOf } from "../../domain/ledger/open-times.ts";
-import { spannedLines } from "../../domain/legacy/lines.ts";
 import { stateOfLine } from "../../domain/history/outcome.ts";
 import { doneOf, isClosed, type Piece } from "../../domain/periods/coverage.ts";
-import { spanOf, within, without } from "../../domain/formats/span.ts";
+import { spanOf, within, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { scheduleSpecOf, writtenTimes } from "../facts/schedule.ts";
+import { earlyTime, recordsFrom, rowOfEarly } from "./early.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { partIn, rowOfSpan, timesWithin } from "./spans.ts";
 import { cursorOfPeriods } from "../../domain/periods/cursor-record.ts";
@@ -32,6 +30,7 @@ export function withGaps(
   const schedule = writtenTimes(object) ?? NO_TIMES;
   const first = span.from > -Infinity ? span.from : recordsFrom(records, known[0]?.tick);
   const done = doneOf(periodRecordsOf(records));
+  const early = earlyTime(records);
   const { lastLaunched = 0 } = ledger;
   const { at, skipped } = cursorOfPeriods(ledger);
   // Each of these was a scheduled time, also if the present schedule lacks it.
@@ -42,6 +41,8 @@ export function withGaps(
     to: Math.max(
       lastDecided(records),
       lastLaunched,
+      // A new job has decided no time, and its backfill ends on 4 December. The rest of December needs a row all the same.
+      pieces.findLast(({ is, to }) => is === "unknown" && to <= early.until)?.to ?? 0,
       pieces.findLast(isClosed)?.to ?? 0,
       ...known
         .filter(({ line }) => line)
@@ -50,10 +51,19 @@ export function withGaps(
     ),
   };
   for (const gap of without(decided, known.map(spanOf))) {
-    for (const piece of within(pieces, gap)) {
+    const isCutOff = ({ to }: TimeSpan): boolean => to < gap.to || ends.has(to);
+    const stretches = within(early.spans, gap);
+    for (const stretch of stretches) {
+      // Without a start, the span begins with the oldest record.
+      if (Math.max(span.from, stretch.from) === -Infinity) continue;
+      const row = rowOfEarly(records, stretch, span, isCutOff(stretch));
+      if (row !== undefined) rows.set(row.tick, row);
+    }
+    for (const piece of without(gap, stretches).flatMap((rest) => within(pieces, rest))) {
       const stored = rowOfSpan(piece, done);
       if (stored !== undefined) {
-        const part = partIn(records, stored, span);
+        const isEarly = piece.to <= early.until && ["confirmed", "givenUp"].includes(piece.is);
+        const part = partIn(records, { ...stored, ...(isEarly && { isEarly }) }, span);
         if (part && (isClosed(piece) || piece.to >= first)) rows.set(part.tick, part);
         continue;
       }
@@ -61,8 +71,7 @@ export function withGaps(
       const named = isOfOldSchedule(piece, schedule)
         ? []
         : timesWithin(piece, schedule, { from: first, to: span.to }, MOST_ROWS);
-      const isCutOff = piece.to < gap.to || ends.has(piece.to);
-      const ticks = isCutOff && named.at(-1) !== piece.to ? [...named, piece.to] : named;
+      const ticks = isCutOff(piece) && named.at(-1) !== piece.to ? [...named, piece.to] : named;
       for (const tick of ticks) rows.set(tick, rowOfGap(piece, schedule, tick));
     }
   }
@@ -81,23 +90,6 @@ function lastDecided({ object, ledger }: Records): number {
   if (object.spec.cronJobRef === undefined || !isKnown) return lastTick;
   // An edit may have dropped the times before it.
   return Math.max(newestTime(cursor), Math.min(lastTick, anchor));
-}
-
-/** Where a proof without `--from` begins. */
-export function recordsFrom(records: Records, oldest: number | undefined): number {
-  const { object, ledger } = records;
-  const created = parseTime(object.metadata.creationTimestamp);
-  // A deleted job of this name has left its lines, while a backfill says nothing of the times after it.
-  const { line, begin } =
-    spannedLines(periodRecordsOf(records)).find((one) => isScheduled(one.line)) ?? {};
-  const together = line?.count === undefined ? undefined : begin;
-  const { since = created, done } = ledger.openTimes ?? {};
-  return Math.min(
-    Math.max(created, oldest ?? created),
-    Math.max(Math.min(created, since), (done?.succeeded?.[0]?.from ?? Infinity) + 1),
-    together === undefined ? (line?.tick ?? Infinity) : together + 1,
-    ledger.openTimes?.unknown?.first ?? Infinity,
-  );
 }
 
 /**

@@ -16,7 +16,7 @@ import {
   showsEditOfOrigin,
   waitsForTimeOfSpan,
 } from "./followers.ts";
-import { recordsFrom } from "./gaps.ts";
+import { recordsFrom } from "./early.ts";
 import type { PeriodRow } from "./row.ts";
 import { partIn } from "./spans.ts";
 
@@ -71,7 +71,7 @@ function ruleFor(
 ): (row: PeriodRow, previous: number) => boolean {
   const last = rows[next - 1];
   // The line of a skipped or dropped time may be gone with those before it.
-  if (last?.span) return (row) => partIn(records, row, span) !== undefined;
+  if (last?.span && !last.isEarly) return (row) => partIn(records, row, span) !== undefined;
   // No row names a time of the span, but the schedule from before an edit may have had one.
   const isBeforeEdit =
     span.to <= oldScheduleUntil(records) && recordsFrom(records, undefined) < span.to;

@@ -14,7 +14,7 @@ import { csvText } from "../text/csv.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { dueUpTo, nextScheduledTime } from "../facts/moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./rows.ts";
-import { isLeftToLaterRun } from "./row.ts";
+import { isEarlyUnknown, isLeftToLaterRun } from "./row.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 
 export interface PeriodEntry {
@@ -35,7 +35,7 @@ export interface PeriodEntry {
   podFailures?: number;
   /** What the period lacks, if other runs have done a part of it: ISO 8601 intervals, with spaces between them. */
   missing?: string;
-  /** The row stands for all the times of its period. It is this stored span, or a part of it: an ISO 8601 interval. */
+  /** The row stands for all the times of its period. It is this span, or a part of it: an ISO 8601 interval. */
   span?: string;
   /** The successes in that whole span. */
   spanRuns?: number;
@@ -134,6 +134,7 @@ export function rowsText(rows: readonly (PeriodRow | undefined)[]): string {
 /** Such as `part of a span of 8760 runs`. How many of them lie in a part is not stored. undefined for the row of one time. */
 export function spanRunsText(row: PeriodRow): string | undefined {
   const { span } = row;
+  if (span && row.isEarly) return "a span before the first period";
   if (span?.runs === undefined) return span && "a span";
   return `${contains(spanOf(row), span) ? "" : "part of "}a span of ${counted(span.runs, "run")}`;
 }
@@ -193,6 +194,7 @@ export function periodsSummary(
       : `${left} ${left === 1 ? "is" : "are"} neither done once nor closed`;
   const periods = merged(rows.filter(({ previous }) => previous !== undefined).map(spanOf));
   const repeated = merged(rows.flatMap((row) => row.repeated ?? []));
+  const early = rows.filter(isEarlyUnknown).map(spanOf);
   const restarted = rows
     .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
     .map(({ line }) => `${line?.job} (${line?.podFailures})`);
@@ -200,6 +202,8 @@ export function periodsSummary(
     `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
     storedText(object, rows),
+    early.length > 0 &&
+      `Before the job's first period, and without a record: ${spansText(object, early)}.`,
     repeated.length > 0 && `Done more than once: ${spansText(object, repeated)}.`,
     ...rows
       .flatMap((row) => missingText(object, row) ?? manualWorkText(object, row) ?? [])

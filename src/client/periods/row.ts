@@ -24,14 +24,20 @@ export interface PeriodRow extends RunPeriod {
   missing?: TimeSpan[] | undefined;
   /** The parts of its period that were done more than once. */
   repeated?: TimeSpan[] | undefined;
-  /** The row stands for all the times of its period, whose lines are gone. It is this stored span, or a part of it. */
+  /** The row stands for all the times of its period, whose lines are gone. It is this span, or a part of it. */
   span?: TimeSpan & { runs?: number };
+  /** It lies before the job's first period, and has no record, or a person's word on a span. */
+  isEarly?: true;
 }
 
 /** One more than a report may have, so that a cut shows. */
 export const MOST_ROWS = MAX_LISTED_TIMES + 1;
 
 export const isLeftToLaterRun = ({ line }: Pick<PeriodRow, "line">): boolean => leavesPeriod(line);
+
+/** It lies before the job's first period, and no person has closed it. */
+export const isEarlyUnknown = ({ isEarly, state }: PeriodRow): boolean =>
+  isEarly === true && state === "Unknown";
 
 /** Its own run is active, or has still to start. */
 export const isUnderWay = (row: PeriodRow): boolean =>

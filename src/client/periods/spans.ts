@@ -48,14 +48,18 @@ export function timesWithin(
  * The last scheduled time of the period up to an instant, or its begin if it has none. undefined if the present schedule cannot tell:
  * it is newer, or only the operator knows the times.
  */
-function lastTimeUpTo(records: Records, period: TimeSpan, to: number): number | undefined {
+function lastTimeUpTo(records: Records, row: PeriodRow, to: number): number | undefined {
+  const period = spanOf(row);
   if (period.to <= to) return period.to;
   // Scheduled times are whole seconds.
   if (to < period.from + 1000) return period.from;
   const { object, ledger } = records;
   const schedule = writtenTimes(object);
-  if (!schedule || hasHiddenTimes(object) || timesBeforeEdit(records)) return undefined;
+  if (schedule === undefined) return undefined;
   const [time = period.from] = timesWithin(period, schedule, { from: period.from, to }, 1);
+  // No older schedule has had a time before the first period.
+  if (row.isEarly) return time;
+  if (hasHiddenTimes(object) || timesBeforeEdit(records)) return undefined;
   return time >= ledger.anchor ? time : undefined;
 }
 
@@ -65,8 +69,8 @@ function lastTimeUpTo(records: Records, period: TimeSpan, to: number): number | 
  */
 export function partIn(records: Records, row: PeriodRow, span: Span): PeriodRow | undefined {
   const period = spanOf(row);
-  const previous = lastTimeUpTo(records, period, span.from - 1) ?? period.from;
-  const tick = lastTimeUpTo(records, period, span.to) ?? period.to;
+  const previous = lastTimeUpTo(records, row, span.from - 1) ?? period.from;
+  const tick = lastTimeUpTo(records, row, span.to) ?? period.to;
   return previous < tick ? { ...row, previous, tick } : undefined;
 }
 

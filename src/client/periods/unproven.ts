@@ -1,4 +1,4 @@
-/** What `confirm --from --to` closes beside the open times. */
+/** What `confirm` and `skip` with `--from` and `--to` close beside the open times. */
 import { openOrAtWork } from "../../domain/periods/coverage.ts";
 import {
   contains,
@@ -9,21 +9,29 @@ import {
   type TimeSpan,
 } from "../../domain/formats/span.ts";
 import type { Records, Span } from "../facts/records.ts";
-import { recordsFrom } from "./gaps.ts";
-import { coverageOf, isUnderWay, type PeriodRow } from "./row.ts";
+import { coverageOf, isEarlyUnknown, isUnderWay, type PeriodRow } from "./row.ts";
 import { partIn } from "./spans.ts";
+import { waitingPeriods } from "./waiting-requests.ts";
 
 /**
- * The parts of the proof of this span that are unknown, or were done more than once. Oldest first.
- * @param all the rows of the span
+ * Both words close the time before the job's first period. Only a confirmation closes what the job may have done itself, and only in
+ * a job that stores what is done. Oldest first.
+ * @param rows those of the span
  */
-export function unprovenSpans(records: Records, span: Span, all: readonly PeriodRow[]): TimeSpan[] {
+export function spansToClose(
+  records: Records,
+  action: "Confirm" | "GiveUp",
+  span: Span,
+  rows: readonly PeriodRow[],
+): TimeSpan[] {
+  const storesSpans = records.ledger.openTimes?.done !== undefined;
+  if (action === "Confirm" && storesSpans) return unprovenSpans(records, span, rows);
+  return rows.filter(isEarlyUnknown).map(spanOf);
+}
+
+/** The parts of the proof of this span that are unknown, or were done more than once. */
+function unprovenSpans(records: Records, span: Span, rows: readonly PeriodRow[]): TimeSpan[] {
   const pieces = coverageOf(records);
-  const first = recordsFrom(records, undefined);
-  // "From 2020 to now" does not mean the years before the job existed. Those need a span of their own.
-  const rows = all.filter(
-    (row) => span.to < first || row.tick >= first || (row.line ?? row.span) !== undefined,
-  );
   const asked = { from: span.from - 1000, to: span.to };
   // After an edit, the row of a span may reach far beyond the times that the person has checked.
   const checkedOf = (row: PeriodRow): TimeSpan[] => {
@@ -36,7 +44,8 @@ export function unprovenSpans(records: Records, span: Span, all: readonly Period
     // `status` names a double by its own ends, which need not be those of a row.
     ...pieces.filter((piece) => piece.is === "doneAgain" && contains(asked, piece)),
   ].filter(({ is, line }) => is === "unknown" || is === "doneAgain" || (is === "inDoubt" && !line));
-  const others = [...openOrAtWork(records.ledger), ...rows.filter(isUnderWay).map(spanOf)];
+  const coming = [...rows.filter(isUnderWay), ...waitingPeriods(records)];
+  const others = [...openOrAtWork(records.ledger), ...coming.map(spanOf)];
   return (
     merged(parts)
       .flatMap((part) => without(part, others))

@@ -22,6 +22,7 @@ import {
 import {
   between,
   countOf,
+  currentList,
   isRepeatable,
   lastOf,
   openAt,
@@ -41,25 +42,28 @@ import { rangesText, requireList } from "../advice/open-times.ts";
 import {
   allRows,
   belongsToNextRun,
+  isAccountedFor,
   outcomeIn,
   periodRowAt,
   timeNamed,
   toListPeriods,
 } from "../periods/rows.ts";
-import { coverageOf, MOST_ROWS } from "../periods/row.ts";
+import { coverageOf, isEarlyUnknown, MOST_ROWS } from "../periods/row.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
-import { unprovenSpans } from "../periods/unproven.ts";
+import { spansToClose } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
 import { knownLedger, lacksQueue } from "../facts/requests.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
-import { recordsFrom } from "../periods/gaps.ts";
+import { recordsFrom } from "../periods/early.ts";
 
 export interface Word extends SpanTexts {
   id: string;
   /** The name of a Job, or a scheduled time. */
   run?: string | undefined;
   note?: string | undefined;
+  /** The span stands for open times that a person has chosen, so it closes nothing between them. */
+  isOnlyOpen?: true;
 }
 
 export interface WordChange extends Change {
@@ -88,7 +92,7 @@ export function resolutionBody(
   return { annotations: { [requestAnnotation(id, now)]: JSON.stringify(asked) } };
 }
 
-type Closing = "Confirm" | "GiveUp";
+export type Closing = "Confirm" | "GiveUp";
 
 function closedText(
   { object, ledger }: Records,
@@ -180,22 +184,28 @@ function refuseAtWork(records: Records, row: RunPeriod): never {
 }
 
 function spanClosed(records: Records, action: Closing, word: Word, now: number): WordChange {
-  const { ranges: all } = requireList(records);
   const { object } = records;
   const { from, to } = spanIn(object, word, now);
+  const rows = allRows(records, { from, to }, now);
+  // A job without a list has no open times, but it has a first period.
+  if (!rows.some(isEarlyUnknown)) requireList(records);
+  const { ranges: all, since } = currentList(records.ledger) ?? {};
   const ranges = closableIn(records.ledger, from, to);
   if (action === "Confirm") refuseSharedHours(records, periodsOf(ranges).map(spanOf));
   const active = countOf(between(all, from, to)) - countOf(ranges);
   const coming =
     writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;
-  const rows = action === "Confirm" ? allRows(records, { from, to }, now) : undefined;
-  const unproven = rows === undefined ? [] : unprovenSpans(records, { from, to }, rows);
+  const unproven = word.isOnlyOpen ? [] : spansToClose(records, action, { from, to }, rows);
   const wait = unproven.length > 0 && whyNoSpans(object);
   const rest = [
     wait,
-    unproven.length > 0 &&
-      (rows?.length ?? 0) >= MOST_ROWS &&
+    action === "Confirm" &&
+      unproven.length > 0 &&
+      rows.length >= MOST_ROWS &&
       `Only the newest ${MAX_LISTED_TIMES} times of this span were looked at. Confirm again for the older ones.`,
+    (all ?? since) === undefined &&
+      rows.some((row) => !isAccountedFor(row) && !isEarlyUnknown(row)) &&
+      "This job has no list of open times, so name each of its own times with --run.",
     active > 0 && `Left out, because a run is active: ${active} of the open times.`,
     action === "GiveUp" &&
       coming <= to &&
@@ -208,7 +218,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const unknown = closableUnknown(records.ledger, from, to);
   if (unknown) spans.push(unknown);
   const beside =
-    unproven.length > 0 && !wait ? spansConfirmed(records, unproven, word, now) : undefined;
+    unproven.length > 0 && !wait ? spansClosed(records, action, unproven, word, now) : undefined;
   if (spans.length === 0)
     return { ...beside, text: (beside?.text ?? "this span has no open time to close") + rest };
   // The request must not close a later time, which fails while it waits.
@@ -257,13 +267,14 @@ export function whyNoSpans(object: LockedCronJob): string | undefined {
   const other = activeIn(object);
   return (
     other &&
-    `Unknown and repeated spans cannot be confirmed while cluster ${other} has an active run. Wait for its result.`
+    `Unknown and repeated spans cannot be closed while cluster ${other} has an active run. Wait for its result.`
   );
 }
 
-/** Closes no open time. @param all see `unprovenSpans` @throws Refusal */
-export function spansConfirmed(
+/** Closes no open time. @param all see `spansToClose` @throws Refusal */
+export function spansClosed(
   records: Records,
+  action: Closing,
   all: readonly TimeSpan[],
   word: Word,
   now: number,
@@ -276,18 +287,22 @@ export function spansConfirmed(
     ({ is }) => is === "doneAgain",
   );
   const early = isRepeated ? "" : earlyNote(records, writtenTimes(object)?.next(begin) ?? begin);
+  const work = `the work from ${spansText(object, spans)}`;
   const text = [
-    `confirmed that the work from ${spansText(object, spans)} is done once. It was unknown or repeated.${early}`,
+    action === "Confirm"
+      ? `confirmed that ${work} is done once. It was unknown or repeated.${early}`
+      : `gave up ${work}, which is before the job's first period. No run gets it.`,
     all.length > spans.length &&
-      `One request has room for ${spans.length} spans. Confirm again for the other ${all.length - spans.length}.`,
+      `One request has room for ${spans.length} spans. ${action === "Confirm" ? "Confirm" : "Skip"} again for the other ${all.length - spans.length}.`,
   ];
+  const wanted = action === "Confirm" ? "confirmed" : "givenUp";
   const noTimes = { from: begin + 1, to: begin };
   return {
     text: text.filter(Boolean).join("\n"),
     closed: spans.map(({ from, to }) => ({ tick: to, previous: from })),
-    body: resolutionBody(records, word, { action: "Confirm", ...noTimes, spans }, now),
+    body: resolutionBody(records, word, { action, ...noTimes, spans }, now),
     isRecorded: (after) =>
-      spans.every((span) => within(coverageOf(after), span).every(({ is }) => is === "confirmed")),
+      spans.every((span) => within(coverageOf(after), span).every(({ is }) => is === wanted)),
   };
 }
 

@@ -13,7 +13,7 @@ import type { AskedBackfill } from "../../domain/requests/open.ts";
 import { actionsText } from "../advice/actions.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { toListPeriods } from "../periods/rows.ts";
-import { recordsFrom } from "../periods/gaps.ts";
+import { recordsFrom } from "../periods/early.ts";
 import { coverageOf, type PeriodRow } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
 import { refuseSharedHours, requestsSharingHours } from "../periods/shared-hours.ts";

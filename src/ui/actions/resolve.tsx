@@ -78,7 +78,8 @@ export function Resolve({ object, kind, ticks, job }: Props) {
     const id = newId();
     return recording(client, object, (records) => {
       const times = job === undefined ? batchFlags(records.ledger, batch) : { run: job };
-      const change = request(records, { id, note: note.trim() || undefined, ...times }, now.peek());
+      const word = { id, note: note.trim() || undefined, isOnlyOpen: true, ...times } as const;
+      const change = request(records, word, now.peek());
       if (change.body === undefined)
         return { text: "nothing to do, because that is settled already." };
       // The same request gives up a time that has failed since the dialog was opened.

@@ -33,7 +33,7 @@ const WEEKDAYS = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"];
 export function SheetCells({ kept, sheet, periods, chosen, choose, now }: SheetProps) {
   const { slots, unit, blanks } = sheet;
   const begin = recordsBegin(kept);
-  const shown = periods.filter(({ standing }) => standing !== "unrecorded");
+  const shown = periods.filter(({ standing }) => standing !== "unrecorded" && standing !== "early");
   // The Tab key reaches one cell, and the arrow keys the others.
   const [focused, setFocused] = useState(0);
   const isChosen = (slot: Slot): boolean => chosen.some(({ from }) => isWithin(slot, from));

@@ -9,7 +9,7 @@ import { unknownTimesText } from "../../client/advice/open-times.ts";
 import { isUndecided } from "../../domain/requests/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
-import { ConfirmSpans } from "../actions/confirm-spans.tsx";
+import { closeSpansButton } from "../actions/close-spans.tsx";
 import { askButton } from "../actions/question.tsx";
 import { resolveButton } from "../actions/resolve.tsx";
 import { RetryButton } from "../actions/retry-open.tsx";
@@ -31,6 +31,7 @@ import {
   periodsIn,
   periodsOfSheet,
   recordsBegin,
+  rowsBegin,
   STANDINGS,
   standingText,
   ticksWith,
@@ -102,7 +103,7 @@ export function Choice(props: SheetProps) {
         {hasChoice && periods.length === 0 && "No period is recorded or planned."}
       </p>
       {hasTimes && !isAlone && <p class="hint">{periodText(object, counted)}</p>}
-      <Gaps kept={kept} slots={slots} />
+      <Gaps {...{ kept, slots, periods }} />
       {hasTimes && ticksWith(periods, "failed").length > 0 && (
         <p class="hint">
           This job does not need each time, because it has neither Queue nor catchUp.policy All. A
@@ -137,10 +138,17 @@ export function Choice(props: SheetProps) {
 }
 
 /** What the counts above it leave out. */
-function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
+function Gaps({
+  kept,
+  slots,
+  periods,
+}: Pick<SheetProps, "kept" | "periods"> & { slots: readonly Slot[] }) {
   const { object, ledger } = kept;
   const begin = recordsBegin(kept);
   const older = slots.filter(({ from }) => from < begin);
+  const hasUnknown =
+    ticksWith(periods, "early", "unrecorded").length > 0 ||
+    older.some((slot) => rowsBegin(kept, slot) > slot.from);
   const counts = dailyCounts(kept, older);
   const unknown = slots.map((slot) => unknownIn(ledger, slot)).find(Boolean);
   const voided = voidSkipTimes(kept).filter((tick) => slots.some((slot) => isWithin(slot, tick)));
@@ -148,8 +156,8 @@ function Gaps({ kept, slots }: { kept: KeptRecords; slots: readonly Slot[] }) {
     <>
       {older.length > 0 && (
         <p class="hint">
-          The records of its periods begin on {shownJobTime(object, begin)}. The proof has earlier
-          times as Unknown.
+          The records of its periods begin on {shownJobTime(object, begin)}.
+          {hasUnknown && " The proof has earlier times as Unknown."}
           {counts && ` Runs by the UTC day of their start: ${counts.text}.`}
         </p>
       )}
@@ -207,23 +215,26 @@ function Buttons({
   );
   if (!hasChoice) return retry;
   const undone = ticksWith(periods, "open", "doubt", "failed");
-  const confirmsSpans =
-    undone.length === 0 &&
-    ledger.openTimes?.done !== undefined &&
-    ticksWith(periods, "repeated", "unknown").length > 0;
+  const hasEarly = ticksWith(periods, "early").length > 0;
+  const hasUnproven =
+    ledger.openTimes?.done !== undefined && ticksWith(periods, "repeated", "unknown").length > 0;
+  const confirmsSpans = undone.length === 0 && (hasEarly || hasUnproven);
+  const spans = { seen: kept, chosen: joinedSlots(chosen) };
   const coming = periods.filter(({ tick }) => isUndecided(ledger, tick));
   const { from, to } = rangeOf(kept, periods, chosen);
   return (
     <>
       {retry}
       {confirmsSpans
-        ? askButton("Confirm as done", <ConfirmSpans seen={kept} chosen={joinedSlots(chosen)} />)
+        ? closeSpansButton({ kind: "Confirm", ...spans })
         : resolveButton(
             object,
             "Confirm",
             undone.length > 0 ? undone : ticksWith(periods, "repeated", "dropped", "unknown"),
           )}
-      {resolveButton(object, "GiveUp", undone)}
+      {undone.length === 0 && hasEarly
+        ? closeSpansButton({ kind: "GiveUp", ...spans })
+        : resolveButton(object, "GiveUp", undone)}
       {resolveButton(object, "Skip", ticksWith(coming, "planned", "suspended", "waiting"))}
       {resolveButton(
         object,

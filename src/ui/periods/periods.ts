@@ -7,7 +7,8 @@ import {
 } from "../../client/facts/coming-times.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
 import { periodRows, type PeriodRow, type PeriodState } from "../../client/periods/rows.ts";
-import { isLeftToLaterRun } from "../../client/periods/row.ts";
+import { earlyTime } from "../../client/periods/early.ts";
+import { isEarlyUnknown, isLeftToLaterRun } from "../../client/periods/row.ts";
 import { partIn } from "../../client/periods/spans.ts";
 import { rowsText } from "../../client/periods/proof.ts";
 import { openBackfills } from "../../client/facts/requests.ts";
@@ -40,6 +41,7 @@ export const STANDINGS = {
   suspended: { word: "in a suspension", mark: "Skipped" },
   planned: { word: "planned", mark: "Planned" },
   unrecorded: { word: "before the records", mark: "Unknown" },
+  early: { word: "before the first period", mark: "Unknown" },
 } as const;
 export type Standing = keyof typeof STANDINGS;
 
@@ -88,18 +90,20 @@ export const recordsBegin = ({ past, ledger }: Records): number =>
 /** The page would stall on the rows of a month of minutes, which all say Unknown. */
 const MOST_UNRECORDED = 2_000;
 
-/** The start of the span, unless too many of its times are older than the records. */
+/** The start of the span, unless too many of the job's own times are older than the records. */
 export function rowsBegin(records: Records, { from, to }: Span): number {
   const requested = openBackfills(records, Infinity).map(({ next }) => next);
   const begin = Math.min(recordsBegin(records), ...requested, to + 1);
   if (begin <= from) return from;
-  const older = writtenTimes(records.object)?.countFires(from, begin, MOST_UNRECORDED) ?? 0;
+  const own = Math.max(from, earlyTime(records).until);
+  const older = writtenTimes(records.object)?.countFires(own, begin, MOST_UNRECORDED) ?? 0;
   return older < MOST_UNRECORDED ? from : begin;
 }
 
 /** A state of a newer release counts as doubt. @param begin of the records */
 function standingOf(row: PeriodRow, begin: number): Standing {
   if (row.state === "Waiting" && isLeftToLaterRun(row)) return "passed";
+  if (isEarlyUnknown(row)) return "early";
   if (row.state === "Unknown" && row.tick < begin) return "unrecorded";
   return OF_STATE[row.state] ?? "doubt";
 }

@@ -52,6 +52,7 @@ export function missingPartText(
 /** The start and the pods of the Job that counts for the row. undefined if it has none. */
 export function jobText(object: LockedCronJob, row: PeriodRow): string | undefined {
   const { line, span } = row;
+  if (row.isEarly) return "This is before the job's first period.";
   if (span) return `This is ${spanRunsText(row)}. The history lacks its single times.`;
   if (line?.job === undefined || !hasStarted(line) || isResolution(line)) return undefined;
   const { startedAt, podFailures = "unknown" } = line;
@@ -61,8 +62,21 @@ export function jobText(object: LockedCronJob, row: PeriodRow): string | undefin
 export const startText = (object: LockedCronJob, startedAt: number | undefined): string =>
   `Started: ${startedAt === undefined ? "unknown" : timeText(startedAt, knownZone(object))}.`;
 
-/** The counts of `history --periods` for the same span. */
+/** The counts of `history --periods` for the same span. The time before the first period is named apart. */
 export function verdictText(
+  records: Records,
+  periods: readonly JobPeriod[],
+  span: Span,
+  now: number,
+): string {
+  const own = periods.filter(({ standing }) => standing !== "early");
+  const counts = countsText(records, own, span, now);
+  return own.length < periods.length
+    ? `${counts}, and the time before the first period is unknown`
+    : counts;
+}
+
+function countsText(
   records: Records,
   periods: readonly JobPeriod[],
   span: Span,

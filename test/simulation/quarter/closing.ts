@@ -45,6 +45,8 @@ function decisionOn(scene: Scene, job: BookedJob, row: Row, round: number): stri
   const span = shownSpan(books, job, row, stage.time.now);
   const pieces = piecesOf(entriesOf(books.entries, job.name), span);
   const target = `${job.name} --run ${stamp(row.time)}`;
+  if (row.state === "Unknown" && row.isSpan)
+    return `confirm ${job.name} --from ${stamp(span.from + 1000)} --to ${stamp(span.to)}`;
   if (row.state === "Repeated" || row.state === "Unknown") return `confirm ${target}`;
   // Only `restored --start` would run such a time of a job without a list, so the team does its work by hand.
   if (row.state === "MayHaveRun" && job.hasDefaults) return `confirm ${target}`;

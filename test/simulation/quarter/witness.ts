@@ -138,11 +138,17 @@ export async function readProof(
     ...flags,
   );
   if (out === "") throw new Error(error);
-  const printed = JSON.parse(out) as { scheduled: string; periodStart?: string; state: string }[];
-  const rows = printed.map(({ scheduled, periodStart, state }) => ({
+  const printed = JSON.parse(out) as {
+    scheduled: string;
+    periodStart?: string;
+    state: string;
+    span?: string;
+  }[];
+  const rows = printed.map(({ scheduled, periodStart, state, span }) => ({
     time: Date.parse(scheduled),
     periodStart: periodStart === undefined ? undefined : Date.parse(periodStart),
     state,
+    isSpan: span !== undefined,
   }));
   const notDone = printed
     .filter(({ state }) => state !== "Done")

@@ -255,7 +255,7 @@ describe("confirm", () => {
       await failAt(w, "load", [1, 2, 3, 5], 5);
       w.pods("load", { seconds: 10 });
       await w.ask("retry load --all");
-      expect(await w.ask("confirm load --from 2027-01-14 --to 2027-01-14")).toContain(
+      expect(await w.ask("confirm load --from 2027-01-14T12:01 --to 2027-01-14")).toContain(
         "confirmed 3 of the times",
       );
       await w.wait(20);

@@ -80,7 +80,7 @@ describe("confirm --from --to", () => {
       expect(await w.ask("status load")).not.toContain("twice");
       w.pods("load", { seconds: 10 });
       await w.ask(`backfill load ${range(6, 6)}`);
-      await w.ask("confirm load --from 2027-01 --to 2027-01");
+      await w.ask(`confirm load --from ${at(1)} --to 2027-01`);
       await w.wait(15);
       expect((await statesOf(w, "load")).join()).toBe(
         "Confirmed,Confirmed,Done,Confirmed,Confirmed,Repeated",
@@ -90,6 +90,12 @@ describe("confirm --from --to", () => {
   it("says that it has not reached the oldest times of a very long span, and a second call does", () =>
     withLoad(async (w) => {
       await w.until("12:01:30");
+      const ledger = JSON.parse(w.ledgerText("load")) as Ledger;
+      // A deleted job of this name has run once in October, and no record tells of the times after that.
+      const since = Date.parse("2026-10-01");
+      ledger.openTimes!.since = since;
+      ledger.openTimes!.done!.succeeded!.unshift({ from: since, to: since + 60_000, runs: 1 });
+      w.api.patch("ledgers", w.keyOf("load"), { spec: { contents: JSON.stringify(ledger) } });
       const line = "confirm load --from 2026-11-01 --to 2026-12-10";
       expect(await w.ask(line)).toContain("Confirm again for the older ones");
       expect(await w.ask(line)).not.toContain("Confirm again");

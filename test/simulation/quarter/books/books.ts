@@ -37,6 +37,8 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
 
 /** A row of `history --periods`. */
 export interface Row {
+  /** It stands for several times. */
+  isSpan?: boolean;
   time: number;
   periodStart?: number | undefined;
   state: string;

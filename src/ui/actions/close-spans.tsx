@@ -1,10 +1,11 @@
-/** The dialog that confirms what is unknown or was done more than once. */
+/** The dialog that confirms what is unknown or was done more than once, or gives up the time before the first period. */
+import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { spansConfirmed, whyNoSpans } from "../../client/requests/close.ts";
+import { spansClosed, whyNoSpans, type Closing } from "../../client/requests/close.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/periods/manual-runs.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
 import { allRows } from "../../client/periods/rows.ts";
-import { unprovenSpans } from "../../client/periods/unproven.ts";
+import { spansToClose } from "../../client/periods/unproven.ts";
 import { MAX_CONFIRMED_SPANS } from "../../domain/requests/queued-request.ts";
 import { merged } from "../../domain/formats/span.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -12,32 +13,50 @@ import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
 import { spanTexts } from "../periods/texts.ts";
 import { NoteField } from "./fields.tsx";
-import { Question } from "./question.tsx";
+import { askButton, Question } from "./question.tsx";
 import { recording } from "./recording.ts";
 import { newId } from "./steps.ts";
 
+const KINDS = {
+  Confirm: {
+    verb: "Confirm as done",
+    effect: "Nothing runs. Confirm this work only if your data has all of it, and has it once.",
+  },
+  GiveUp: {
+    verb: "Give up",
+    effect: "This time is before the job's first period. No run gets it, and the proof passes it.",
+  },
+} as const;
+
 interface Props {
+  kind: Closing;
   /** As they were when the dialog was opened. The word must not count for a run that ends after that. */
   seen: Records;
   chosen: readonly Span[];
 }
 
-export function ConfirmSpans({ seen, chosen }: Props) {
+export const closeSpansButton = (props: Props): VNode =>
+  askButton(KINDS[props.kind].verb, <CloseSpans {...props} />);
+
+function CloseSpans({ kind, seen, chosen }: Props) {
+  const { verb, effect } = KINDS[kind];
   const { object } = seen;
   const { client, now } = useCluster();
   const [id] = useState(newId);
   const [spans] = useState(() =>
-    merged(chosen.flatMap((span) => unprovenSpans(seen, span, allRows(seen, span, now.peek())))),
+    merged(
+      chosen.flatMap((span) => spansToClose(seen, kind, span, allRows(seen, span, now.peek()))),
+    ),
   );
-  const [note, setNote] = useNote(`Confirm ${objectKey(object)}`);
+  const [note, setNote] = useNote(`${kind} ${objectKey(object)}`);
   const word = { id, note: note.trim() || undefined };
   const step = recording(client, object, (newest) =>
-    spansConfirmed({ ...seen, object: newest.object }, spans, word, now.peek()),
+    spansClosed({ ...seen, object: newest.object }, kind, spans, word, now.peek()),
   );
   return (
     <Question
-      title={`Confirm as done: ${objectKey(object)}`}
-      verb="Confirm as done"
+      title={`${verb}: ${objectKey(object)}`}
+      verb={verb}
       object={object}
       steps={[step]}
       refusal={
@@ -53,15 +72,16 @@ export function ConfirmSpans({ seen, chosen }: Props) {
           </li>
         ))}
       </ul>
-      <p>Nothing runs. Confirm this work only if your data has all of it, and has it once.</p>
-      {manualRunsOf(
-        seen,
-        spans.map(({ from, to }) => ({ tick: to, previous: from })),
-      ).map((run) => (
-        <p key={run.job}>
-          <strong>{mayRepeatText(seen, run)}</strong>
-        </p>
-      ))}
+      <p>{effect}</p>
+      {kind === "Confirm" &&
+        manualRunsOf(
+          seen,
+          spans.map(({ from, to }) => ({ tick: to, previous: from })),
+        ).map((run) => (
+          <p key={run.job}>
+            <strong>{mayRepeatText(seen, run)}</strong>
+          </p>
+        ))}
       <NoteField {...{ note, setNote }} />
     </Question>
   );
