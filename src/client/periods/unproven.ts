@@ -24,7 +24,8 @@ export function spansToClose(
   span: Span,
   rows: readonly PeriodRow[],
 ): TimeSpan[] {
-  const storesSpans = records.ledger.openTimes?.done !== undefined;
+  const { since, done } = records.ledger.openTimes ?? {};
+  const storesSpans = since !== undefined || done !== undefined;
   if (action === "Confirm" && storesSpans) return unprovenSpans(records, span, rows);
   return rows.filter(isEarlyUnknown).map(spanOf);
 }

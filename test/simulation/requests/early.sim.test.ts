@@ -66,8 +66,8 @@ describe("a new job that has backfilled the first days of a month", () => {
         w.pods("load", { seconds: 20 });
         await w.ask("backfill load --from 2026-12-29 --to 2026-12-31");
         await w.wait(5);
-        expect(await w.ask(`${verb} load ${DECEMBER}`)).toContain(
-          "from 2026-11-30T12:03:00Z to 2026-12-28T12:03:00Z",
+        expect(await w.ask(`${verb} load ${DECEMBER}`)).toMatch(
+          /from 2026-11-30T12:03:00Z to 2026-12-28T12:03:00Z(, which| is done)/,
         );
         await w.wait(90);
         expect((await statesOf(w, "load", DECEMBER)).slice(1)).toEqual(["Done", "Done", "Done"]);
@@ -93,6 +93,10 @@ describe("the time before the first period", () => {
       const early = "12-31T12:03 01-13T12:03";
       expect(await proof(w, "", name)).toEqual([0, FIRST_DAY]);
       expect(await proof(w, JANUARY, name)).toEqual([1, `${early} Unknown`, FIRST_DAY]);
+      expect(await proof(w, "--from 2027-01 --to 2027-01-13", name)).toEqual([
+        1,
+        `${early} Unknown`,
+      ]);
       const { error } = await w.run(`history ${name} --periods --check ${JANUARY}`);
       await w.ask(`${new RegExp(`lockedcron (${verb} .*)`).exec(error)![1]} --note new`);
       expect(await proof(w, JANUARY, name)).toEqual([0, `${early} ${state}`, FIRST_DAY]);
