@@ -83,6 +83,8 @@ export const ConditionType = {
   Suspended: "Suspended",
   /** Ready does not depend on it, because a deploy must not wait for a run. */
   SuccessOverdue: "SuccessOverdue",
+  /** Only while run after run needs more time than the schedule leaves it. Ready does not depend on it. */
+  FallingBehind: "FallingBehind",
   /** kstatus: it needs an edit. */
   Stalled: "Stalled",
   /** kstatus: it waits for another object, or for a setting. */
@@ -245,6 +247,7 @@ export const Reason = {
   NotOverdue: "NotOverdue",
   NoRecentSuccess: "NoRecentSuccess",
   SuccessDeadlineMissed: "SuccessDeadlineMissed",
+  FallingBehind: "FallingBehind",
   QuorumReachable: "QuorumReachable",
   QuorumLost: "QuorumLost",
   MutexesFree: "MutexesFree",

@@ -60,6 +60,10 @@ export const TROUBLE: Rows = {
     "Read the message. The operator tries again.",
   ],
   FailedDelete: ["An old Job could not be deleted.", "Read the message. The operator tries again."],
+  FallingBehind: [
+    "Run after run needs more time than the schedule leaves it, so later runs start late or are missed.",
+    "Make the runs faster, or run less often. [On call](../on-call.md#lockedcronjobfallingbehind) has more choices.",
+  ],
   FieldsConflict: [
     "The spec is valid, but one field defeats another, such as `after` with `@manual`.",
     "Make one of the changes in the message. `lockedcron lint` finds the same conflicts in manifests.",

@@ -41,6 +41,7 @@ const SLOW = {
   [JOB("active_timestamp_seconds")]: "0x29 stale",
   [JOB("usual_seconds")]: "600x29 stale",
 };
+const BEHIND = JOB("falling_behind_timestamp_seconds");
 const OVERDUE = JOB("success_overdue_timestamp_seconds");
 
 const ALL_ROWS: Row[] = [
@@ -317,6 +318,9 @@ const ALL_ROWS: Row[] = [
     60,
     ["LockedCronJobNotReady"],
   ],
+  ["a job has fallen behind for ten minutes", { ...FINE, [BEHIND]: "0x70" }, 10, []],
+  ["a job keeps falling behind", { ...FINE, [BEHIND]: "0x70" }, 16, ["LockedCronJobFallingBehind"]],
+  ["a job has caught up", { ...FINE, [BEHIND]: "0x20 stale" }, 25, []],
   ["a success is overdue, and the next run succeeds", { ...FINE, [OVERDUE]: "0x3 stale" }, 5, []],
   [
     "each run is replaced by the next one",

@@ -122,6 +122,11 @@ const CASES: [reason: string, text: string, object: LockedCronJob, presence?: Pr
     told("NoRecentSuccess"),
     jobWith(beside("SuccessOverdue", "True", "NoRecentSuccess")),
   ],
+  [
+    "FallingBehind",
+    told("FallingBehind"),
+    jobWith(beside("FallingBehind", "True", "FallingBehind")),
+  ],
   ["Missed", "a run was missed", jobWith({ decisions: [decided("Missed", "MutexBusy")] })],
   ["SlotsDiffer", told("SlotsDiffer"), jobWith(beside("SemaphoresInSync", "False", "SlotsDiffer"))],
   ["UnknownCluster", told("UnknownCluster"), jobWith({})],

@@ -103,6 +103,9 @@ const CONDITIONS = {
 
 const ONLY_TRUE = {
   Degraded: ["Runs do not start as they should, whatever the cause. A failed run does not count."],
+  FallingBehind: [
+    "Run after run needs more time than the schedule leaves it. `Ready` does not depend on it.",
+  ],
   FieldsConflict: ["One field defeats another. `Ready` does not depend on it."],
   Restored: ["A restore from a backup has left something to review."],
   Stalled: ["The job needs an edit."],

@@ -164,6 +164,13 @@ groups:
         annotations:
           summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}has not ended after {{ humanizeDuration $value }}. It may hang, or wait for a mutex.{{ else }}took too long and was stopped. No run has succeeded since.{{ end }}"
           runbook: docs/on-call.md#lockedcronjobslow
+      - alert: LockedCronJobFallingBehind
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_falling_behind_timestamp_seconds) < time() - 900
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "The runs of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep needing more time than its schedule leaves them, so they start late or are missed. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobfallingbehind
       - alert: LockedCronJobSuccessOverdue
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_success_overdue_timestamp_seconds)

@@ -15,6 +15,7 @@ import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
 import { viewOf } from "../../domain/job/job.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
+import { oldestWaiting } from "../../domain/status/oldest-waiting.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
 import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
@@ -29,7 +30,7 @@ import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered, type State } from "../../client/view/state.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { ago, parseTime } from "../../base/text.ts";
+import { ago, parseTime, rfc3339 } from "../../base/text.ts";
 import {
   activeIn,
   goesOnElsewhere,
@@ -258,10 +259,12 @@ function factRows(facts: JobFacts, presence: Presence): string[][] {
   );
   const semaphores = lock?.semaphores?.map(({ name, slots }) => `${name} (slots: ${slots})`);
   const zone = hasInheritedTimes(spec) ? "" : ` (${spec.timeZone ?? "UTC"})`;
+  const oldest = oldestWaiting(object);
   return [
     ["Name:", `${metadata.namespace}/${metadata.name}`],
     ["State:", state.clauses.join("; ")],
     ["Next run:", nextRunText(facts)],
+    ["Oldest waiting:", oldest && timeAndAge(object, rfc3339(oldest.since), now)],
     ["Fleet:", membersText(object)],
     ["Schedule:", scheduleText(object) + zone],
     ["Resolved:", resolved?.join("; ") || undefined],

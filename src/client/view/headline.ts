@@ -10,6 +10,7 @@ import { ALL_TIME } from "../../domain/formats/span.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
+import { NO_WAIT } from "../../domain/status/oldest-waiting.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
 import type { Readable } from "../facts/records.ts";
@@ -181,9 +182,6 @@ function suspended({ object, now }: JobFacts): Headline {
 
 const isProblem = ({ state }: JobFacts, reason: string): boolean =>
   state.problems.some((problem) => problem.reason === reason);
-
-/** A scheduled time with one of these reasons may never start here. */
-const NO_WAIT: readonly string[] = [Reason.Suspended, Reason.OtherCluster];
 
 function waiting(facts: JobFacts): Headline {
   const statements = (facts.object.status?.waiting ?? [])

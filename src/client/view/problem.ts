@@ -206,6 +206,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     success?.status === "True" && told(success),
     // Releases up to 3fed74e7 do not say whether the active run is within its usual time.
     success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
+    told(conditionOf(object, "FallingBehind")),
     missed !== undefined && ofRun(object, ProblemReason.Missed, "a run was missed", miss),
     open > 0 && {
       reason: ProblemReason.OpenTimes,

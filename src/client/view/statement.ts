@@ -3,7 +3,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { parseTime } from "../../base/text.ts";
+import { duration, parseTime } from "../../base/text.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { withoutChoices } from "../../domain/history/doubt.ts";
@@ -11,6 +11,7 @@ import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { countOf, isRepeatable } from "../../domain/ledger/open-times.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
+import { oldestWaiting } from "../../domain/status/oldest-waiting.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 import { TROUBLE } from "../../api/trouble-texts.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -179,12 +180,22 @@ export function waitStatement({ object, now, named }: JobFacts, wait: WaitingSta
   const upstream = reason === Reason.UpstreamFailed ? named?.(on.name)?.object : undefined;
   return {
     reason,
-    sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${waitEnd(object, wait)}`,
+    sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${ageText(object, wait, now)}${waitEnd(object, wait)}`,
     details: message,
     needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
     actions:
       upstreamChoices(upstream, now, wait) ?? actionsFor(object, { ...cause, on: root ?? target }),
   };
+}
+
+/** A shorter wait is not worth a sentence, ms. */
+const NOTABLE_WAIT_MS = 120_000;
+
+/** A further sentence, with its leading blank, for the oldest scheduled run that waits. */
+function ageText(object: LockedCronJob, wait: WaitingStatus, now: number): string {
+  const oldest = oldestWaiting(object);
+  const ms = oldest?.wait === wait ? now - oldest.since : 0;
+  return ms < NOTABLE_WAIT_MS ? "" : ` It is ${duration(ms)} late.`;
 }
 
 /** The job further up a pipeline whose failure holds up the one that this run waits for. */

@@ -8,6 +8,7 @@ import type { Condition } from "../../api/types.ts";
 import { currentOf } from "../gates/lateness.ts";
 import { editWarningText, standingWarning } from "../periods/edit-warning.ts";
 import { voidSkips, voidSkipText } from "../periods/open-times/skips.ts";
+import { fallingBehind } from "./behind.ts";
 import { calendarHealth } from "./calendar-health.ts";
 import { conditionOf, healthOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
@@ -134,6 +135,7 @@ export function conditions(
     ...added.conditions,
     [ConditionType.Suspended, suspended(facts)],
     [ConditionType.SuccessOverdue, checkSuccess(facts)],
+    [ConditionType.FallingBehind, fallingBehind(facts)],
     [ConditionType.Restored, review && { ...review, ok: true }],
   ];
   return [

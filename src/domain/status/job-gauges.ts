@@ -21,6 +21,7 @@ import { dueAfter } from "../ledger/backlog.ts";
 import { activeLimit, activeRuns, ticksFrom } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
+import { oldestWaiting } from "./oldest-waiting.ts";
 import { checkSuccess } from "./success.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { isPaused, isStopped } from "../suspend/pause.ts";
@@ -92,6 +93,16 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     help: "The longest of the last successful runs. 1800 if there is none. Only while a run is active.",
     of: (job) =>
       activeSince(job) === undefined ? undefined : (usualRunSecondsOf(job) ?? DEFAULT_RUN_SECONDS),
+  },
+  {
+    name: "oldest_waiting_timestamp_seconds",
+    help: "The scheduled time of the oldest scheduled run that waits, so `time()` minus this is its age. Absent while the job is suspended, or another cluster of the fleet owns it.",
+    of: ({ owner }) => seconds(oldestWaiting(owner)?.since),
+  },
+  {
+    name: "falling_behind_timestamp_seconds",
+    help: "Since when the condition `FallingBehind` is `True`: run after run needs more time than the schedule leaves it.",
+    of: ({ owner }) => seconds(statusSince(owner, ConditionType.FallingBehind, "True")),
   },
   {
     name: "last_run_stopped",

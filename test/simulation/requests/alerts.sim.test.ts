@@ -122,6 +122,15 @@ const CASES: Record<string, Case> = {
       await skipTo(w, "2027-01-15T03:05Z");
     },
   },
+  "runs that keep outlasting their interval": {
+    alert: "FallingBehind",
+    problem: "FallingBehind",
+    native: MINUTELY,
+    async play(w) {
+      w.pods("backup", { seconds: 90 });
+      await w.until("12:06:10");
+    },
+  },
   "a day without a success": {
     alert: "SuccessOverdue",
     problem: "NoRecentSuccess",
