@@ -32,7 +32,7 @@ imagePullSecrets: []
 crds:
   # -- Installs the CustomResourceDefinitions, and updates them with the chart. Set this and `rbac.aggregate` to `false` for a second installation, which needs other `watchNamespaces`, or after an administrator has applied `crds/` and the ClusterRoles `lockedcron-view` and `lockedcron-edit`. With `watchNamespaces`, that also leaves out the admission policies and `lockedcron-operate`, unless you set `admissionPolicy.enabled` and `rbac.operate` to `true`. If Helm says that a CRD belongs to another release, add `--take-ownership` (Helm 3.17).
   install: true
-  # -- Keeps the CustomResourceDefinitions when you uninstall the chart. With `false`, all LockedCronJobs are deleted.
+  # -- Keeps the CustomResourceDefinitions when you uninstall the chart, also with Argo CD or Flux. With `false`, all LockedCronJobs are deleted.
   keep: true
 
 # -- The namespaces in which the operator works. If empty: all. With a list, the operator gets permissions only in these. They must exist, so remove one from the list before you delete it, or the next upgrade or uninstall fails. With your own Redis, also set a unique `clusterId`.

@@ -17,7 +17,7 @@ import {
   type HelmName,
 } from "../../tools/chart/helm.ts";
 import { MATRIX, REFUSED } from "./matrix.ts";
-import { STATIC_MANIFEST, staticManifest } from "../../tools/chart/static.ts";
+import { STATIC_CRDS, STATIC_MANIFEST, staticManifest } from "../../tools/chart/static.ts";
 import { itInAll, describeInAll } from "../harness/long.ts";
 
 interface Manifest {
@@ -416,14 +416,30 @@ describeInAll("what is rendered", () => {
       ]),
     );
   });
+});
 
-  it("the CRD stays when the chart goes, unless asked otherwise", async () => {
-    const policy = async (values: object) =>
-      manifests(await textOf("helm", values)).find(
-        ({ kind }) => kind === "CustomResourceDefinition",
-      )?.metadata.annotations?.["helm.sh/resource-policy"];
-    expect(await policy({})).toBe("keep");
-    expect(await policy({ crds: { keep: false } })).toBeUndefined();
+describe("an uninstall or a prune", () => {
+  const FOR_GITOPS = {
+    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+    "kustomize.toolkit.fluxcd.io/prune": "disabled",
+  };
+  const forEachCrd = (annotations: object | undefined) =>
+    Array.from({ length: 5 }, () => annotations);
+  const annotationsIn = (text: string) =>
+    manifests(text)
+      .filter(({ kind }) => kind === "CustomResourceDefinition")
+      .map(({ metadata }) => metadata.annotations);
+
+  it("keeps each CRD, with Helm, Argo CD and Flux", async () => {
+    const kept = { ...FOR_GITOPS, "helm.sh/resource-policy": "keep" };
+    expect(annotationsIn(await textOf("helm"))).toEqual(forEachCrd(kept));
+    const files = STATIC_CRDS.map((file) => readFileSync(file, "utf8"));
+    expect(files.flatMap(annotationsIn)).toEqual(forEachCrd(FOR_GITOPS));
+  });
+
+  itInAll("keeps none with crds.keep false", async () => {
+    const text = await textOf("helm", { crds: { keep: false } });
+    expect(annotationsIn(text)).toEqual(forEachCrd(undefined));
   });
 });
 

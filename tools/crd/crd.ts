@@ -30,11 +30,17 @@ export function customResourceDefinition(extract: Extract): object {
   );
 }
 
+/** The deletion of a CRD deletes all its objects. With these, Flux and Argo CD neither prune it nor delete it with their application. */
+const KEPT = {
+  "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+  "kustomize.toolkit.fluxcd.io/prune": "disabled",
+};
+
 export function definition(names: { plural: string; [name: string]: unknown }, version: object) {
   return {
     apiVersion: "apiextensions.k8s.io/v1",
     kind: "CustomResourceDefinition",
-    metadata: { name: `${names.plural}.lockedcron.io` },
+    metadata: { name: `${names.plural}.lockedcron.io`, annotations: KEPT },
     spec: {
       group: "lockedcron.io",
       names,

@@ -2,9 +2,7 @@
 {{- range $file, $content := .Files.Glob "files/crds/*.yaml" }}
 ---
 {{- $text := toString $content }}
-{{- if $.Values.crds.keep }}
-{{- $text = regexReplaceAll "(?m)^( *)name: ([a-z]+[.]lockedcron[.]io)$" $text "${1}name: ${2}\n${1}annotations: {helm.sh/resource-policy: keep}" }}
-{{- end }}
-{{ $text }}
+{{- /* The files have the annotations that keep a CRD from Flux and Argo CD. `keep` adds that of Helm, or removes all. */}}
+{{ regexReplaceAll "(?m)^ annotations:\n(  .*\n)+" $text (ternary "${0}  helm.sh/resource-policy: keep\n" "" $.Values.crds.keep) }}
 {{- end }}
 {{- end }}
