@@ -55,6 +55,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/upgrade-proof.test.ts": "test/compat/periods.unit.test.ts",
   "test/chart/addresses.test.ts": "test/house/addresses.test.ts",
   "test/chart/installations.test.ts": "test/chart/alerts.test.ts",
+  "test/chart/prometheus.test.ts": "test/cli/prometheus.test.ts",
   "test/chart/queries.test.ts": "test/chart/alerts.test.ts",
   "test/chart/upgrade.test.ts": "test/e2e/core.test.ts",
   "test/chart/values.test.ts": "test/chart/values.unit.test.ts",

@@ -142,6 +142,11 @@ imagePullSecrets:
 {{- else if eq (toString .enabled) "true" }}yes{{ end -}}
 {{- end -}}
 
+{{/* Whether the chart installs cluster-wide objects. Otherwise its administrator may have rights only in some namespaces. */}}
+{{- define "lockedcron.ownsCluster" -}}
+{{- if or .Values.crds.install (and .Values.rbac.create (not .Values.watchNamespaces)) }}yes{{ end -}}
+{{- end -}}
+
 {{/* Pods of one kind away from one another, and spread over zones; both only where possible. */}}
 {{- define "lockedcron.placement" -}}
 {{- $labels := include "lockedcron.selector" . -}}
@@ -187,8 +192,7 @@ priorityClassName: {{ . }}
 {{/* Whether the chart installs admission policies. With --reuse-values, a release from before this value does not have it. */}}
 {{- define "lockedcron.hasPolicies" -}}
 {{- $wish := toString (dig "admissionPolicy" "enabled" "auto" .Values.AsMap) -}}
-{{- $ownsCluster := or .Values.crds.install (and .Values.rbac.create (not .Values.watchNamespaces)) -}}
-{{- if or (eq $wish "true") (and (eq $wish "auto") $ownsCluster) }}yes{{ end -}}
+{{- if or (eq $wish "true") (and (eq $wish "auto") (include "lockedcron.ownsCluster" .)) }}yes{{ end -}}
 {{- end -}}
 
 {{/* Without its policy, the role operate could edit. */}}

@@ -6,9 +6,22 @@ import { isLive, namespacesOf, REPLICAS } from "../../domain/replicas/replica.ts
 import { resources } from "../../kube/kinds.ts";
 import { jobs } from "../../kube/resources.ts";
 import type { KubeClient } from "../../kube/index.ts";
-import { leases, ledgers, listIn, lockedCronJobs, mutexes } from "../cluster/cluster.ts";
+import {
+  leases,
+  ledgers,
+  listIn,
+  lockedCronJobs,
+  mutexes,
+  withCluster,
+  type Cluster,
+} from "../cluster/cluster.ts";
+import { ALERTS, METRICS, probeSelection } from "../cluster/prometheus.ts";
+import { readCall } from "../framework/call.ts";
+import { CLUSTER } from "../framework/flags.ts";
 import {
   explain,
+  type Call,
+  type Flag,
   type CommandSpec,
   type ExitCode,
   type Io,
@@ -21,10 +34,32 @@ import { kubectlIn } from "../../client/text/reader.ts";
 export const check: CommandSpec = {
   example: "lockedcron check --redis redis://a:6379,redis://b:6379,redis://c:6379",
   details:
-    "Takes and releases a lock in Redis, looks for all custom resources, and asks the API server to accept a Job without creating it. Then it looks for a running replica, which fails before the installation. Give it the settings that the operator has, as flags or as variables.",
+    "Takes and releases a lock in Redis, looks for all custom resources, and asks the API server to accept a Job without creating it. Then it looks for a running replica, which fails before the installation. Give it the settings that the operator has, as flags or as variables.\n\nWith --prometheus NAME, it checks instead that a Prometheus selects the chart's ServiceMonitor or PodMonitor and its PrometheusRule, which have that name. If none does, it names the missing labels. This form takes only --namespace, --context and --kubeconfig, and needs permission to list the Prometheus objects of all namespaces.",
   flags: "settings",
-  run: withSettings("check", probeAll),
+  run: (call, io) =>
+    call.argv.some((word) => /^--prometheus(?:=|$)/.test(word))
+      ? checkPrometheus(call, io)
+      : withSettings("check", probeAll)(call, io),
 };
+
+const PROMETHEUS: Flag = { name: "prometheus", value: "NAME", help: "" };
+
+/** It needs permissions that the operator lacks, and none of its settings. So `helm test` has a second pod for it. */
+async function checkPrometheus({ argv }: Call, io: Io): Promise<ExitCode> {
+  const { call, problems } = readCall({ flags: [PROMETHEUS, ...CLUSTER] }, argv);
+  if (problems.length === 0) return await withCluster(probePrometheus)(call, io);
+  io.error(`lockedcron check: ${problems.join(" ")}\n`);
+  return 2;
+}
+
+async function probePrometheus(cluster: Cluster, { values }: Call, io: Io): Promise<ExitCode> {
+  const named = { ...cluster, name: values.prometheus ?? "" };
+  const results = [
+    await report(io, "metrics", () => probeSelection(named, METRICS)),
+    await report(io, "alerts", () => probeSelection(named, ALERTS)),
+  ];
+  return results.includes(false) ? 1 : 0;
+}
 
 async function probeAll({ config, client, backend }: View, io: Io): Promise<ExitCode> {
   const { namespace, watchNamespaces: watched } = config;
