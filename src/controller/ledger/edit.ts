@@ -12,7 +12,7 @@ import { editWarningText } from "../../domain/periods/edit-warning.ts";
 import { type Ledger } from "../../domain/formats/ledger.ts";
 import { miss } from "../../domain/ledger/ledger.ts";
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
-import { voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
+import { skipAt, voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
 import { beginOfFirstDropped, withFirstPeriodKept } from "../../domain/periods/first.ts";
 import {
   allTimes,
@@ -26,7 +26,8 @@ import {
 import type { Basics, Needs, Schedules, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
-import { commit, entryOf, writeLedger } from "./cas.ts";
+import { beforeSkip, skipText } from "../../domain/gates/skips.ts";
+import { awaitHistory, commit, entryOf, writeLedger } from "./cas.ts";
 import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 
@@ -98,21 +99,38 @@ export async function rebase(
 
 const LACKS_DATE = "the edited schedule has no time for that date";
 
-/** Records the times up to `tick` as missed, by the old schedule, which alone can name them. The edit follows in the next step. */
+/**
+ * Records the times up to `last` as missed, by the old schedule, which alone can name them. A skipped time among them gets its own step,
+ * or a retry would run it. The edit follows after these steps.
+ */
 async function missBeforeEdit(
   context: Needs<Writes>,
   input: StepInput & { owner: LockedCronJob },
   old: Schedule,
-  tick: number,
+  last: number,
 ): Promise<StepResult> {
   const { owner, ledger } = input;
   const { from, schedule } = backlogOf(ledger, old);
-  const { count, text } = missedRuns(schedule, from, tick);
-  const reason = Reason.Superseded;
-  const previous = previousTime({ owner, ledger, schedule: old }, tick);
-  const missed = { tick, count, reason, message: missedText(text, reason, LACKS_DATE), previous };
+  const tick = beforeSkip(ledger, { from, schedule, latest: last }, last);
+  const first = schedule.next(from) ?? tick;
+  const planned = skipAt(ledger, first);
+  const next = planned
+    ? { tick: first, reason: Reason.SkipRequested, why: skipText(planned) }
+    : { tick, reason: Reason.Superseded, why: LACKS_DATE };
+  const { count, text } = missedRuns(schedule, from, next.tick);
+  const missed = {
+    ...next,
+    count,
+    message: missedText(text, next.reason, next.why),
+    previous: previousTime({ owner, ledger, schedule: old }, next.tick),
+    skip: planned && { requested: planned.by },
+  };
   const unedited = { ...input, calendar: { ok: true, schedule: old } } as const;
-  return (await writeMissed(context, unedited, ledger, missed)) ?? decideAgain("missed");
+  return (
+    awaitHistory(context, input) ??
+    (await writeMissed(context, unedited, ledger, missed)) ??
+    decideAgain("missed")
+  );
 }
 
 function withDateOpened(
@@ -136,8 +154,9 @@ function tellOfEdit(
   edited: Schedule,
 ): void {
   const { editWarning } = ledger;
-  if (told) recordEvent(context, { owner }, "Normal", told.reason, told.message);
-  else if (editWarning)
+  for (const { reason, message } of told)
+    recordEvent(context, { owner }, "Normal", reason, message);
+  if (editWarning && told.length === 0)
     warn(context, { owner }, editWarning.reason, editWarningText(owner, ledger, editWarning));
   for (const skip of voidSkips(ledger, edited))
     warn(context, { owner }, EventReason.RequestRefused, voidSkipText(owner, skip));

@@ -24,11 +24,12 @@ export function plannedSkip({ due, tick }: Candidate, { ledger }: GateInput): An
   const before = due.schedule.lastFire(due.from, skip.tick - 1);
   if (before !== null)
     return { is: "skip", reason: Reason.Superseded, message: ONLY_LATEST, tick: before };
-  const why = isOfEdit(skip)
-    ? skip.by.note
-    : `${skip.by.unverifiedUser ?? "a person"} asked for that`;
-  const message = `${why}. The next run gets its period`;
-  return { is: "skip", reason: Reason.SkipRequested, message, tick: skip.tick };
+  return { is: "skip", reason: Reason.SkipRequested, message: skipText(skip), tick: skip.tick };
+}
+
+export function skipText(skip: PlannedSkip): string {
+  const { note, unverifiedUser = "a person" } = skip.by;
+  return `${isOfEdit(skip) ? note : `${unverifiedUser} asked for that`}. The next run gets its period`;
 }
 
 /** The last of the due times up to `tick` that are missed together. */

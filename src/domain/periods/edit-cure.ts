@@ -20,8 +20,8 @@ import { withFormerDates } from "./former-dates.ts";
 import { endOfLastPeriod } from "./cursor-record.ts";
 import {
   editedDates,
-  lastTimeOf,
-  lastRunUpTo,
+  lastDecided,
+  lastRunOf,
   namesOf,
   promisedTimes,
   type EditedDates,
@@ -30,52 +30,55 @@ import {
 
 export interface Cure {
   ledger: Ledger;
-  /** What was done, for an event. */
-  told?: { reason: "DateRepeated" | "DateDropped"; message: string };
+  /** What was done, for events. */
+  told: { reason: "DateRepeated" | "DateDropped"; message: string }[];
 }
 
 /** The ledger after the edit, with its warning and the cure. The warning and the skips of an earlier edit are removed. */
 export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
-  const { editWarning: _, ...rest } = withSkipsOfEdit(edit.after, []);
-  const ran = lastDecidedOf(edit);
+  const { editWarning: _, ...after } = withSkipsOfEdit(edit.after, []);
   const ledger =
     unitOfWork(owner.spec) === undefined
-      ? rest
-      : withFormerDates(rest, edit, [lastRunUpTo(edit, ran), ran]);
-  const found = editedDates(edit, namesDate(owner.spec));
-  if (found === undefined) return { ledger };
-  if (found.repeated.length > 0) return withoutSecondRun(owner, ledger, found);
-  const { names, last, dropped } = found;
+      ? after
+      : withFormerDates(after, edit, [lastRunOf(edit), lastDecided(edit)]);
+  const found = editedDates({ ...edit, after }, namesDate(owner.spec));
+  const cure = { ledger, told: [] };
+  return found ? withDroppedRuns(owner, withoutSecondRuns(owner, cure, found), found) : cure;
+}
+
+function withoutSecondRuns(
+  { metadata, spec }: LockedCronJob,
+  cure: Cure,
+  { names, repeated }: EditedDates,
+): Cure {
+  const [tick] = repeated;
+  if (tick === undefined) return cure;
+  const [reason, span] = [Reason.DateRepeated, names.edited(tick)];
+  const warned = { ...cure.ledger, editWarning: { reason, tick, span } };
+  if (unitOfWork(spec) === undefined) return { ...cure, ledger: warned };
+  const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
+  const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}. To run it anyway: ${undo}`;
+  return { ledger: withSkipsOfEdit(warned, repeated), told: [{ reason, message }] };
+}
+
+function withDroppedRuns(
+  owner: LockedCronJob,
+  { ledger, told }: Cure,
+  { names, last, dropped }: EditedDates,
+): Cure {
   const tick = dropped.at(-1);
-  if (tick === undefined) return { ledger };
+  if (tick === undefined) return { ledger, told };
   const [reason, span] = [Reason.DateDropped, names.edited(tick)];
   const warned = { ...ledger, editWarning: { reason, tick, span } };
   // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
   const since = last > 0 ? 0 : parseTime(owner.metadata.creationTimestamp);
   const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
-  if (late.length === 0 || !runsDroppedTimes(owner)) return { ledger: warned };
+  if (late.length === 0 || !runsDroppedTimes(owner)) return { ledger: warned, told };
   const others = late.length > 1 ? `, like the ${late.length - 1} before it` : "";
   const message = `after the edit of the schedule, ${span} would get no run, so ${rfc3339(tick)} is due now${others}`;
   const carried = [...(ledger.carried ?? []), ...late];
-  return { ledger: { ...warned, carried }, told: { reason, message } };
+  return { ledger: { ...warned, carried }, told: [...told, { reason, message }] };
 }
-
-function withoutSecondRun(
-  { metadata, spec }: LockedCronJob,
-  ledger: Ledger,
-  { names, repeated }: EditedDates,
-): Cure {
-  const [reason, tick = 0] = [Reason.DateRepeated, repeated[0]];
-  const span = names.edited(tick);
-  const warned = { ...ledger, editWarning: { reason, tick, span } };
-  if (unitOfWork(spec) === undefined) return { ledger: warned };
-  const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
-  const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}. To run it anyway: ${undo}`;
-  return { ledger: withSkipsOfEdit(warned, repeated), told: { reason, message } };
-}
-
-const lastDecidedOf = (edit: ScheduleEdit): number =>
-  lastTimeOf({ ...edit, after: { ...edit.after, carried: [] } });
 
 /** The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. */
 const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
@@ -127,7 +130,7 @@ export function lastTimeWithoutDate(
   const next = edited.next(ticksFrom(after));
   const passed = timeBehindLastRun(owner, edit, now);
   const served = new Set([
-    names.old(lastDecidedOf(edit)),
+    names.old(lastRunOf(edit)),
     ...[...carriedTimes(after), next, passed?.tick].flatMap((tick) =>
       typeof tick === "number" ? names.edited(tick) : [],
     ),
@@ -147,7 +150,7 @@ export function timeBehindLastRun(
 ): RunPeriod | undefined {
   const { before, after, old, edited } = edit;
   const unit = unitOf([old, edited], ticksFrom(after));
-  const last = lastDecidedOf(edit);
+  const last = lastDecided(edit);
   const tick = Math.max(last, after.lastTick) + 1_000;
   if (unit === undefined || last === 0 || tick > now || !opensDroppedTimes(owner, before))
     return undefined;
@@ -158,7 +161,7 @@ export function timeBehindLastRun(
     passed !== null &&
     hasTime(edited, passed) &&
     names.edited(passed) === name &&
-    names.old(last) < name &&
+    names.old(lastRunOf(edit)) < name &&
     promisedTimes(edit, old.next(tick) ?? tick).some((time) => names.old(time) === name);
   return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;
 }

@@ -12,7 +12,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { runsOfLines } from "../formats/past-run.ts";
 import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
 import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -50,13 +50,15 @@ export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates
   const single = unitOf([old, edited], ticksFrom(after));
   const unit = single ?? (needsDate && edited.intervalSeconds === null ? DATE : undefined);
   if (next === null || unit === undefined) return undefined;
-  const last = lastTimeOf(edit);
   const names = namesOf(edit, unit);
-  const served = names.old(lastRunUpTo(edit, last));
-  const repeated = listTimes(edited, next, { most: 2 }).filter(
-    (tick) => single !== undefined && names.edited(tick) <= served,
-  );
-  return { names, last, repeated, dropped: droppedTimes(edit, names, last, next) };
+  const last = Math.max(lastDecided(edit), ...(after.carried ?? []));
+  const repeated: number[] = [];
+  let served = names.old(lastRunOf(edit));
+  for (const tick of [...carriedTimes(after), ...listTimes(edited, next, { most: 2 })]) {
+    if (single !== undefined && names.edited(tick) <= served) repeated.push(tick);
+    else if (tick < next && skipAt(after, tick) === undefined) served = names.edited(tick);
+  }
+  return { names, last, repeated, dropped: droppedTimes(edit, names, { last, served, next }) };
 }
 
 const WRITTEN_DROPS: readonly string[] = [
@@ -66,7 +68,9 @@ const WRITTEN_DROPS: readonly string[] = [
 ];
 
 /** If a person or a written policy has left today's 02:00 out, a run at 22:00 is the first one of this date. */
-export function lastRunUpTo({ before, old }: ScheduleEdit, last: number): number {
+export function lastRunOf(edit: ScheduleEdit): number {
+  const { before, old } = edit;
+  const last = lastDecided(edit);
   const skipped = skippedPeriod(cursorOfPeriods(before, old));
   if (skipped?.tick === last) return skipped.previous;
   const line = runsOfLines(before.past?.lines).findLast(({ tick }) => tick === last);
@@ -88,15 +92,15 @@ export const namesOf = ({ before, old, edited }: ScheduleEdit, unit: Unit): Name
   edited: (tick) => unit(localDate(edited, tick)),
 });
 
-export function lastTimeOf({ before, after, old }: ScheduleEdit): number {
-  const { lastLaunched = 0, runs, carried = [] } = after;
+/** The newest time that is decided or claimed; 0 if there is none. */
+export function lastDecided({ before, after, old }: ScheduleEdit): number {
+  const { lastLaunched = 0, runs } = after;
   return Math.max(
     newestTime(cursorOfPeriods(before, old)),
     // The checkpoint of a deleted job has only its lines.
     ...runsOfLines(lastLaunched === 0 ? before.past?.lines : [])
       .filter((run) => hasStarted(run) && hasTime(old, run.tick))
       .map(({ tick }) => tick),
-    ...carried,
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),
   );
 }
@@ -108,7 +112,11 @@ export function promisedTimes({ before, old }: ScheduleEdit, to: number): number
   return listTimes(schedule, oldest, { to }).filter((tick) => skipAt(before, tick) === undefined);
 }
 
-function droppedTimes(edit: ScheduleEdit, names: Names, last: number, next: number): number[] {
+function droppedTimes(
+  edit: ScheduleEdit,
+  names: Names,
+  { last, served, next }: { last: number; served: string; next: number },
+): number[] {
   const { before, old, edited } = edit;
   const promised = new Set(
     promisedTimes(edit, old.next(next) ?? next).map((tick) => names.old(tick)),
@@ -128,7 +136,7 @@ function droppedTimes(edit: ScheduleEdit, names: Names, last: number, next: numb
     tick = edited.previous(tick)
   ) {
     const name = names.edited(tick);
-    if (name <= names.old(last) || name < oldest) break;
+    if (name <= served || name < oldest) break;
     if (hasTime(edited, tick) && promised.delete(name)) times.unshift(tick);
   }
   return times;

@@ -188,6 +188,32 @@ describe("the dates that wait in a suspension", () => {
     }),
   );
 
+  it("are open if the default policy starts only the last one", () =>
+    withBilling({ bill: DATED }, async (w) => {
+      await skipTo(w, "2027-01-15T03:00Z");
+      await edit(w, { suspend: true });
+      await skipTo(w, "2027-01-19T03:00Z");
+      await edit(w, { schedule: "0 4 * * *" });
+      await skipTo(w, "2027-01-20T05:00Z");
+      await edit(w, { suspend: false });
+      await w.ask("retry bill --all --wait");
+      expect(w.dates().toSorted().join(" ")).toBe("01-15 01-16 01-17 01-18 01-19 01-20");
+    }));
+
+  it.each(["0 22 * * 0-6", "0 22 * * 3"])(
+    "do not include a skipped second run, after a further edit to %s",
+    (schedule) =>
+      withBilling({ bill: DATED }, async (w) => {
+        await skipTo(w, "2027-01-15T12:00Z");
+        await edit(w, { schedule: "0 22 * * *", suspend: true });
+        await skipTo(w, "2027-01-17T12:00Z");
+        await edit(w, { schedule });
+        await edit(w, { suspend: false });
+        await w.run("retry bill --all --wait");
+        expect(w.dates()).toEqual(["01-15", "01-16"]);
+      }),
+  );
+
   it("are open if the new schedule lacks them", () =>
     withBilling({ bill: QUEUE }, async (w) => {
       await editOnMonday(w, "0 2 * * 1");

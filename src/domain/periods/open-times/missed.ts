@@ -1,6 +1,7 @@
 /** This file finds the times and periods that the list of open times needs for missed times without a line of their own. Pure. */
 import { runsOfLines, type PastRun, type TimeRange } from "../../formats/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../../ledger/backlog.ts";
+import { isDroppedByEdit } from "../../ledger/lines.ts";
 import { ticksFrom } from "../../ledger/ledger.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts";
@@ -61,7 +62,10 @@ export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): N
 
 /** The newest time before a miss that was decided apart from it; 0 if none is known. One write of a restore has several misses. */
 function lastDecidedBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
-  const missed = runsOfLines(past?.lines).filter(({ job }) => job === undefined);
+  // An edit has dropped Sunday 02:00, and carried Friday to Sunday at 04:00. Its line decides none of those.
+  const missed = runsOfLines(past?.lines).filter(
+    (line) => line.job === undefined && !isDroppedByEdit(line),
+  );
   const times = [before?.lastTick ?? 0, ...missed.map((line) => line.tick)];
   return Math.max(0, ...times.filter((time) => time < tick));
 }
