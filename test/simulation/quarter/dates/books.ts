@@ -2,7 +2,7 @@
 import type { Job, JobTemplate } from "../../../../src/api/types.ts";
 import type { Simulated } from "../../world/command-line.ts";
 import type { BookedJob, Books, Run } from "../books/books.ts";
-import { dateOf, DAY, timesIn } from "../timetable.ts";
+import { dateOf, DAY, timesIn, type Timetable } from "../timetable.ts";
 
 export type DatedRun = Run & { date?: string | undefined };
 
@@ -31,16 +31,19 @@ export interface OwedDate {
   time: number;
 }
 
-/** Each date whose time has come, and each that a timetable has before an edit and the next one after it. */
+/** Each date whose time has come, and each whose time an edit has moved from the future into the past. */
 export function owedDates({ timetables }: BookedJob, by: number): OwedDate[] {
   return timetables.flatMap((table, i) => {
     const { since, zone } = table;
     const [old, next] = [timetables[i - 1], timetables[i + 1]];
     const due = timesIn(table, since, Math.min(by, next?.since ?? by));
-    const coming = old && timesIn(old, since, since + 2 * DAY).map((one) => dateOf(old.zone, one));
+    const coming = (one: Timetable | undefined): string[] =>
+      one ? timesIn(one, since, since + 2 * DAY).map((time) => dateOf(one.zone, time)) : [];
     const passedOver = timesIn(table, since - 2 * DAY, since)
       .map((time) => ({ date: dateOf(zone, time), time: since }))
-      .filter(({ date }) => since <= by && coming?.includes(date));
+      .filter(
+        ({ date }) => since <= by && coming(old).includes(date) && !coming(table).includes(date),
+      );
     return [...passedOver, ...due.map((time) => ({ date: dateOf(zone, time), time }))];
   });
 }

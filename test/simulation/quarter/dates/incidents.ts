@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../../../src/api/types.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOf } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
-import { DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
+import { dateOf, DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
 import { bookedRuns, runsOfJob } from "./books.ts";
 
 export const openTimesOf = ({ stage, jobs }: Scene) =>
@@ -46,8 +46,10 @@ export async function repairOpenDates(scene: Scene): Promise<void> {
   const job = jobs[0]!;
   for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
     if (state !== "InDoubt" && state !== "MayHaveRun") continue;
-    const runs = runsOfJob(books, job).filter(({ time }) => time === Date.parse(first));
-    const isBooked = bookedRuns(books, job).some((run) => runs.includes(run));
+    const time = Date.parse(first);
+    const { date = dateOf(job.timetables.at(-1)!.zone, time) } =
+      runsOfJob(books, job).find((run) => run.time === time) ?? {};
+    const isBooked = bookedRuns(books, job).some((run) => run.date === date);
     const target = `${job.name} --run ${first}`;
     await type(isBooked ? `confirm ${target}` : `retry ${target} --unfinished`);
     await operator.rest();
