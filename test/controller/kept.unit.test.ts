@@ -99,6 +99,19 @@ it("a large template keeps the hash that clusters of earlier releases report for
   expect(specHash(keptOfLockedCronJob(object).spec)).toBe(released);
 });
 
+it("a spec has the same hash with and without the defaults that release 0.4.0 has stored", () => {
+  const object = aLockedCronJob();
+  const hashOf = (spec: object): number => specHash(keptOfLockedCronJob({ ...object, spec }).spec);
+  const stored = {
+    concurrencyPolicy: "Forbid",
+    failedJobsHistoryLimit: 1,
+    schedule: "@daily",
+    successfulJobsHistoryLimit: 3,
+    suspend: false,
+  };
+  expect(hashOf({ schedule: "@daily", suspend: false })).toBe(hashOf(stored));
+});
+
 it("of many long triggers the first ones are kept, in their order, and a live read has all", () => {
   const ids = Array.from({ length: 100 }, (_, i) => String(100 + i));
   const annotations = Object.fromEntries(

@@ -414,10 +414,7 @@ test("these defaults are stored, and the template is left as it was written", as
   const { jobTemplate, ...rest } = created.spec;
   expect(rest).toEqual({
     schedule: "*/5 * * * *",
-    concurrencyPolicy: "Forbid",
     suspend: false,
-    successfulJobsHistoryLimit: 3,
-    failedJobsHistoryLimit: 1,
   });
   expect(jobTemplate).toEqual(manifest().spec.jobTemplate);
 });

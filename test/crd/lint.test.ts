@@ -60,11 +60,11 @@ test.each([
   }
 });
 
-test("lint warns that Forbid has no effect in a reference, unless the API server wrote it", async () => {
+test("lint and the API server accept Forbid in a reference", async () => {
   const spec = { cronJobRef: { name: "report" }, concurrencyPolicy: "Forbid" };
   const metadata = { name: "report", namespace: "default" };
   const object = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob", metadata, spec };
   const lint = async (one: object) => (await call(["lint", "-"], JSON.stringify(one))).out;
-  expect(await lint(object)).toContain("warning: spec.concurrencyPolicy: has no effect");
+  expect(await lint(object)).not.toContain("warning:");
   expect(await lint(await client().create(lockedCronJobs, object, HOW))).not.toContain("warning:");
 });

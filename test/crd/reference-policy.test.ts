@@ -1,9 +1,7 @@
-/** A reference with Forbid, whose CronJob has Allow. What the operator can know of that depends on the tool that has written it. */
+/** A reference with Forbid, whose CronJob has Allow. Each tool stores that in its own way. */
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { managersOf } from "../../src/domain/objects/managed-fields.ts";
-import { conditionOf } from "../../src/domain/objects/conditions.ts";
+import { statesPolicy } from "../../src/domain/requests/deploys.ts";
 import type { Manifest } from "../../tools/lab/fixture.ts";
-import { until } from "../../tools/until.ts";
 import { cronJob, NEVER, openSite, reference, type Site } from "../takeover/site.ts";
 import { byApply, byHelm, type Deploy } from "./deploy-tools.ts";
 
@@ -22,8 +20,10 @@ const inGit = (name: string, spec: object = {}): Manifest => ({
   metadata: { name, namespace },
 });
 
-const hasNoConflict = async (name: string): Promise<boolean> =>
-  conditionOf(await site.get(name), "FieldsConflict") === undefined;
+async function policyOf(name: string): Promise<string | undefined> {
+  const { out } = await site.command("status", name, "-o", "wide");
+  return /Policy: +(\w+)/.exec(out)?.[1];
+}
 
 async function takeOver(name: string, deploy: Deploy, spec?: object): Promise<void> {
   await site.create(cronJob(name, { schedule: NEVER }));
@@ -34,29 +34,32 @@ async function takeOver(name: string, deploy: Deploy, spec?: object): Promise<vo
 it.concurrent.each<[string, Deploy]>([
   ["client-side", byApply()],
   ["server-side", byApply("--server-side")],
+  ["helm3", byHelm("helm3")],
   ["helm4", byHelm("helm")],
-])("with %s, FieldsConflict warns while the manifest states Forbid", async (name, deploy) => {
+])("with %s, Forbid holds while the manifest states it", async (name, deploy) => {
   await takeOver(name, deploy);
-  expect(await hasNoConflict(name)).toBe(true);
+  expect(await policyOf(name)).toBe("Allow");
   await deploy(inGit(name, FORBID));
-  expect(await site.says(name, "FieldsConflict", "FieldsConflict")).toContain("has Allow");
+  expect(await policyOf(name)).toBe("Forbid");
   await deploy(inGit(name));
-  await until("the warning is gone", () => hasNoConflict(name));
+  expect(await policyOf(name)).toBe("Allow");
+});
+
+it.concurrent("with kubectl create, Forbid holds", async () => {
+  await takeOver("create", (object) => site.create(object), FORBID);
+  expect(await policyOf("create")).toBe("Forbid");
 });
 
 it.concurrent.each<[string, Deploy]>([
-  ["create", (object) => site.create(object)],
-  ["helm3", byHelm("helm3")],
-])(
-  "with %s, a written Forbid looks like the default, and only status warns",
-  async (name, deploy) => {
-    const plain = `${name}-plain`;
-    await Promise.all([takeOver(name, deploy, FORBID), takeOver(plain, deploy)]);
-    const owned = async (one: string): Promise<object[]> =>
-      managersOf(await site.get(one)).flatMap(({ fieldsV1 }) => fieldsV1?.["f:spec"] ?? []);
-    expect(await owned(name)).toEqual(await owned(plain));
-    expect(await hasNoConflict(plain)).toBe(true);
-    for (const form of ["short", "wide"])
-      expect((await site.command("status", name, "-o", form)).out).toContain("Runs may overlap");
-  },
-);
+  ["old-client-side", byApply()],
+  ["old-server-side", byApply("--server-side")],
+])("the Forbid that 0.4.0 has stored holds only once it is applied: %s", async (name, deploy) => {
+  // A restore creates the same object.
+  const stored = { ...FORBID, successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 };
+  await takeOver(name, (object) => site.create(object), stored);
+  await deploy(inGit(name));
+  expect(statesPolicy(await site.get(name))).toBe(false);
+  expect((await site.command("status", name)).out).toContain("Runs may overlap");
+  await deploy(inGit(name, FORBID));
+  expect(await policyOf(name)).toBe("Forbid");
+});

@@ -56,3 +56,14 @@
   entries:
     - 'values.resources.requests.memory default = "128Mi"'
     - 'values.ui.resources.requests.memory default = "128Mi"'
+- why: The API server stored these defaults in each reference, which hid a written Forbid. The operator applies the same values, and the rules accept what they accepted.
+  entries:
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.catchUp) || !has(self.catchUp.policy) || self.cat…#957daaa5'
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.catchUp) || !has(self.catchUp.policy) || self.cat…#c0088dbd'
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.cronJobRef) || !(self.concurrencyPolicy in [''Allow'', ''Replace''])"'
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.cronJobRef) || !(self.failedJobsHistoryLimit != 1)"'
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.cronJobRef) || !(self.successfulJobsHistoryLimit != 3)"'
+    - 'v1alpha1 LockedCronJob.spec rule = "!has(self.queueLimit) || self.concurrencyPolicy == ''Queue''"'
+    - 'v1alpha1 LockedCronJob.spec.concurrencyPolicy = choice, default "Forbid"'
+    - 'v1alpha1 LockedCronJob.spec.failedJobsHistoryLimit = integer, default 1, format "int32", minimum 0'
+    - 'v1alpha1 LockedCronJob.spec.successfulJobsHistoryLimit = integer, default 3, format "int32", minimum 0'

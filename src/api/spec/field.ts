@@ -35,6 +35,8 @@ export interface NativeField<T = unknown> extends Declaration<T> {
   readonly withCronJobRef: "refused" | "allowed";
   /** If a CronJob has only some of the values. The others are allowed with cronJobRef. */
   readonly nativeValues?: readonly NoInfer<T>[];
+  /** Its default, from ../implied.ts. It is allowed with cronJobRef, because stored references have it. */
+  readonly implied?: NoInfer<T>;
 }
 
 /** A CronJob lacks it, but cli/commands/convert/kinds.ts can say the same with native fields, or says why not. */

@@ -57,14 +57,14 @@ export const FROM_CRON_JOB: readonly NamedField[] = SPEC_FIELDS.filter(
   (field) => field.kind !== "own" && field.withCronJobRef === "refused",
 );
 
-/** The API server fills in the defaults before it applies the rules. So a value that equals its default passes. */
+/** A value that equals its default passes, because the API server has written it into stored references. */
 function refusedWithCronJobRef(field: NamedField): Rule<LockedCronJobSpec> {
-  const { name, schema } = field;
-  const nativeValues = field.kind === "native" ? field.nativeValues : undefined;
-  const refused = nativeValues?.filter((value) => value !== schema.default);
+  const { name } = field;
+  const { nativeValues, implied } = field.kind === "native" ? field : {};
+  const refused = nativeValues?.filter((value) => value !== implied);
   let isSet = `has(self.${name})`;
-  if (refused !== undefined) isSet = `self.${name} in [${refused.map(inCel).join(", ")}]`;
-  else if (schema.default !== undefined) isSet = `self.${name} != ${inCel(schema.default)}`;
+  if (refused !== undefined) isSet += ` && self.${name} in [${refused.map(inCel).join(", ")}]`;
+  else if (implied !== undefined) isSet += ` && self.${name} != ${inCel(implied)}`;
   return {
     rule: `!has(self.cronJobRef) || !(${isSet})`,
     message: `remove ${name}: with cronJobRef, it comes from the CronJob`,
@@ -73,7 +73,7 @@ function refusedWithCronJobRef(field: NamedField): Rule<LockedCronJobSpec> {
     isBroken(spec) {
       const value = spec[name];
       if (spec.cronJobRef === undefined || value === undefined) return false;
-      return refused?.includes(value) ?? value !== schema.default;
+      return refused?.includes(value) ?? value !== implied;
     },
   };
 }

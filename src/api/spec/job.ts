@@ -1,4 +1,5 @@
 /** The fields about the Job of a run: where it comes from, how long it is kept, and who hears of it. */
+import { IMPLIED } from "../implied.ts";
 import { nativeField, ownField, translatedField, type NativeField, type SpecOf } from "./field.ts";
 import { OWN_POLICIES } from "./runs.ts";
 import { boolean, integer, object, required, text, type Rule, type Schema } from "./schema.ts";
@@ -43,10 +44,11 @@ const jobsToKeep = (which: string, count: number, more = ""): NativeField<number
   nativeField({
     group: "Old Jobs",
     withCronJobRef: "refused",
+    implied: count,
     schema: integer({
       description: `How many ${which} Jobs to keep. Older ones are deleted, and their pods and logs with them.${more}`,
       minimum: 0,
-      default: count,
+      absent: String(count),
     }),
   });
 
@@ -59,7 +61,7 @@ export const JOB_FIELDS = {
     schema: object({
       description:
         "Takes over a CronJob of this namespace, instead of a jobTemplate. The schedule, the template and all other fields of a " +
-        `CronJob come from there, after each edit too. Only ${OWN_POLICIES.join(" and ")} replace its concurrencyPolicy. suspend counts in both.`,
+        `CronJob come from there, after each edit too. Forbid, ${OWN_POLICIES.join(" and ")} replace its concurrencyPolicy. suspend counts in both.`,
       properties: {
         name: required(
           text({
@@ -70,17 +72,17 @@ export const JOB_FIELDS = {
         ),
         fallback: boolean({
           description:
-            "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex.",
+            "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex, or the template names a LOCKEDCRON_ variable.",
           absent: "false",
         }),
       },
     }),
   }),
 
-  successfulJobsHistoryLimit: jobsToKeep("successful", 3),
+  successfulJobsHistoryLimit: jobsToKeep("successful", IMPLIED.successfulJobsHistoryLimit),
   failedJobsHistoryLimit: jobsToKeep(
     "failed",
-    1,
+    IMPLIED.failedJobsHistoryLimit,
     " Unless it is 0, the first and the last nine tries of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused.",
   ),
 

@@ -1,4 +1,5 @@
 /** The fields that decide whether a run starts: overlap, late runs, suspension and manual runs. */
+import { IMPLIED } from "../implied.ts";
 import { isNativePolicy, NATIVE_POLICIES } from "../native-policy.ts";
 import { nativeField, ownField, type SpecOf } from "./field.ts";
 import { boolean, choice, integer, list, object, textItems, time, type Rule } from "./schema.ts";
@@ -20,6 +21,7 @@ export const RUN_FIELDS = {
     group: "Overlap and late runs",
     withCronJobRef: "refused",
     nativeValues: NATIVE_POLICIES,
+    implied: IMPLIED.concurrencyPolicy,
     schema: choice({
       description: "What happens to a run that is due while an earlier run is still active.",
       values: {
@@ -31,7 +33,7 @@ export const RUN_FIELDS = {
         Allow: "it starts at once, so runs overlap. This is the default of a CronJob.",
       },
       isSorted: true,
-      default: "Forbid",
+      absent: IMPLIED.concurrencyPolicy,
     }),
   }),
 
@@ -193,21 +195,21 @@ export const OWN_POLICIES: readonly ConcurrencyPolicy[] =
 
 export const RUN_RULES: readonly Rule<RunSpec>[] = [
   {
-    rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy != 'All' || self.concurrencyPolicy != 'Replace'",
+    rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy != 'All' || !has(self.concurrencyPolicy) || self.concurrencyPolicy != 'Replace'",
     message:
       "cannot be All with concurrencyPolicy Replace, because each late run would stop the one before it",
     fieldPath: ".catchUp.policy",
     isBroken: (spec) => spec.catchUp?.policy === "All" && spec.concurrencyPolicy === "Replace",
   },
   {
-    rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy == 'All' || self.concurrencyPolicy != 'Queue'",
+    rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy == 'All' || !has(self.concurrencyPolicy) || self.concurrencyPolicy != 'Queue'",
     message: "must be All or absent with concurrencyPolicy Queue, which starts every run",
     fieldPath: ".catchUp.policy",
     isBroken: (spec) =>
       (spec.catchUp?.policy ?? "All") !== "All" && spec.concurrencyPolicy === "Queue",
   },
   {
-    rule: "!has(self.queueLimit) || self.concurrencyPolicy == 'Queue'",
+    rule: "!has(self.queueLimit) || (has(self.concurrencyPolicy) && self.concurrencyPolicy == 'Queue')",
     message: "works only with concurrencyPolicy Queue",
     fieldPath: ".queueLimit",
     isBroken: (spec) => spec.queueLimit !== undefined && spec.concurrencyPolicy !== "Queue",

@@ -1,4 +1,4 @@
-/** A CronJob allows overlapping runs by default, and its reference shows the default Forbid all the same. */
+/** A CronJob allows overlapping runs by default, and a LockedCronJob does not. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { isUnlimited } from "../../domain/ledger/ledger.ts";
 

@@ -9,6 +9,7 @@ import {
   STOP_ANNOTATION,
   VELERO_LABEL,
 } from "../../api/names.ts";
+import { IMPLIED } from "../../api/implied.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type {
   Event,
@@ -66,8 +67,18 @@ export function keptOfLockedCronJob(
   const annotations = { ...own.annotations, ...keptQueue(rest.metadata, maxQueue) };
   const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
   const kept = { ...rest, ...deployFacts({ ...rest, spec }), metadata };
-  const keptSpec = isSame ? known.spec : packed(spec);
+  const keptSpec = isSame ? known.spec : packed(withImplied(spec));
   return withReplaced({ ...kept, spec: keptSpec, ...sizeFacts(rest.metadata, keptSpec) }, known);
+}
+
+/**
+ * With its defaults, in the order of the API server. A fleet compares hashes of specs, and the same manifest has them stored in a
+ * cluster where release 0.4.0 has created the job, and not in a newer one.
+ */
+function withImplied(spec: LockedCronJob["spec"]): LockedCronJob["spec"] {
+  if (Object.keys(IMPLIED).every((field) => field in spec)) return spec;
+  const fields = Object.entries({ ...IMPLIED, ...spec });
+  return Object.fromEntries(fields.toSorted(([a], [b]) => (a < b ? -1 : 1)));
 }
 
 /** It stands for each template whose containers may restart. */

@@ -4,7 +4,6 @@ import { conflictsIn } from "../../domain/wiring/conflicts.ts";
 import { conflictSummary } from "../../domain/conflicts/text.ts";
 import type { Spec } from "../../domain/conflicts/rule.ts";
 import type { Provided } from "../../domain/job/provider.ts";
-import { deploysOf } from "../../domain/requests/deploys.ts";
 import { keptTemplateFacts } from "../caches/templates.ts";
 import type { Relations } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
@@ -14,8 +13,6 @@ export type ConflictCheck = (key: Key, owner: Provided, now: number) => string |
 interface Answer {
   message: string | undefined;
   year: number;
-  /** A manifest that begins to state a default does not change the spec. */
-  statesPolicy: boolean | undefined;
   /** One for each fact about other jobs that the rules have read: whether it is still the same. */
   premises: (() => boolean)[];
 }
@@ -34,22 +31,19 @@ export function createConflictCheck({ owners, relations }: Caches): ConflictChec
     const { spec } = owner;
     const year = new Date(now).getUTCFullYear();
     const known = answers.get(spec);
-    const { statesPolicy } = deploysOf(owner);
-    const isCurrent = known?.year === year && known.statesPolicy === statesPolicy;
-    if (isCurrent && known.premises.every((holds) => holds())) return known.message;
+    if (known?.year === year && known.premises.every((holds) => holds())) return known.message;
     const premises: Answer["premises"] = [];
     const conflicts = conflictsIn({
       key,
       spec,
       year,
       written: owner.written ?? spec,
-      statesPolicy,
       template: () => keptTemplateFacts(spec),
       specOf: recording(specOf, premises),
       isSemaphore: recording(isSemaphore, premises),
     });
     const message = conflictSummary(conflicts);
-    answers.set(spec, { message, year, statesPolicy, premises });
+    answers.set(spec, { message, year, premises });
     return message;
   };
 }

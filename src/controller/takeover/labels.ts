@@ -13,6 +13,7 @@ import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { controlledBy } from "../../domain/takeover/jobs.ts";
 import { ALERT_LABELS, decideLabel, type LabelStep } from "../../domain/takeover/label.ts";
 import { markOf } from "../../domain/takeover/move.ts";
+import { cronJobRefTo } from "../../domain/takeover/rules.ts";
 import {
   hasReason,
   undefinedIfGone,
@@ -127,7 +128,7 @@ async function carryOut(client: KubeClient, cronJob: CronJob, step: LabelStep): 
       apiVersion: API_VERSION,
       kind: KIND,
       metadata: { namespace, name, labels, ownerReferences: [controlledBy(cronJob)] },
-      spec: { cronJobRef: { name, fallback: true } },
+      spec: { cronJobRef: cronJobRefTo(cronJob) },
     } as LockedCronJob);
   }
   const { name: reference, uid, resourceVersion } = step.reference.metadata;

@@ -6,6 +6,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { present } from "../../base/present.ts";
+import { statesPolicy } from "../../domain/requests/deploys.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
 import { resolved } from "../../domain/takeover/provider.ts";
 import { specWith, type Reference, type Resolved } from "../../domain/takeover/reference.ts";
@@ -207,14 +208,20 @@ function resolving(
   referenceTo: (cronJob: Key, owner: LockedCronJob) => Reference,
 ): Watches["owners"] {
   /** A spec stays the same object until one of the two is edited. Caches rely on that. */
-  const specs = new WeakMap<LockedCronJobSpec, { of: object; spec: LockedCronJobSpec }>();
+  const specs = new WeakMap<
+    LockedCronJobSpec,
+    { of: object; isStated: boolean; spec: LockedCronJobSpec }
+  >();
 
   function resolve(owner: LockedCronJob, reference: Reference): Resolved {
     const of = reference.cronJob?.spec;
     if (of === undefined) return resolved(owner, reference);
     const known = specs.get(owner.spec);
-    const spec = known?.of === of ? known.spec : withTemplateOf(of, specWith(owner.spec, of));
-    specs.set(owner.spec, { of, spec });
+    // A manifest that begins to state a stored default does not change the spec.
+    const isStated = statesPolicy(owner);
+    const isKnown = known?.of === of && known.isStated === isStated;
+    const spec = isKnown ? known.spec : withTemplateOf(of, specWith(owner.spec, of, isStated));
+    specs.set(owner.spec, { of, isStated, spec });
     return resolved({ ...owner, spec, written: owner.spec }, reference);
   }
 

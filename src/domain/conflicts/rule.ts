@@ -15,8 +15,6 @@ export interface NamedSpec {
 export interface ConflictFacts extends NamedSpec {
   /** Without the fields of its provider. */
   written: Spec;
-  /** The concurrencyPolicy in `written` is known to be the choice of its author, and not the default. */
-  statesPolicy?: boolean | undefined;
   /** undefined: the template is not known. */
   template(): TemplateFacts | undefined;
   /** Of another LockedCronJob; undefined if it is not known. */

@@ -1,4 +1,5 @@
 /** The operator's copy of a LockedCronJob drops most of its managedFields. This file keeps what they say of people and deploys. Pure. */
+import { IMPLIED } from "../../api/implied.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
@@ -13,7 +14,7 @@ export interface DeployFacts {
   isSuspendedByHand?: true;
   /** The field manager of the deploy that has written false into spec.suspend. */
   resumedBy?: string;
-  /** The job has a cronJobRef, and its manifest is known to state its concurrencyPolicy. */
+  /** The job has a cronJobRef, and its concurrencyPolicy Forbid is known to come from its author. */
   statesPolicy?: true;
 }
 
@@ -27,18 +28,37 @@ export const deploysOf = (owner: CopyWithDeploys | undefined): DeployFacts => ow
  * @param object with its managedFields
  */
 export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deploys"> {
-  if (managersOf(object).length === 0) return {};
   const isSuspended = object.spec.suspend === true;
+  const hasManagers = managersOf(object).length > 0;
   const deployer = deployerOf(object, ["spec", "suspend"]);
   const deploys: DeployFacts = present({
     hasFieldsToDisown: hasFieldsToDisown(object) || undefined,
-    isSuspendedByHand: (isSuspended && deployer === undefined) || undefined,
+    isSuspendedByHand: (hasManagers && isSuspended && deployer === undefined) || undefined,
     resumedBy: isSuspended ? undefined : deployer,
-    statesPolicy:
-      (object.spec.cronJobRef && isStated(object, ["spec", "concurrencyPolicy"])) || undefined,
+    statesPolicy: statesPolicy(object) || undefined,
   });
   return Object.keys(deploys).length === 0 ? {} : { deploys };
 }
+
+/**
+ * Whether the author of a reference has written Forbid. The CRDs up to release 0.4.0 stored it by default, always with both history
+ * limits, which nobody writes into a reference. Those tell an old reference from a new one. Its age does not, because a restore
+ * creates it again.
+ * @param object with its managedFields, or a copy that has the answer
+ */
+export function statesPolicy(object: CopyWithDeploys): boolean {
+  const { spec } = object;
+  if (spec.cronJobRef === undefined || spec.concurrencyPolicy !== "Forbid") return false;
+  const hasOldDefaults =
+    spec.successfulJobsHistoryLimit === IMPLIED.successfulJobsHistoryLimit &&
+    spec.failedJobsHistoryLimit === IMPLIED.failedJobsHistoryLimit;
+  if (!hasOldDefaults || deploysOf(object).statesPolicy === true) return true;
+  return isStated(object, ["spec", "concurrencyPolicy"]);
+}
+
+/** A copy that keeps the answer of `statesPolicy` when it loses its managedFields. */
+export const withStatedPolicy = <T extends CopyWithDeploys>(object: T): T =>
+  statesPolicy(object) ? { ...object, deploys: { ...object.deploys, statesPolicy: true } } : object;
 
 /**
  * Whether the value of a field is known to come from a manifest, and not from the default of the CRD. Only server-side apply owns

@@ -1,9 +1,9 @@
 /** Conflicts of spec.cronJobRef. */
-import { lastingRuleOf } from "./rules.ts";
+import { ruleOfSpec } from "./rules.ts";
 import { conflictAt, type Conflict, type ConflictFacts } from "../conflicts/rule.ts";
 
 export function fallbackRuledOut({ written }: ConflictFacts): Conflict[] {
-  const rule = written.cronJobRef?.fallback === true ? lastingRuleOf(written) : undefined;
+  const rule = written.cronJobRef?.fallback === true ? ruleOfSpec(written) : undefined;
   if (rule === undefined) return [];
   return conflictAt(
     "cronJobRef.fallback",
@@ -17,15 +17,5 @@ export function cronJobReplacesLateRuns({ spec, written }: ConflictFacts): Confl
   return conflictAt(
     "catchUp.policy",
     "All has no effect, because the CronJob has concurrencyPolicy Replace. Set concurrencyPolicy to Queue here, or remove catchUp",
-  );
-}
-
-/** The API server refuses Allow and Replace in a reference, but cannot tell Forbid from its own default. */
-export function forbidIgnored({ spec, written, statesPolicy }: ConflictFacts): Conflict[] {
-  const isWanted = statesPolicy === true && written.concurrencyPolicy === "Forbid";
-  if (!isWanted || spec.concurrencyPolicy === "Forbid") return [];
-  return conflictAt(
-    "concurrencyPolicy",
-    `Forbid has no effect, because the policy comes from CronJob ${written.cronJobRef?.name}, which has ${spec.concurrencyPolicy}. Set Forbid there, or remove it here`,
   );
 }

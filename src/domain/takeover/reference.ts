@@ -8,6 +8,7 @@ import type { HeldCronJob } from "./hold.ts";
 import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
 import type { Provided, Provider } from "../job/provider.ts";
+import { statesPolicy, withStatedPolicy } from "../requests/deploys.ts";
 
 /** Until when the admission policy refuses the CronJob controller: see lease.ts. Both in ms. */
 export interface ControllerLease {
@@ -52,13 +53,16 @@ export const labelledUidOf = ({ metadata }: LockedCronJob): string | undefined =
 export const isMadeFor = (owner: LockedCronJob, { metadata }: CronJob): boolean =>
   (labelledUidOf(owner) ?? metadata.uid) === metadata.uid;
 
-/** The spec that counts, without the template. */
+/**
+ * The spec that counts, without the template.
+ * @param isStated the answer of `statesPolicy`
+ */
 export function specWith(
   own: LockedCronJobSpec,
   from: Partial<Omit<CronJob["spec"], "jobTemplate">>,
+  isStated = false,
 ): LockedCronJobSpec {
-  // The API server writes Forbid into each LockedCronJob without a policy. So only what a CronJob cannot have is a wish.
-  const isOwn = !isNativePolicy(own.concurrencyPolicy ?? "Forbid");
+  const isOwn = isStated || !isNativePolicy(own.concurrencyPolicy ?? "Forbid");
   const concurrencyPolicy = isOwn ? own.concurrencyPolicy : from.concurrencyPolicy;
   const { catchUp, ...rest } = own;
   // Each late run would stop the one before it.
@@ -84,7 +88,11 @@ export function withReference(object: LockedCronJob): Provided {
   const told = status?.cronJob;
   return told === undefined || told.name !== spec.cronJobRef?.name
     ? object
-    : { ...object, spec: specWith(spec, told), written: spec };
+    : {
+        ...withStatedPolicy(object),
+        spec: specWith(spec, told, statesPolicy(object)),
+        written: spec,
+      };
 }
 
 /** Undoes `withReference`. */

@@ -3,12 +3,16 @@ import type { CronJob } from "../../api/cron-job.ts";
 import { isNativePolicy } from "../../api/native-policy.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import { variablesOf } from "../objects/variables.ts";
+import { statesPolicy } from "../requests/deploys.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { scheduleOf, type HeldCronJob } from "./hold.ts";
 import { asWritten } from "./reference.ts";
 
 export interface RuleFacts {
+  /** The command line and the page have only what the status says of it, and so no template. */
+  cronJob?: CronJob | undefined;
   ledger: Ledger | undefined;
   isClusterPaused: boolean;
   now: number;
@@ -27,11 +31,40 @@ export function ownRuleOf(owner: LockedCronJob, facts: RuleFacts): string | unde
     ["its pause after failures", isPaused(spec, facts.ledger)],
     ["the pause of the cluster", facts.isClusterPaused],
   ];
-  return lastingRuleOf(spec) ?? firstOf(pauses);
+  return lastingRuleOf(owner, facts.cronJob) ?? firstOf(pauses);
 }
 
 /** The same without pauses. */
-export function lastingRuleOf(spec: LockedCronJobSpec): string | undefined {
+export function lastingRuleOf(
+  owner: LockedCronJob,
+  cronJob: CronJob | undefined,
+): string | undefined {
+  const written = asWritten(owner);
+  const rules: Rule[] = [
+    ["spec.concurrencyPolicy", overridesPolicy(written, cronJob)],
+    ["the LOCKEDCRON_ variables that the template names", namesVariables(cronJob)],
+  ];
+  return ruleOfSpec(written.spec) ?? firstOf(rules);
+}
+
+/** The reference has Forbid, and its CronJob has another policy. */
+export function overridesPolicy(written: LockedCronJob, cronJob: CronJob | undefined): boolean {
+  const from = cronJob?.spec ?? written.status?.cronJob;
+  return from !== undefined && from.concurrencyPolicy !== "Forbid" && statesPolicy(written);
+}
+
+/** A run of the controller would get `--date=$(LOCKEDCRON_SCHEDULED_DATE)` as it stands. */
+const namesVariables = (cronJob: CronJob | undefined): boolean =>
+  cronJob !== undefined && variablesOf(cronJob.spec).length > 0;
+
+/** What `lockedcron migrate` and the label write. */
+export function cronJobRefTo(cronJob: CronJob): NonNullable<LockedCronJobSpec["cronJobRef"]> {
+  const { name } = cronJob.metadata;
+  return namesVariables(cronJob) ? { name } : { name, fallback: true };
+}
+
+/** The lasting rules that do not depend on the CronJob. */
+export function ruleOfSpec(spec: LockedCronJobSpec): string | undefined {
   const { lock = {}, concurrencyPolicy = "Forbid" } = spec;
   const rules: Rule[] = [
     ["spec.lock.mutexes", (lock.mutexes ?? []).length > 0],

@@ -38,7 +38,13 @@ export function takenVerdict(facts: RunFacts, template: Verdict | undefined): Ve
 
 function inOutage({ owner, ledger, clusterPause, now }: RunFacts): string {
   if (owner.spec.cronJobRef?.fallback !== true) return "";
-  const rule = ownRuleOf(owner, { ledger, isClusterPaused: clusterPause !== undefined, now });
+  const { cronJob } = referenceOf(owner) ?? {};
+  const rule = ownRuleOf(owner, {
+    cronJob,
+    ledger,
+    isClusterPaused: clusterPause !== undefined,
+    now,
+  });
   return rule === undefined
     ? " while the operator works"
     : `. cronJobRef.fallback has no effect, because that controller would ignore ${rule}`;

@@ -111,7 +111,7 @@ function atRest(f: TakeoverFacts, owner: LockedCronJob): Ledger | undefined {
   // The controller deals with a Job in its status by the policy of the CronJob. A rule of the reference holds until the run ends.
   const isHandedOver = (run: Run): boolean =>
     f.cronJob !== undefined &&
-    lastingRuleOf(owner.spec) === undefined &&
+    lastingRuleOf(owner, f.cronJob) === undefined &&
     !hasUnsettled(run) &&
     isListed(f.cronJob, f.jobsOf(owner.metadata.name), run);
   return activeRuns(ledger).every(isHandedOver) ? ledger : undefined;

@@ -27,7 +27,7 @@ import {
   templateEndsRunSooner,
 } from "../conflicts/locks.ts";
 import { withoutScheduledTimes } from "../conflicts/manual.ts";
-import { cronJobReplacesLateRuns, fallbackRuledOut, forbidIgnored } from "../takeover/conflicts.ts";
+import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
 import { inheritedTimeDropped, periodDropped, wrongPeriodPair } from "../conflicts/period.ts";
 import {
   containersRestart,
@@ -48,7 +48,6 @@ import { dueBeforeUpstream } from "../conflicts/moved-order.ts";
 /** ORDER: the gravest first, because the status has room for only a few. */
 export const CONFLICT_RULES = {
   withoutScheduledTimes,
-  forbidIgnored,
   periodTooLong,
   wrongPeriodPair,
   periodDropped,

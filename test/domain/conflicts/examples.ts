@@ -75,7 +75,6 @@ export function factsOf({
     key: "team/report",
     spec: cronJob === undefined ? written : specWith(written, { ...DAILY, ...cronJob }),
     written,
-    statesPolicy: true,
     template: () => templateFactsOf(template),
     specOf: (key) => OTHERS[key],
     isSemaphore: (name) => name === "team/pool",
@@ -481,22 +480,6 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       [{ ...FALLBACK, ...QUEUE }, "ignore spec.concurrencyPolicy"],
     ],
     sound: [{ ...FALLBACK, ...RETRY }],
-  },
-  forbidIgnored: {
-    broken: [
-      [
-        { ...REFERENCE, concurrencyPolicy: "Forbid", cronJob: { concurrencyPolicy: "Allow" } },
-        "has Allow",
-      ],
-      [
-        { ...REFERENCE, concurrencyPolicy: "Forbid", cronJob: { concurrencyPolicy: "Replace" } },
-        "has Replace",
-      ],
-    ],
-    sound: [
-      { ...REFERENCE, concurrencyPolicy: "Forbid", cronJob: { concurrencyPolicy: "Forbid" } },
-      { ...REFERENCE, ...QUEUE, cronJob: { concurrencyPolicy: "Allow" } },
-    ],
   },
   cronJobReplacesLateRuns: {
     broken: [

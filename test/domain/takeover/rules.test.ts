@@ -3,6 +3,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts
 import type { HeldCronJob } from "../../../src/domain/takeover/hold.ts";
 import { decideLabel } from "../../../src/domain/takeover/label.ts";
 import { nextLease } from "../../../src/domain/takeover/lease.ts";
+import { withReference } from "../../../src/domain/takeover/reference.ts";
 import { namesCollide, ownRuleOf } from "../../../src/domain/takeover/rules.ts";
 
 const NOON = Date.parse("2027-01-14T12:00:00Z");
@@ -20,6 +21,17 @@ const aReference = (spec: Partial<LockedCronJobSpec> = {}, metadata = {}) =>
     metadata: { name: "report", uid: "r", ...metadata },
     spec: { cronJobRef: { name: "report", fallback: true }, ...spec },
   }) as LockedCronJob;
+
+it("the page keeps an applied Forbid of an old reference after it has dropped managedFields", () => {
+  const fieldsV1 = { "f:spec": { "f:concurrencyPolicy": {} } };
+  const stored = aReference(
+    { concurrencyPolicy: "Forbid", successfulJobsHistoryLimit: 3, failedJobsHistoryLimit: 1 },
+    { managedFields: [{ manager: "helm", operation: "Apply", fieldsV1 }] },
+  );
+  const status = { cronJob: { name: "report", concurrencyPolicy: "Allow" } } as const;
+  const kept = { ...withReference({ ...stored, status }), metadata: aReference().metadata };
+  expect(withReference(kept).spec.concurrencyPolicy).toBe("Forbid");
+});
 
 describe("a start by the CronJob controller", () => {
   const facts = { ledger: undefined, isClusterPaused: false, now: NOON };

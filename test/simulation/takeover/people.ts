@@ -16,7 +16,6 @@ const STEP_MS = 4_000;
 export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Act) => boolean {
   let versions = 0;
   const own = {
-    concurrencyPolicy: "Forbid",
     ...(plan.isFleet === true && { fleet: {} }),
     ...plan.own,
   };
@@ -104,7 +103,12 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     const patch = (body: object): Stored => api.patch("lockedcronjobs", metadata, body);
     if (act.do === "delete") return api.delete("lockedcronjobs", metadata);
     if (act.do === "refer") {
-      const gone = { schedule: null, jobTemplate: null, startingDeadlineSeconds: null };
+      const gone = {
+        schedule: null,
+        jobTemplate: null,
+        startingDeadlineSeconds: null,
+        concurrencyPolicy: null,
+      };
       return patch({ spec: { ...gone, ...own, cronJobRef: refTo(to) } });
     }
     const annotations = act.do === "giveBack" ? { [DONE_UNTIL_ANNOTATION]: "back" } : {};

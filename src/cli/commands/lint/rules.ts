@@ -1,7 +1,6 @@
 /** The rules of the CRD beyond its schema, and what the operator would say of the schedule. */
 import { MAX_NAME_LENGTH, type Key } from "../../../api/names.ts";
 import { SPEC } from "../../../api/spec/index.ts";
-import { OWN_POLICIES } from "../../../api/spec/runs.ts";
 import type { Schema } from "../../../api/spec/schema.ts";
 import type { LockedCronJobSpec, ScheduleSpec } from "../../../api/types.ts";
 import { valueAt } from "../../../base/is-record.ts";
@@ -168,10 +167,6 @@ export const schedulePath = (index: number | undefined): Path =>
 /** What is allowed, but may surprise; `now` in ms. */
 export function checkDoubts(subject: Subject, now: number, warn: Report): void {
   const { spec, isStored } = subject;
-  if (!isStored && spec.cronJobRef !== undefined && spec.concurrencyPolicy === "Forbid") {
-    const message = `has no effect: the policy comes from the CronJob. Set Forbid there, or ${OWN_POLICIES.join(" or ")} here`;
-    warn(["spec", "concurrencyPolicy"], message);
-  }
   const parsed = parseSubject(subject);
   if (!parsed.ok) return;
   const { schedule } = parsed;

@@ -1,8 +1,8 @@
 /** The LockedCronJobs of a move, for git. */
 import { keyOf } from "../../../api/names.ts";
-import { FROM_CRON_JOB } from "../../../api/spec/index.ts";
-import type { LockedCronJobSpec } from "../../../api/types.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
 import { yamlOf } from "../../../client/yaml/write.ts";
+import { statesPolicy } from "../../../domain/requests/deploys.ts";
 import { doneUntilOf, isUnderWay } from "../../../domain/takeover/move.ts";
 import type { KubeClient } from "../../../kube/index.ts";
 import { explain, type ExitCode, type Io } from "../../framework/command.ts";
@@ -43,15 +43,19 @@ function manifestOf(subject: Subject, wish: Wish, now: number): object {
   const { cronJob, locked } = subject;
   if (locked !== undefined && isUnderWay(locked)) throw new Error(underWay(locked));
   if (locked !== undefined && referenceIn(locked) !== undefined) {
-    return withoutServerFields({ ...locked, spec: { ...locked.spec, ...unwritten(locked.spec) } });
+    return withoutServerFields({ ...locked, spec: { ...locked.spec, ...unwritten(locked) } });
   }
   const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (hasMoved || cronJob === undefined) return withoutServerFields({ ...locked });
   return wayOf(subject, wish) === "reference" ? referenceTo(cronJob) : asOther(cronJob, now).object;
 }
 
-/** The API server writes these defaults into a reference, too. There they have no effect. */
-function unwritten(spec: LockedCronJobSpec): object {
-  const defaults = FROM_CRON_JOB.filter(({ name, schema }) => spec[name] === schema.default);
-  return Object.fromEntries(defaults.map(({ name }) => [name, undefined]));
+/** The CRDs up to release 0.4.0 wrote these defaults into a reference. In a manifest, that Forbid would begin to hold. */
+function unwritten(locked: LockedCronJob): object {
+  const isDefault = locked.spec.concurrencyPolicy === "Forbid" && !statesPolicy(locked);
+  return {
+    successfulJobsHistoryLimit: undefined,
+    failedJobsHistoryLimit: undefined,
+    ...(isDefault && { concurrencyPolicy: undefined }),
+  };
 }

@@ -8,6 +8,7 @@ import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
+import { cronJobRefTo } from "../../../domain/takeover/rules.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -40,7 +41,7 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
     apiVersion: API_VERSION,
     kind: KIND,
     metadata,
-    spec: { cronJobRef: { name, fallback: true } },
+    spec: { cronJobRef: cronJobRefTo(cronJob) },
   };
 }
 
