@@ -7,6 +7,7 @@ import { holdOf } from "./hold.ts";
 import { lastError, referenceOf, referenceTrouble, type Reference } from "./reference.ts";
 import { ownRuleOf } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
+import { zoneRefusal } from "./zone.ts";
 import type { RunFacts } from "../status/overdue.ts";
 import type { Verdict } from "../status/verdict.ts";
 
@@ -31,6 +32,11 @@ export function takenVerdict(facts: RunFacts, template: Verdict | undefined): Ve
   if (!isHolder && template?.ok === false) {
     const message = `CronJob ${name} is not taken over, and its controller continues. The API server refuses the Job of the operator: ${template.message}`;
     return { ok: false, reason: Reason.TemplateRejected, message };
+  }
+  const refusal = isHolder ? undefined : cronJob && zoneRefusal(cronJob, facts.ledger);
+  if (refusal !== undefined) {
+    const message = `CronJob ${name} is not taken over, and its controller continues: ${refusal}`;
+    return { ok: false, reason: Reason.UnknownTimeZone, message };
   }
   const message = `no scheduled run starts until the operator has written the status of CronJob ${name}${lastError(reference)}`;
   return { ok: false, reason: Reason.CronJobNotHeld, message };

@@ -16,6 +16,7 @@ import { doneUntilOf, markIn } from "./move.ts";
 import { specWith } from "./reference.ts";
 import { lastingRuleOf } from "./rules.ts";
 import { isListed, statusNews } from "./true-status.ts";
+import { zoneRefusal } from "./zone.ts";
 
 /** No replica can have started a time that is so far ahead, ms. */
 const NOT_BEGUN_MS = 2_000;
@@ -129,10 +130,18 @@ function keeps(f: TakeoverFacts, owner: LockedCronJob): boolean {
 
 function wants(f: TakeoverFacts, owner: LockedCronJob): boolean {
   const { spec } = owner;
-  if (spec.cronJobRef !== undefined) return refers(f, owner) && !isGoingBack(owner);
+  if (spec.cronJobRef !== undefined)
+    return refers(f, owner) && !isGoingBack(owner) && !isRefused(f, owner);
   // A person has gone back by hand.
   const isOver = spec.suspend === true && f.cronJob?.spec.suspend !== true;
   return isCopy(owner) && !isOver;
+}
+
+/** One that has only lost its Takeover must get it again, or its hold would stay. */
+function isRefused(f: TakeoverFacts, owner: LockedCronJob): boolean {
+  const { cronJob } = f;
+  if (cronJob === undefined || holdIn(cronJob)?.uid === owner.metadata.uid) return false;
+  return zoneRefusal(cronJob, f.ledgerOf(owner)) !== undefined;
 }
 
 /** The one that has the hold, or else the oldest. */

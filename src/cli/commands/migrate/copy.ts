@@ -21,7 +21,7 @@ import {
   type Pair,
   type Step,
 } from "./state.ts";
-import { failIfRefused, tryJob } from "./trial.ts";
+import { failIfRefused, refuseOtherZone, tryJob } from "./trial.ts";
 import { commandFor } from "../../../client/text/reader.ts";
 
 /** The controller of CronJobs may just be starting a run. Nothing tells when it has seen that the CronJob is suspended. */
@@ -51,6 +51,8 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
       `both CronJob ${name} and LockedCronJob ${name} start runs in namespace ${namespace}. To move to the LockedCronJob, run ${commandFor(move, "suspend")}, and repeat this command`,
     );
   }
+  // A move that has begun must end, because neither of the two may start runs until then.
+  if (mark !== "over") refuseOtherZone(cronJob);
   return wholeMove(move, cronJob, locked);
 }
 

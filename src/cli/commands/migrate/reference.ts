@@ -17,7 +17,7 @@ import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
-import { failIfRefused, tryJob } from "./trial.ts";
+import { failIfRefused, refuseOtherZone, tryJob } from "./trial.ts";
 import { kubectlIn } from "../../../client/text/reader.ts";
 import { underWay } from "../../../client/advice/move.ts";
 
@@ -25,6 +25,7 @@ export const REMOVE_FROM_GIT =
   "If a reference is in git or in a chart, remove it there. Otherwise it takes the CronJob over again.";
 
 const TAKEN = ConditionType.CronJobTaken;
+const REFUSALS: readonly string[] = [Reason.TemplateRejected, Reason.UnknownTimeZone];
 
 /** The name of the CronJob that it refers to. */
 export const referenceIn = (locked: LockedCronJob | undefined): string | undefined =>
@@ -47,6 +48,7 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
 
 export function refer(move: Move, cronJob: CronJob): Step[] {
   const { client, name, io } = move;
+  refuseOtherZone(cronJob);
   const create = (dryRun: boolean): Promise<KubeObject> =>
     client.create<KubeObject>(lockedCronJobs, referenceTo(cronJob), {
       dryRun,
@@ -88,13 +90,16 @@ const takeOver = (move: Move, cronJob: string, isOurs: boolean): Step => ({
   text: `Wait until the operator has taken CronJob ${cronJob} over. It continues after the last run of the CronJob.`,
   async act() {
     const isAnswer = (taken: Condition): boolean =>
-      isTrue(taken) || taken.reason === Reason.TemplateRejected;
+      isTrue(taken) || REFUSALS.includes(taken.reason);
     const locked = await answerTo(move, {
       type: TAKEN,
       isAnswer,
       what: `take CronJob ${cronJob} over`,
     });
-    if (!hasTaken(locked)) await failIfRefused(move, locked, isOurs);
+    if (hasTaken(locked)) return;
+    await failIfRefused(move, locked, isOurs);
+    const { reason, message } = conditionOf(locked, TAKEN) ?? {};
+    if (reason === Reason.UnknownTimeZone) throw new Error(message);
   },
 });
 

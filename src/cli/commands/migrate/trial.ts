@@ -1,15 +1,23 @@
-/** Nothing is moved whose Jobs the API server refuses. */
+/** Nothing is moved that the operator could not run: its Jobs are refused, or its time zone is not known. */
 import type { CronJob } from "../../../api/cron-job.ts";
 import { ConditionType } from "../../../api/reasons.ts";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
 import { trialJob } from "../../../domain/job/trial.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { resolved } from "../../../domain/takeover/provider.ts";
+import { zoneRefusal } from "../../../domain/takeover/zone.ts";
 import { isAllowed } from "../../../kube/auth/rights.ts";
 import { refusalOfJob } from "../../../kube/dry-run.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { lockedCronJobs } from "../../cluster/cluster.ts";
 import type { Move } from "./state.ts";
+
+/** @throws if its last time shows that the control plane may not use UTC */
+export function refuseOtherZone(cronJob: CronJob): void {
+  const refusal = zoneRefusal(cronJob);
+  if (refusal !== undefined)
+    throw new Error(`CronJob ${cronJob.metadata.name} was not moved: ${refusal}`);
+}
 
 /**
  * For --dry-run, which has no operator: a dry run of the Job with the identity of the person.
