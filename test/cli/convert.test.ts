@@ -2,7 +2,7 @@ import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { parseAllDocuments, stringify } from "yaml";
 import { isNativeField } from "../../src/cli/commands/convert/fields.ts";
 import schema from "../../src/cli/crd-schema.json" with { type: "json" };
 import { call, lockedCronJob, TEMPLATE } from "../../tools/lab/call.ts";
@@ -437,4 +437,38 @@ test("a file that cannot be read is one error, exit code 1", async () => {
   const { code, out, error } = await call(["convert", "/nowhere/a.yaml"]);
   expect({ code, out }).toEqual({ code: 1, out: "" });
   expect(error).toContain("/nowhere/a.yaml: ENOENT");
+});
+
+describe("the way back", () => {
+  function back(spec: object, job: object, args: string[], ...flags: string[]) {
+    const containers = [{ name: "main", image: "bill", args }];
+    const template = { spec: { restartPolicy: "Never", containers } };
+    const object = {
+      apiVersion: "lockedcron.io/v1alpha1",
+      kind: "LockedCronJob",
+      metadata: { name: "bill" },
+      spec: { schedule: "0 2 * * *", jobTemplate: { spec: { ...job, template } }, ...spec },
+    };
+    return call(["convert", "--to", "cronjob", ...flags, "-"], stringify(object));
+  }
+
+  test.each([
+    [{}, 600],
+    [{ activeDeadlineSeconds: 900 }, 600],
+    [{ activeDeadlineSeconds: 300 }, 300],
+  ])("keeps the shorter time limit of the lock and of %j", async (job, seconds) => {
+    const { code, out, error } = await back({ lock: { atMostSeconds: 600 } }, job, []);
+    expect({ code, error }).toEqual({ code: 0, error: "" });
+    expect(objects(out)[0]?.spec.jobTemplate.spec.activeDeadlineSeconds).toBe(seconds);
+  });
+
+  test.each([
+    [[], 1],
+    [["--yes"], 0],
+  ])("names a lost variable, and with %j exits with %i", async (flags, code) => {
+    expect(await back({}, {}, ["--date=$(LOCKEDCRON_SCHEDULED_DATE)"], ...flags)).toMatchObject({
+      code,
+      error: expect.stringContaining("it names LOCKEDCRON_SCHEDULED_DATE"),
+    });
+  });
 });

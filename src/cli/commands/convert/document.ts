@@ -31,6 +31,8 @@ export interface Task {
   /** In ms. */
   now: number;
   suspend: boolean;
+  /** --yes */
+  isConfirmed: boolean;
   role: Role | undefined;
 }
 
@@ -145,7 +147,11 @@ function convertObject(manifest: Manifest, task: Task, context: Context, result:
     return value;
   }
   const { object, lost, notes } = asOther(value, task.now, role);
-  for (const { message } of lost) lose(result, { place, message });
+  for (const { message, needsYes } of lost) {
+    if (needsYes === undefined) lose(result, { place, message });
+    else if (task.isConfirmed) result.lines.push({ place, message });
+    else lose(result, { place, message: `${message}, or add --yes` });
+  }
   for (const message of notes) result.lines.push({ place, message });
   if (object === value || !task.suspend || !isRecord(object.spec)) return object;
   return { ...object, spec: { ...object.spec, suspend: true } };

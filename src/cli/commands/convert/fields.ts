@@ -1,7 +1,8 @@
 /** What happens to the fields of a spec in a CronJob, as src/api/spec declares it. */
 import { isNativePolicy } from "../../../api/native-policy.ts";
 import { SPEC_FIELDS, type FieldNameOf } from "../../../api/spec/index.ts";
-import type { LockedCronJobSpec } from "../../../api/types.ts";
+import type { JobTemplate, LockedCronJobSpec } from "../../../api/types.ts";
+import { variablesOf, type WithTemplate } from "../../../domain/objects/variables.ts";
 
 const OWN_FIELDS = SPEC_FIELDS.filter((field) => field.kind === "own");
 
@@ -24,6 +25,8 @@ export interface Loss {
   /** Absent when the whole object is concerned. */
   field?: string;
   message: string;
+  /** It costs work, so the way back is refused without --yes. */
+  needsYes?: true;
 }
 
 export const lossOf = (name: string, why: string): Loss => ({
@@ -31,10 +34,30 @@ export const lossOf = (name: string, why: string): Loss => ({
   message: `spec.${name}: ${why}`,
 });
 
-export function lostFields(spec: LockedCronJobSpec): Loss[] {
+/** `lock.atMostSeconds` is not among them: see `deadlineToSet`. */
+export function lostFields({ lock = {}, ...others }: LockedCronJobSpec): Loss[] {
+  const hasLock = Object.keys(lock).some((field) => field !== "atMostSeconds");
+  const spec: LockedCronJobSpec = hasLock ? { ...others, lock } : others;
   return OWN_FIELDS.filter(
     ({ name, harmless }) => spec[name] !== undefined && spec[name] !== harmless,
   ).map(({ name, lost }) => lossOf(name, lost));
+}
+
+/** The activeDeadlineSeconds that keeps `lock.atMostSeconds` in a CronJob; undefined if its template needs no change. */
+export function deadlineToSet(
+  { lock }: LockedCronJobSpec,
+  template: JobTemplate | undefined,
+): number | undefined {
+  const { atMostSeconds = Infinity } = lock ?? {};
+  const own = template?.spec?.["activeDeadlineSeconds"];
+  return atMostSeconds < (typeof own === "number" ? own : Infinity) ? atMostSeconds : undefined;
+}
+
+export function lostVariables(spec: WithTemplate): Loss[] {
+  const names = variablesOf(spec);
+  if (names.length === 0) return [];
+  const why = `it names ${names.join(", ")}, and a CronJob sets no such variable. Change the program and its template`;
+  return [{ ...lossOf("jobTemplate", why), needsYes: true }];
 }
 
 /** What ends when the CronJob of a reference runs by itself again. */

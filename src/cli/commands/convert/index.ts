@@ -17,7 +17,7 @@ export const convert: CommandSpec = {
 
 With Kustomize, also convert each kustomization.yaml and each patch. Then copy the folder examples/kustomize, from the repository or the npm package. Add it to the components of each kustomization that lists a LockedCronJob.
 
-With --to cronjob it converts LockedCronJobs back. Standard error then also lists what a CronJob cannot do, and the exit code is 1 if there is anything.
+With --to cronjob it converts LockedCronJobs back. Standard error then also lists what a CronJob cannot do, and the exit code is 1 if there is anything. lock.atMostSeconds becomes activeDeadlineSeconds.
 
 With --to scanner, each LockedCronJob with a jobTemplate gets only the kind and apiVersion of a CronJob, so that a security scanner checks its pods. Do not apply that output.`,
   operand: { value: "FILE", many: true, suggest: "file" },
@@ -31,12 +31,24 @@ With --to scanner, each LockedCronJob with a jobTemplate gets only the kind and 
       fallback: "lockedcronjob",
     },
     { name: "suspend", help: "Suspend what is converted, so that it starts no runs yet." },
+    {
+      name: "yes",
+      short: "y",
+      help: "With --to cronjob: accept that the template loses its LOCKEDCRON_ variables.",
+    },
   ],
   printsFiles: true,
   async run({ operands, values, switches }, io) {
     const isForScanner = values.to === "scanner";
     const [from, to] = values.to === "cronjob" || isForScanner ? [OURS, NATIVE] : [NATIVE, OURS];
-    const how = { from, to, isForScanner, now: io.now(), suspend: switches.has("suspend") };
+    const how = {
+      from,
+      to,
+      isForScanner,
+      now: io.now(),
+      suspend: switches.has("suspend"),
+      isConfirmed: switches.has("yes"),
+    };
     const useOf = useFinder(io.stdin);
     const kustomizations = new Set<string>();
     const files: Outcome[] = [];

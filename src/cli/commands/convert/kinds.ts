@@ -28,9 +28,11 @@ import {
 import schema from "../../crd-schema.json" with { type: "json" };
 import { checkSchema, withoutNulls, type Schema } from "../lint/schema.ts";
 import {
+  deadlineToSet,
   isNativeField,
   lostByReference,
   lostFields,
+  lostVariables,
   WITHOUT_OWN_FIELDS,
   WITHOUT_TRANSLATED_FIELDS,
   lossOf,
@@ -142,11 +144,17 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
   const policies = policiesOver(own);
   const isSuspended = (parseInstant(own.suspendUntil ?? "") ?? 0) > now;
   const suspend = isSuspended ? { suspend: true } : {};
-  const all = { ...spec, ...schedule.fields, ...policies.fields, ...suspend };
+  const all = {
+    ...spec,
+    ...schedule.fields,
+    ...policies.fields,
+    ...suspend,
+    ...timeLimitOver(spec, own),
+  };
   const fields = Object.entries(all).filter(([, value]) => value !== undefined);
   return {
     object: { ...withoutServerFields(source), ...NATIVE, spec: Object.fromEntries(fields) },
-    lost: [...schedule.lost, ...policies.lost],
+    lost: [...schedule.lost, ...policies.lost, ...lostVariables(own)],
     notes: [],
   };
 }
@@ -212,6 +220,15 @@ function policiesOver(spec: LockedCronJobSpec): Part {
     fields: { ...WITHOUT_OWN_FIELDS, concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid" },
     lost: [...(isNative ? [] : [lossOf("concurrencyPolicy", policy)]), ...lostFields(spec)],
   };
+}
+
+/** @param written `spec` with its nulls, which stay in the template */
+function timeLimitOver(written: Fields, spec: LockedCronJobSpec): Fields {
+  const activeDeadlineSeconds = deadlineToSet(spec, spec.jobTemplate);
+  if (activeDeadlineSeconds === undefined) return {};
+  const template = isRecord(written.jobTemplate) ? written.jobTemplate : {};
+  const job = isRecord(template.spec) ? template.spec : {};
+  return { jobTemplate: { ...template, spec: { ...job, activeDeadlineSeconds } } };
 }
 
 export function withoutServerFields(source: Fields): Fields {

@@ -6,11 +6,14 @@ import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/advice/fleet.ts";
 import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
+import { lostVariables } from "../convert/fields.ts";
+import { lostOpenTimes } from "./consent.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { activeRunsOf, decidedUntil, haveEnded, isSuspended, may } from "./state.ts";
 import type { Move, Pair, Step } from "./state.ts";
+import { keepTimeLimit } from "./time-limit.ts";
 
 export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Promise<Step[]> {
   if (cronJob?.spec.suspend === true && markIn(found ?? cronJob) === "over") {
@@ -21,7 +24,8 @@ export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Pr
   if (found === undefined && cronJob !== undefined) return [];
   const locked = found ?? (await move.client.get(lockedCronJobs, move));
   if (cronJob !== undefined && cronJob.spec.suspend !== true && locked.spec.suspend === true) {
-    if (doneUntilOf(locked) > 0) return [letRun(move)];
+    if (doneUntilOf(locked) > 0)
+      return [...keepTimeLimit(move, locked, cronJob), letRun(move, locked, cronJob)];
     return isUnderWay(locked) ? [unmark(move, lockedCronJobs)] : [];
   }
   const isActive = suspensionOf(locked, move.io.now()) === undefined || isUnderWay(locked);
@@ -44,6 +48,7 @@ function wholeMove(
   const annotations = isActive ? markOf("back") : UNMARKED;
   const native = asOther(locked, io.now());
   if (native.object.kind !== cronJobs.kind) throw new Error(native.notes.join("; "));
+  const open = lostOpenTimes(locked);
   const sourceNow = (): Promise<LockedCronJob> => client.get(lockedCronJobs, move);
   const owner = existing && ownerOf(existing);
   return [
@@ -51,8 +56,8 @@ function wholeMove(
       text: `Suspend LockedCronJob ${name}, and wait until its last run has ended.`,
       effect: "suspend the LockedCronJob",
       // ORDER: people see what a CronJob cannot do before anything changes.
-      notes: native.notes,
-      lost: native.lost,
+      notes: [...open.map(({ message }) => message), ...native.notes],
+      lost: [...open, ...native.lost],
       stopsRuns: true,
       check: () => mayHandBack(move),
       async act() {
@@ -64,6 +69,10 @@ function wholeMove(
         await edit(move, lockedCronJobs, { metadata: { annotations }, spec: { suspend: true } });
         await isSuspended(move);
         await haveEnded(move, () => activeRunsOf(move));
+        // The last run may have failed meanwhile. The copy keeps that time, and a retry works in it.
+        const [left] = lostOpenTimes(await sourceNow());
+        if (left !== undefined && left.message !== open[0]?.message)
+          io.error(`Warning: ${left.message}.\n`);
       },
     },
     {
@@ -104,11 +113,14 @@ function wholeMove(
 }
 
 /** The CronJob was resumed after the move, and the operator still refuses its Jobs. */
-function letRun(move: Move): Step {
+function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
   const { name } = move;
+  const lost = [...lostVariables(cronJob.spec), ...lostOpenTimes(locked)];
   return {
     text: `CronJob ${name} is active, and LockedCronJob ${name} is suspended. Let the CronJob start runs, as it is. It continues after the last run of the LockedCronJob.`,
     effect: "let the CronJob start runs",
+    notes: lost.map(({ message }) => message),
+    lost,
     check: () => mayHandBack(move),
     async act() {
       await isSuspended(move);

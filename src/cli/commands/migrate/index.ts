@@ -18,11 +18,11 @@ const UNTIL_THE_END =
 
 export const migrate: CommandSpec = {
   example: "lockedcron migrate --all --namespace team --dry-run",
-  details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No scheduled time runs twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. If you stop the command, repeat it with the same flags.
+  details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No scheduled time runs twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. So it does if the CronJob has no timeZone, and its last time is none of its schedule in UTC. If you stop the command, repeat it with the same flags.
 
 By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller may start the runs without a lock; see docs/migrate.md. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
 
-With --back, the CronJob continues after the last run of the LockedCronJob. A reference is deleted with its history, so export that first. A copy stays, suspended, and you need permission to patch cronjobs/status.
+With --back, the CronJob continues after the last run of the LockedCronJob. A reference is deleted with its history, so export that first. A copy stays, suspended, and you need permission to patch cronjobs/status. lock.atMostSeconds becomes activeDeadlineSeconds. If the template names a LOCKEDCRON_ variable, or times are open, the command needs --yes.
 
 With --all, --all-namespaces or --selector, a failure does not stop the others, and the exit code is 1.`,
   operand: { value: "NAME", optional: true },
@@ -35,6 +35,11 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
       fallback: "copy; without NAME, reference for each CronJob that a tool owns",
     },
     { name: "back", help: "Move from the LockedCronJob to the CronJob." },
+    {
+      name: "yes",
+      short: "y",
+      help: "With --back: accept the loss of LOCKEDCRON_ variables and open times.",
+    },
     { name: "all", help: "All of the namespace." },
     { ...ALL_NAMESPACES, help: "All of all namespaces." },
     SELECTOR,
@@ -57,7 +62,12 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
     const [isBack, isTrial] = [switches.has("back"), switches.has("dry-run")];
     const namespace = switches.has("all-namespaces") ? undefined : cluster.namespace;
     const { selector: labelSelector } = values;
-    const wish = { isBack, by: values.by as Way | undefined, followsOwner: name === undefined };
+    const wish = {
+      isBack,
+      by: values.by as Way | undefined,
+      followsOwner: name === undefined,
+      isConfirmed: switches.has("yes"),
+    };
     const found = await select(client, { namespace, name, labelSelector, isBack, isTrial });
     const [first] = found.subjects;
     if (first === undefined) {
@@ -119,6 +129,7 @@ function problems({ operands, values, switches }: Call): Mistake[] {
     isBack &&
       values.by !== undefined &&
       "--by does not work with --back, which goes back the way that it finds. Remove --by.",
+    !isBack && switches.has("yes") && "--yes works only with --back. Remove it.",
     prints &&
       isBack &&
       "--output does not work with --back. For the manifest of a CronJob, use lockedcron convert --to cronjob.",

@@ -6,6 +6,7 @@ import { messageOf } from "../../../base/text.ts";
 import { doneUntilOf, isUnderWay } from "../../../domain/takeover/move.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
+import { refuseLosses } from "./consent.ts";
 import { copyBack } from "./copy-back.ts";
 import { copy } from "./copy.ts";
 import { isOurField, releaseFields } from "./managers.ts";
@@ -22,6 +23,8 @@ export interface Wish {
   by?: Way | undefined;
   /** Without `by`: a reference for what a tool owns. */
   followsOwner?: boolean;
+  /** --yes */
+  isConfirmed?: boolean;
 }
 
 export function wayOf({ cronJob, locked }: Pair, { isBack, by, followsOwner }: Wish): Way {
@@ -44,7 +47,7 @@ export async function planOf(move: Move, pair: Pair, wish: Wish): Promise<Step[]
       `LockedCronJob ${locked.metadata.name} is being deleted. Repeat this command when it is gone`,
     );
   }
-  const steps = await (wish.isBack ? back(move, pair) : over(move, pair, wayOf(pair, wish)));
+  const steps = await (wish.isBack ? back(move, pair, wish) : over(move, pair, wayOf(pair, wish)));
   return [...releases(move, pair), ...steps];
 }
 
@@ -78,10 +81,22 @@ async function over(move: Move, pair: Pair, way: Way): Promise<Step[]> {
   );
 }
 
-async function back(move: Move, pair: Pair): Promise<Step[]> {
+async function back(move: Move, pair: Pair, { isConfirmed = false }: Wish): Promise<Step[]> {
+  const steps = await stepsBack(move, pair, isConfirmed);
+  // A move that has begun must end, because neither of the two may start runs until then.
+  if (!isConfirmed && !isUnderWay(pair.locked)) {
+    refuseLosses(
+      steps.flatMap(({ lost = [] }) => lost),
+      `${move.name} was not moved back`,
+    );
+  }
+  return steps;
+}
+
+async function stepsBack(move: Move, pair: Pair, isConfirmed: boolean): Promise<Step[]> {
   const { cronJob, locked } = pair;
   if (locked !== undefined && referenceIn(locked) !== undefined)
-    return giveBack(move, locked, cronJob);
+    return giveBack(move, locked, cronJob, isConfirmed);
   if (cronJob !== undefined && locked !== undefined) refuseDeleted(cronJob);
   return copyBack(move, pair);
 }

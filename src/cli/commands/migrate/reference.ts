@@ -8,15 +8,17 @@ import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
-import { cronJobRefTo } from "../../../domain/takeover/rules.ts";
+import { cronJobRefTo, overridesPolicy } from "../../../domain/takeover/rules.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
-import { lostByReference } from "../convert/fields.ts";
+import { lossOf, lostByReference, lostVariables, type Loss } from "../convert/fields.ts";
+import { lostOpenTimes, refuseLosses } from "./consent.ts";
 import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
 import { activeRunsOf, answerTo, haveEnded, isTrue, may, type Move, type Step } from "./state.ts";
+import { keepTimeLimit } from "./time-limit.ts";
 import { failIfRefused, refuseOtherZone, tryJob } from "./trial.ts";
 import { kubectlIn } from "../../../client/text/reader.ts";
 import { underWay } from "../../../client/advice/move.ts";
@@ -103,7 +105,12 @@ const takeOver = (move: Move, cronJob: string, isOurs: boolean): Step => ({
   },
 });
 
-export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | undefined): Step[] {
+export function giveBack(
+  given: Move,
+  locked: LockedCronJob,
+  cronJob: CronJob | undefined,
+  isConfirmed: boolean,
+): Step[] {
   const { name, uid } = locked.metadata;
   const move = { ...given, name };
   if (labelledUidOf(locked) !== undefined) {
@@ -121,7 +128,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
         ),
     );
   }
-  const lost = lostByReference(locked.spec);
+  const lost = lostBy(locked, cronJob);
   // The CronJob belongs to another LockedCronJob, whose runs must go on.
   const isSecond = conditionOf(locked, TAKEN)?.reason === Reason.CronJobInUse;
   if (isSecond) return [remove(move, uid, "Another LockedCronJob keeps the CronJob.")];
@@ -130,6 +137,7 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
     ...(isPaused && cronJob !== undefined && cronJob.spec.suspend !== true
       ? [keepPaused({ ...move, name: cronJob.metadata.name })]
       : []),
+    ...(cronJob === undefined ? [] : keepTimeLimit(move, locked, cronJob)),
     {
       text:
         cronJob === undefined
@@ -144,9 +152,30 @@ export function giveBack(given: Move, locked: LockedCronJob, cronJob: CronJob | 
         await isGivenBack(move);
       },
     },
-    remove(move, uid),
+    isConfirmed ? remove(move, uid) : unlessOpen(move, remove(move, uid)),
   ];
 }
+
+function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined): Loss[] {
+  const policy = "the policy of the CronJob counts again, and it is not Forbid";
+  return [
+    ...(overridesPolicy(locked, cronJob) ? [lossOf("concurrencyPolicy", policy)] : []),
+    ...lostByReference(locked.spec),
+    ...lostVariables(cronJob?.spec ?? {}),
+    ...lostOpenTimes(locked),
+  ];
+}
+
+/** The last run may fail while the command waits for it. Only the reference knows of that time. */
+const unlessOpen = (move: Move, step: Step): Step => ({
+  ...step,
+  async act() {
+    const locked = await undefinedIfGone(move.client.get(lockedCronJobs, move));
+    const outcome = `the CronJob was given back, but LockedCronJob ${move.name} was not deleted`;
+    refuseLosses(locked === undefined ? [] : lostOpenTimes(locked), outcome);
+    return step.act();
+  },
+});
 
 const remove = (move: Move, uid: string, ...notes: string[]): Step => ({
   text: `Delete LockedCronJob ${move.name} with its history.`,

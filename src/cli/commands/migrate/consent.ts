@@ -1,0 +1,30 @@
+/** The losses of the way back that cost work, and so need --yes. */
+import type { LockedCronJob } from "../../../api/types.ts";
+import { commandFor } from "../../../client/text/reader.ts";
+import { isUnderWay } from "../../../domain/takeover/move.ts";
+import type { Loss } from "../convert/fields.ts";
+
+export function lostOpenTimes(locked: LockedCronJob): Loss[] {
+  const { metadata, spec, status } = locked;
+  const { count = 0, oldest } = status?.openTimes ?? {};
+  if (count === 0) return [];
+  const times = count === 1 ? "1 scheduled time is" : `${count} scheduled times are`;
+  const since = oldest === undefined ? "" : `, from ${oldest} on`;
+  // A reference that is on its way back starts no run any more.
+  const canRetry = spec.cronJobRef === undefined || !isUnderWay(locked);
+  const repair = canRetry
+    ? `To run it: ${commandFor(metadata, "retry", "--all")}`
+    : "Do it by hand";
+  const message = `${times} open${since}, and a CronJob never runs that work. ${repair}`;
+  return [{ field: "status.openTimes", message, needsYes: true }];
+}
+
+/**
+ * @param outcome what has not happened
+ * @throws if one of the losses needs --yes
+ */
+export function refuseLosses(lost: readonly Loss[], outcome: string): void {
+  const messages = lost.filter(({ needsYes }) => needsYes).map(({ message }) => message);
+  if (messages.length > 0)
+    throw new Error([outcome, ...messages, "To go back anyway, add --yes"].join(".\n"));
+}
