@@ -101,6 +101,8 @@ export const HEALTH_ANNOTATION = `${GROUP}/health`;
  * when the LockedCronJob is resumed. Without a time: the move is under way.
  */
 export const DONE_UNTIL_ANNOTATION = `${GROUP}/done-until`;
+/** On a copy, set by `lockedcron migrate --back`: it starts no scheduled run while the CronJob of its name is active. */
+export const MOVED_BACK_ANNOTATION = `${GROUP}/moved-back`;
 /** On a CronJob that spec.cronJobRef names, set by the operator: see domain/takeover/hold.ts. JSON. */
 export const HOLD_ANNOTATION = `${GROUP}/hold`;
 /** On a Job that a CronJob owns: the uid of the LockedCronJob whose run it is. */

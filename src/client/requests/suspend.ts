@@ -4,7 +4,12 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { isPaused, failuresText } from "../../domain/suspend/pause.ts";
-import { asWritten, suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
+import {
+  asWritten,
+  isHeldBack,
+  suspendedCronJob,
+  withReference,
+} from "../../domain/takeover/reference.ts";
 import {
   MAX_NOTE,
   shownNote,
@@ -135,9 +140,13 @@ export function resumed(
   // The pause after failures ends there, too.
   const off = hasFailed ? undefined : offIn(object);
   const cronJob = suspendedCronJob(object);
+  const heldBack = isHeldBack(object)
+    ? `still suspended, because it was moved back to its CronJob, which is active. To use it again: ${commandFor(metadata, "migrate")}`
+    : undefined;
   const stays =
-    cronJob &&
-    `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
+    cronJob === undefined
+      ? heldBack
+      : `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
   if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
   if (note !== undefined && note !== before?.note) {
     return {

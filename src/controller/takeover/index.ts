@@ -2,6 +2,7 @@
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
 import { ranUntil } from "../../domain/takeover/hold.ts";
+import { isMovedBack } from "../../domain/takeover/move.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { resources } from "../../kube/index.ts";
@@ -53,6 +54,10 @@ export function createTakeovers(
     o.takeoverByLabel === true ? createLabelTakeovers(o, references, members) : undefined;
   const twins = createTwinSearch(o, references);
   const refers = (key: Key): boolean => watches.owners.cached(key)?.spec.cronJobRef !== undefined;
+  const needsCronJob = (key: Key): boolean => {
+    const owner = watches.owners.cached(key);
+    return refers(key) || (owner !== undefined && isMovedBack(owner));
+  };
   /** The CronJob that a LockedCronJob names, or else the one with its name. */
   const cronJobOf = (key: Key): Key => {
     const { namespace, name } = splitKey(key);
@@ -62,7 +67,7 @@ export function createTakeovers(
     watches: {
       ...watches,
       owners: references.owners,
-      knows: (key) => watches.knows(key) && !(refers(key) && references.isLoading(key)),
+      knows: (key) => watches.knows(key) && !(needsCronJob(key) && references.isLoading(key)),
       async [Symbol.asyncDispose]() {
         await Promise.all([
           watches[Symbol.asyncDispose](),

@@ -3,12 +3,15 @@ import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
+import { isMovedBack } from "../../domain/takeover/move.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { continuesPredecessor } from "../../domain/takeover/guard.ts";
 import { endOfFinished } from "../../domain/takeover/external-record.ts";
 import type { Step, Writes } from "../context.ts";
 import { recordEvent } from "../events.ts";
-import { decideAgain } from "../step.ts";
+import { decideAgain, type StepInput } from "../step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { CRON_JOB_CONTROLLER } from "../../api/cron-job.ts";
 import { endRun } from "../../domain/runs/end.ts";
@@ -18,6 +21,8 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 export const follow: Step<"follow", Writes> = async (context, input, { tick, message }) => {
   const owner = input.owner as LockedCronJob;
   const { metadata, spec } = owner;
+  if (isMovedBack(owner))
+    return commit(context, input, keptUp(owner, input, tick), "follows the CronJob");
   // No earlier time is open. So the schedule counts from there, also if it is another one.
   const schedule = tick >= ticksFrom(input.ledger) ? specText(spec) : input.ledger.schedule;
   // A new reference goes back to the last time of its CronJob. A successor must not, because the times up to its anchor are decided.
@@ -29,6 +34,16 @@ export const follow: Step<"follow", Writes> = async (context, input, { tick, mes
   if (lost === undefined) recordEvent(context, input, "Normal", EventReason.CronJobHeld, message);
   return lost ?? decideAgain("follows the CronJob");
 };
+
+/** As at the end of a move to the copy: its next period begins at that time. */
+function keptUp(
+  { metadata }: LockedCronJob,
+  { ledger, calendar }: StepInput,
+  tick: number,
+): Ledger {
+  const moved = calendar?.ok ? withPeriodsDoneUntil(ledger, calendar.schedule, tick) : ledger;
+  return skipTo(moved, tick, parseTime(metadata.creationTimestamp));
+}
 
 /** The run had no claim, lock or token. No replica has started it, so the history names the controller in that place. */
 export const recordOfCronJob: Step<"recordOfCronJob", Writes> = async (

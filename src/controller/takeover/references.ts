@@ -1,4 +1,7 @@
-/** The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. */
+/**
+ * The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. A copy that
+ * was moved back gets its CronJob here, too.
+ */
 import { isToCover, type CronJob, type Takeover } from "../../api/cron-job.ts";
 import { scopesOf, keyOf, splitKey, type Key } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -8,6 +11,8 @@ import { isAlive } from "../../domain/decide/types.ts";
 import { present } from "../../base/present.ts";
 import { statesPolicy } from "../../domain/requests/deploys.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
+import { isMovedBack } from "../../domain/takeover/move.ts";
+import { isActive, type MovedBack } from "../../domain/takeover/moved-back.ts";
 import { resolved } from "../../domain/takeover/provider.ts";
 import { specWith, type Reference, type Resolved } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
@@ -95,14 +100,20 @@ export function createReferences(
 
   const watches = all.flatMap(({ cronJobs, takeovers, jobs }) => [cronJobs, takeovers, jobs]);
   return {
-    owners: resolving(o, raw, (key, owner) => withRunsOfOthers(referenceTo(key), owner, runs)),
+    owners: resolving(
+      o,
+      raw,
+      (key, owner) => withRunsOfOthers(referenceTo(key), owner, runs),
+      (key) => areaOf(key).cronJobs.isKnown(),
+    ),
     unresolved: raw,
     observe(key) {
       const owner = raw.cached(key);
       const [before, target] = [users.move(key, targetOf(owner)), targetOf(owner)];
       const isSign = owner && TWIN_SIGNS.includes(conditionOf(owner, "Ready")?.reason);
       if (target !== undefined) areaOf(key).jobs.start();
-      if (target !== undefined || (owner && (isCopy(owner) || isSign))) watchTwin(key);
+      if (target !== undefined || (owner && (isCopy(owner) || isMovedBack(owner) || isSign)))
+        watchTwin(key);
       const { cronJobs, takeovers } = areaOf(key);
       const twin = cronJobs.store.has(key) || takeovers.store.has(key) ? key : undefined;
       for (const one of [before, target, twin]) if (one !== undefined) on.cronJobChanged(one);
@@ -202,10 +213,25 @@ function createNamers(raw: Watches["owners"]) {
   };
 }
 
+/** A spec stays the same object until it is edited. */
+const suspendedSpecs = new WeakMap<LockedCronJobSpec, LockedCronJobSpec>();
+
+/** The CronJob suspends the copy by being active, as it suspends a reference by its `suspend`. */
+function movedBack(owner: LockedCronJob, movedTo: CronJob | undefined): MovedBack {
+  if (movedTo === undefined) return owner;
+  const { spec: written } = owner;
+  if (!isActive(movedTo) || written.suspend === true) return { ...owner, movedTo };
+  const spec =
+    suspendedSpecs.get(written) ?? withTemplateOf(written, { ...written, suspend: true });
+  suspendedSpecs.set(written, spec);
+  return { ...owner, movedTo, spec, written };
+}
+
 function resolving(
   { client }: ReferenceOptions,
   raw: Watches["owners"],
   referenceTo: (cronJob: Key, owner: LockedCronJob) => Reference,
+  isReadable: (cronJob: Key) => boolean,
 ): Watches["owners"] {
   /** A spec stays the same object until one of the two is edited. Caches rely on that. */
   const specs = new WeakMap<
@@ -225,25 +251,32 @@ function resolving(
     return resolved({ ...owner, spec, written: owner.spec }, reference);
   }
 
+  async function liveCronJob(key: Key): Promise<CronJob | undefined> {
+    const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(key)));
+    return living(live && keptOfCronJob(live));
+  }
+
   return {
     ...raw,
     cached(key) {
       const owner = raw.cached(key);
+      if (owner !== undefined && isMovedBack(owner))
+        return movedBack(owner, referenceTo(key, owner).cronJob);
       const target = targetOf(owner);
       return owner && target !== undefined ? resolve(owner, referenceTo(target, owner)) : owner;
     },
     async read(key) {
       const owner = await raw.read(key);
+      if (isAlive(owner) && isMovedBack(owner)) {
+        return movedBack(owner, isReadable(key) ? await liveCronJob(key) : undefined);
+      }
       const target = targetOf(owner);
       if (!isAlive(owner) || target === undefined) return owner;
       const reference = referenceTo(target, owner);
       // A missing right must stop only this LockedCronJob. A refused step would make the replica unready.
       if (reference.unreadable !== undefined) return resolve(owner, reference);
-      const live = await undefinedIfGone(client.get(resources.cronJobs, splitKey(target)));
-      return resolve(owner, {
-        ...referenceTo(target, owner),
-        cronJob: living(live && keptOfCronJob(live)),
-      });
+      const cronJob = await liveCronJob(target);
+      return resolve(owner, { ...referenceTo(target, owner), cronJob });
     },
   };
 }

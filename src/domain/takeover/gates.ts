@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { catchUpOf } from "../gates/lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
 import { isGuarded, settledOf, startedByController } from "./guard.ts";
+import { startedSinceMove } from "./moved-back.ts";
 import { referenceOf } from "./reference.ts";
 
 /** The controller has started a later time. A job that wants each time has lost a run, and Superseded would raise no alert. */
@@ -15,9 +16,9 @@ export function startedByCronJob(
   { owner, ledger }: GateInput,
 ): Answer {
   if (source !== "Schedule" || claim === undefined) return OPEN;
-  const started = startedByController(owner, ledger);
+  const started = Math.max(startedByController(owner, ledger), startedSinceMove(owner));
   if (claim.tick > started) return OPEN;
-  const { name = "", jobs = [] } = referenceOf(owner) ?? {};
+  const { name = owner.metadata.name, jobs = [] } = referenceOf(owner) ?? {};
   const isSame = claim.tick === started || jobs.some(({ tick }) => tick === claim.tick);
   const message = `the controller of CronJob ${name} has started ${isSame ? "this time" : "a later time"}`;
   return { is: "skip", reason: isSame ? Reason.StartedByCronJob : whyPassed(owner), message };

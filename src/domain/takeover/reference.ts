@@ -8,6 +8,8 @@ import type { HeldCronJob } from "./hold.ts";
 import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
 import type { Provided, Provider } from "../job/provider.ts";
+import { conditionOf } from "../objects/conditions.ts";
+import { isMovedBack } from "./move.ts";
 import { statesPolicy, withStatedPolicy } from "../requests/deploys.ts";
 
 /** Until when the admission policy refuses the CronJob controller: see lease.ts. Both in ms. */
@@ -82,9 +84,16 @@ export function specWith(
   };
 }
 
+/** The status says that this copy starts no run, because it was moved back and its CronJob is active. */
+export const isHeldBack = (object: LockedCronJob): boolean =>
+  isMovedBack(object) && conditionOf(object, "Ready")?.reason === Reason.CronJobGivenBack;
+
 /** For the command line and the page: with what the status says of its CronJob. Never write the result back. */
 export function withReference(object: LockedCronJob): Provided {
   const { spec, status } = object;
+  if (isHeldBack(object) && spec.suspend !== true) {
+    return { ...object, spec: { ...spec, suspend: true }, written: spec };
+  }
   const told = status?.cronJob;
   return told === undefined || told.name !== spec.cronJobRef?.name
     ? object

@@ -1,9 +1,9 @@
 /** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { isGuarded } from "./guard.ts";
 import { holdOf } from "./hold.ts";
+import type { MovedBack } from "./moved-back.ts";
 import { lastError, referenceOf, referenceTrouble, type Reference } from "./reference.ts";
 import { ownRuleOf } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
@@ -58,9 +58,15 @@ function inOutage({ owner, ledger, clusterPause, now }: RunFacts): string {
 
 /** @param twin the CronJob with the name of this LockedCronJob */
 export function twinVerdict(
-  { metadata: { name, namespace }, spec }: LockedCronJob,
+  { metadata: { name, namespace }, spec, movedTo, written }: MovedBack,
   twin: Reference | undefined,
 ): Verdict | undefined {
+  if (movedTo !== undefined && written !== undefined) {
+    const message =
+      `no scheduled run starts, because this copy was moved back to CronJob ${name}, which is active. ` +
+      `Delete this LockedCronJob, and remove it from your manifests. To use it again instead: ${commandFor({ namespace, name }, "migrate")}`;
+    return { ok: false, reason: Reason.CronJobGivenBack, message };
+  }
   if (twin?.cronJob === undefined || twin.cronJob.spec.suspend === true) return undefined;
   if (spec.cronJobRef !== undefined) {
     if (spec.cronJobRef.name === name || twin.holder !== undefined) return undefined;

@@ -4,11 +4,17 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/advice/fleet.ts";
-import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
+import {
+  doneUntilOf,
+  isMovedBack,
+  isUnderWay,
+  markIn,
+  markOf,
+} from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lostVariables } from "../convert/fields.ts";
 import { lostOpenTimes } from "./consent.ts";
-import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
+import { asOther, createFrom, handOver, MOVED_BACK, startAgain, unmark } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { activeRunsOf, decidedUntil, haveEnded, isSuspended, may } from "./state.ts";
@@ -26,8 +32,12 @@ export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Pr
   if (cronJob !== undefined && cronJob.spec.suspend !== true && locked.spec.suspend === true) {
     if (doneUntilOf(locked) > 0)
       return [...keepTimeLimit(move, locked, cronJob), letRun(move, locked, cronJob)];
-    return isUnderWay(locked) ? [unmark(move, lockedCronJobs)] : [];
+    if (isUnderWay(locked)) return [unmark(move, lockedCronJobs)];
+    return isMovedBack(locked) ? [] : [keepBack(move)];
   }
+  // The CronJob may have a newer template by now.
+  if (cronJob !== undefined && cronJob.spec.suspend !== true && isMovedBack(locked))
+    return [keepBack(move)];
   const isActive = suspensionOf(locked, move.io.now()) === undefined || isUnderWay(locked);
   const others = runners(locked);
   if (isActive && others.length > 0 && !isUnderWay(locked)) {
@@ -45,7 +55,7 @@ function wholeMove(
   isActive: boolean,
 ): Step[] {
   const { client, name, io } = move;
-  const annotations = isActive ? markOf("back") : UNMARKED;
+  const annotations = isActive ? markOf("back") : MOVED_BACK;
   const native = asOther(locked, io.now());
   if (native.object.kind !== cronJobs.kind) throw new Error(native.notes.join("; "));
   const open = lostOpenTimes(locked);
@@ -106,11 +116,20 @@ function wholeMove(
         await continueAfter(move, await decidedUntil(move));
         await handOver(move, await sourceNow(), cronJobs, { suspend: true });
         if (isActive) await resumeCronJob(move);
-        await edit(move, lockedCronJobs, { metadata: { annotations: UNMARKED } });
+        await edit(move, lockedCronJobs, { metadata: { annotations: MOVED_BACK } });
       },
     },
   ];
 }
+
+/** A deploy has resumed the copy, or it has no mark: a person or a release up to 0.4.0 has moved it back. */
+const keepBack = (move: Move): Step => ({
+  text: `CronJob ${move.name} is active, and stays as it is. Suspend LockedCronJob ${move.name}, and mark it as moved back.`,
+  effect: "mark the LockedCronJob as moved back",
+  check: () => may(move, ["patch"], lockedCronJobs),
+  act: () =>
+    edit(move, lockedCronJobs, { metadata: { annotations: MOVED_BACK }, spec: { suspend: true } }),
+});
 
 /** The CronJob was resumed after the move, and the operator still refuses its Jobs. */
 function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
@@ -126,7 +145,7 @@ function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
       await isSuspended(move);
       await haveEnded(move, () => activeRunsOf(move));
       await continueAfter(move, await decidedUntil(move));
-      await edit(move, lockedCronJobs, { metadata: { annotations: UNMARKED } });
+      await edit(move, lockedCronJobs, { metadata: { annotations: MOVED_BACK } });
     },
   };
 }

@@ -4,7 +4,13 @@ import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
-import { doneUntilOf, isUnderWay, markIn, markOf } from "../../../domain/takeover/move.ts";
+import {
+  doneUntilOf,
+  isMovedBack,
+  isUnderWay,
+  markIn,
+  markOf,
+} from "../../../domain/takeover/move.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -42,7 +48,8 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   }
   if (mark === "over" && found === undefined) return [startAlone(move)];
   const cronJob = found ?? (await client.get(cronJobs, move));
-  const runs = locked !== undefined && locked.spec.suspend !== true;
+  const standsBack = locked !== undefined && isMovedBack(locked) && !isStopped;
+  const runs = locked !== undefined && locked.spec.suspend !== true && !standsBack;
   const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (isStopped && (runs || hasMoved)) return isUnderWay(cronJob) ? [unmark(move, cronJobs)] : [];
   if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, cronJob, locked)];
@@ -87,8 +94,8 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
         } else if (cronJob.spec.suspend !== true) {
           await failIfRefused(move, await isSuspended(move), false);
         }
-        // It is suspended by the other field, too. An old time must not delay its first run.
-        const spec = { suspendUntil: null };
+        // Only its active CronJob may have suspended it so far. An old suspendUntil must not delay its first run.
+        const spec = { suspend: true, suspendUntil: null };
         await edit(move, lockedCronJobs, { metadata: { annotations }, spec });
         await isSuspended(move);
       },

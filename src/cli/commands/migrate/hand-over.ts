@@ -1,5 +1,5 @@
 /** The writes that both directions of a copy have. */
-import { DONE_UNTIL_ANNOTATION, KIND } from "../../../api/names.ts";
+import { DONE_UNTIL_ANNOTATION, KIND, MOVED_BACK_ANNOTATION } from "../../../api/names.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
 import { retryConflicts } from "../../../client/cluster/ask.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
@@ -10,6 +10,8 @@ import type { Move, Step } from "./state.ts";
 import { commandFor } from "../../../client/text/reader.ts";
 
 export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
+/** What the way back leaves on a copy. */
+export const MOVED_BACK = { ...UNMARKED, [MOVED_BACK_ANNOTATION]: "true" };
 
 /** An object of the cluster as the other kind, and what people should know about it. */
 export function asOther(
@@ -61,7 +63,8 @@ export async function handOver(
     const old = specOf(type.kind === KIND ? asOther(target, io.now()).object : target);
     const isSame = old.schedule === schedule && old.timeZone === timeZone;
     const times = isSame ? {} : { schedule, timeZone, schedules: undefined };
-    const annotations = { ...metadata.annotations, [DONE_UNTIL_ANNOTATION]: doneUntil };
+    const { [MOVED_BACK_ANNOTATION]: _, ...others } = metadata.annotations ?? {};
+    const annotations = { ...others, [DONE_UNTIL_ANNOTATION]: doneUntil };
     const body = {
       ...target,
       metadata: { ...metadata, annotations },
@@ -103,7 +106,8 @@ export const startAgain = ({ name }: Move, { kind }: ResourceType, act: Step["ac
 export const unmark = (move: Move, type: ResourceType): Step => ({
   text: `Remove the mark of the move from ${type.kind} ${move.name}.`,
   effect: "end the move",
-  act: () => edit(move, type, { metadata: { annotations: UNMARKED } }),
+  act: () =>
+    edit(move, type, { metadata: { annotations: type.kind === KIND ? MOVED_BACK : UNMARKED } }),
 });
 
 const specOf = (object: KubeObject): Record<string, unknown> =>
