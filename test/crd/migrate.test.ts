@@ -124,6 +124,33 @@ test.for([
   },
 );
 
+test("goes back with the time limit, and with variables only if that is confirmed", async () => {
+  const key = { namespace: NAMESPACE, name: "dated" };
+  await create(lockedCronJobs, "dated", WAITING);
+  const metadata = { annotations: { day: "$(LOCKEDCRON_SCHEDULED_DATE)" } };
+  const spec = { suspend: false, lock: { atMostSeconds: 600 }, jobTemplate: { metadata } };
+  const edit = (change: object) =>
+    site.admin.patch(lockedCronJobs, key, { type: "merge", body: { spec: change } });
+  await edit(spec);
+  expect(await command("migrate", "dated", "--back")).toMatchObject({
+    code: 1,
+    error: expect.stringMatching(/LOCKEDCRON_SCHEDULED_DATE.*add --yes/s),
+  });
+  expect(await undefinedIfGone(site.admin.get(cronJobs, key))).toBeUndefined();
+  expect(await command("migrate", "dated", "--back", "--yes")).toMatchObject({ code: 0 });
+  expect(await site.admin.get(cronJobs, key)).toMatchObject({
+    spec: { suspend: false, jobTemplate: { spec: { activeDeadlineSeconds: 600 } } },
+  });
+
+  await edit({ suspend: false });
+  await until("the resumed copy says why it starts nothing", async () => {
+    const copy = await site.admin.get(resources.lockedCronJobs, key);
+    return conditionOf(copy, "Degraded")?.reason === "CronJobGivenBack";
+  });
+  expect((await command("migrate", "dated", "--back")).out).toContain("stays as it is");
+  expect(await specOf("dated")).toMatchObject({ suspend: true });
+});
+
 test("with a paused job whose CronJob was resumed, it keeps the pause, or lets the CronJob run", async () => {
   const key = { namespace: NAMESPACE, name: "twin" };
   const resume = () =>
