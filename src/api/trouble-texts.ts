@@ -40,8 +40,8 @@ export const TROUBLE: Rows = {
     "Run `lockedcron migrate NAME` to suspend it. If you have never moved it, run `lockedcron suspend NAME` first. If a tool deploys the CronJob, [use a reference](../migrate.md#take-over-a-cronjob).",
   ],
   CronJobGivenBack: [
-    "The CronJob of `cronJobRef` starts its runs again, because it was migrated back.",
-    "Delete the LockedCronJob.",
+    "The job was migrated back, so its CronJob starts the runs, and the LockedCronJob does not.",
+    "Delete the LockedCronJob, and remove it from your manifests.",
   ],
   CronJobInUse: [
     "Another LockedCronJob has taken over the CronJob of `cronJobRef`. This one starts no runs.",
@@ -257,7 +257,7 @@ export const TROUBLE: Rows = {
     "Correct the name. `lockedcron fleet status` lists the clusters.",
   ],
   UnknownTimeZone: [
-    "The time zone does not exist.",
+    "The time zone does not exist, or the CronJob to take over needs a `timeZone`.",
     "The message suggests a name. Capital letters matter.",
   ],
   UnparseableSchedule: [

@@ -12,7 +12,7 @@ import { conditionOf } from "../../domain/objects/conditions.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { NO_WAIT } from "../../domain/status/oldest-waiting.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
+import { isHeldBack, suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
 import type { Readable } from "../facts/records.ts";
 import { shownJobTime } from "../time/local.ts";
 import { actionsFor, TRIGGER, whileActive, type Action } from "../advice/actions.ts";
@@ -167,7 +167,8 @@ function running(facts: JobFacts): Headline {
 function suspended({ object, now }: JobFacts): Headline {
   const [reason, suspension] = [Reason.Suspended, suspensionOf(withReference(object), now)];
   const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
-  if (suspension === undefined) return { tone: "Idle", title, statements: [] };
+  if (suspension === undefined || isHeldBack(object))
+    return { tone: "Idle", title, statements: [] };
   const cronJob = suspendedCronJob(object);
   const subject = cronJob === undefined ? "The job" : `Its CronJob ${cronJob}`;
   const sentence = `${subject} is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;

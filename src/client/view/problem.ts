@@ -135,7 +135,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const rule = fallback && ownRuleOf(object, { ledger: undefined, isClusterPaused: false, now });
   const instead =
     fallback === true && rule === undefined
-      ? ". With cronJobRef.fallback, the CronJob controller starts the runs"
+      ? ". With cronJobRef.fallback, the CronJob controller starts the runs, unless the template names a LOCKEDCRON_ variable"
       : "";
   const cronJob = ["get", "cronjob", name, "-n", object.metadata.namespace];
   if (instead !== "") actions.push({ purpose: "see those runs", verb: "kubectl", words: cronJob });

@@ -21,7 +21,7 @@ import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
 import type { LostPod } from "../job/evidence.ts";
-import { providerOf } from "../job/provider.ts";
+import { providerOf, type Provided } from "../job/provider.ts";
 import type { RedisNode } from "../replicas/replica.ts";
 import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
@@ -251,8 +251,10 @@ function suspended({ owner, ledger, now }: StatusFacts): Verdict {
   if (suspension === undefined) return yes(Reason.PausedAfterFailures, pausedText(owner));
   const { kind, object } = providerOf(owner) ?? {};
   const where = object?.spec.suspend === true ? ` in ${kind} ${object.metadata.name}` : "";
-  const wayOut =
-    owner.spec.suspend === true ? `Set suspend to false${where}` : "Remove suspendUntil";
+  const { written = owner.spec }: Provided = owner;
+  const isByTwin = kind === undefined && written.suspend !== owner.spec.suspend;
+  const ownWay = isByTwin ? "Suspend the CronJob of the same name" : `Set suspend to false${where}`;
+  const wayOut = owner.spec.suspend === true ? ownWay : "Remove suspendUntil";
   return yes(
     Reason.Suspended,
     `no scheduled run starts${untilAndWhy(suspension)}. ${wayOut} to resume`,
