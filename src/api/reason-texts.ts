@@ -79,7 +79,7 @@ export const LATE: Rows = {
   ScheduleChanged: ["The schedule was edited, and does not have this time any more.", "Nothing."],
   Superseded: [
     "Several runs were late, and only the latest starts, or another request replaced it in the annotation.",
-    "To start each of them, set `catchUp.policy: All`.",
+    "If the time is open, retry it. To start each of them, set `catchUp.policy: All`.",
   ],
   Suspended: ["The job was suspended.", "To start runs again: `lockedcron resume NAME`."],
   TooLate: [

@@ -229,7 +229,7 @@ export async function writePast(
       const list: OpenTimes = { since: (runs[0]?.tick ?? 1) - 1, lines: past.count };
       const contents = serializeLedger({
         ...ledger,
-        ...(needsEachTime(spec) && {
+        ...(needsEachTime({ spec }) && {
           openTimes: withTimesOpen(list, asRanges(open, "Failed")),
         }),
         past,

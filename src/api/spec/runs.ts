@@ -99,7 +99,8 @@ export const RUN_FIELDS = {
     schema: choice({
       description: "From when a changed schedule applies.",
       values: {
-        FromNow: "from the moment of the change.",
+        FromNow:
+          "from the moment of the change. Unless you write this value, a job that needs each time, or a taken-over CronJob, still runs a date that the change would drop.",
         CatchUp:
           "from the last scheduled time, as in a CronJob. A run that only the new schedule has may start at once.",
       },

@@ -37,7 +37,7 @@ import { notATime, spanProblems, TIME_DETAILS } from "./span-flags.ts";
 
 export const history: CommandSpec = {
   example: "lockedcron history report --namespace team --from 2026-12-01 --outcome Failed",
-  details: `Shows how the last 500 runs ended, also when their Jobs are deleted. It keeps 2,000 with Queue or catchUp.policy All, and once a later job has require: All or a backfill by --downstream.
+  details: `Shows how the last 500 runs ended, also when their Jobs are deleted. It keeps 2,000 with Queue, catchUp.policy All or a template that names its date, and once a later job has require: All or a backfill by --downstream.
 
 The run that ended last comes last. Several missed runs in a row are one line, with the time of the last one. A run with several tries is one line too, which shows the last try that has ended.
 
@@ -45,7 +45,7 @@ For a manual run, it shows who asked for it, whether the API server has verified
 
 With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC.
 
-With --periods, it shows what has become of the period of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted. With Queue or catchUp.policy All, what is done outlasts the history, and includes the runs of the whole fleet. Such a span is one row.
+With --periods, it shows what has become of the period of each scheduled time, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted. With Queue, catchUp.policy All or a template that names its date, what is done outlasts the history, and includes the runs of the whole fleet. Such a span is one row.
 
 In a fleet, each cluster has only its own runs.
 

@@ -29,7 +29,7 @@ export const retry: CommandSpec = {
 
 It refuses a time that has succeeded, or whose run is still active. For a time that has succeeded, use backfill. It also refuses a triggered run, and a time from before a restore. A time in doubt needs --unfinished: its run may have finished, a manual run may have done its work, other runs have done a part of its period, or the repetition of its success has failed.
 
-With --all, --from, --to or several --run, it retries the open times of a job with Queue or catchUp.policy All, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command. With --downstream, it takes up to 1,000 times, and --wait follows each job.
+With --all, --from, --to or several --run, it retries the open times of a job with Queue, catchUp.policy All or a template that names its date, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command. With --downstream, it takes up to 1,000 times, and --wait follows each job.
 
 ${TIME_DETAILS}`,
   operand: NAME,

@@ -142,13 +142,13 @@ export const unknownTimesText = (
   `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Backfill those that your own books lack. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
 
 /** @throws Refusal if the job keeps no list */
-export function requireList({ object: { metadata, spec }, ledger }: Seen): OpenTimes {
+export function requireList({ object, ledger }: Seen): OpenTimes {
   const list = currentList(ledger);
   if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
-  const why = needsEachTime(spec)
+  const why = needsEachTime(object)
     ? "its operator is of an older release, or has not recorded a run since the upgrade or the edit"
     : "it has neither concurrencyPolicy Queue nor catchUp.policy All, and its template names no date";
   throw new Refusal(
-    `${metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,
+    `${object.metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,
   );
 }

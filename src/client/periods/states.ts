@@ -42,7 +42,7 @@ export function withCoverage(
     const left = parts.filter((piece) => !isClosed(piece));
     // The line does not say why a job before this one has left the time out.
     const lacksCause = line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
-    if (lacksCause && !needsEachTime(object.spec)) return "LeftOut";
+    if (lacksCause && !needsEachTime(object)) return "LeftOut";
     if (left.every((piece) => ofLaterRuns.some((span) => contains(span, piece)))) return "Waiting";
     if (lacksCause) return "Unknown";
     // After an edit, a backfill has done the end of the skipped period. No retry can do just the rest.

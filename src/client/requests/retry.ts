@@ -404,15 +404,13 @@ function named(
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
   return [
     count > 1 &&
-      `${count} runs up to this one were missed. For the others, use ${needsEachTime(object.spec) ? "--all" : "backfill"}.`,
+      `${count} runs up to this one were missed. For the others, use ${needsEachTime(object) ? "--all" : "backfill"}.`,
     hasCalendar(object) &&
       lacksQueue(object) &&
       "It does not start if a calendar excludes this time now.",
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),
-    isInFleet(object) &&
-      !needsEachTime(object.spec) &&
-      "Only the runs of this cluster were checked.",
+    isInFleet(object) && !needsEachTime(object) && "Only the runs of this cluster were checked.",
   ].filter((text) => typeof text === "string");
 }

@@ -50,7 +50,7 @@ const PACKED: object = {
 const holding = <S extends object>(spec: S, template: string | Omitted | undefined): S =>
   Object.assign(Object.create(PACKED) as S, spec, {
     [TEMPLATE]: template,
-    [VARIABLES]: typeof template === "object" ? template.variables : variablesIn(template),
+    [VARIABLES]: typeof template === "string" ? variablesIn(template) : template?.variables,
   });
 
 /** A copy of the result has no template, so that copying does not parse it. */

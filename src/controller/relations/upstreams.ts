@@ -47,7 +47,7 @@ export function createUpstreams(
 ): UpstreamCache {
   const followers = createUsers<true>();
   const runsToKeep = (key: Key): number =>
-    needsEachTime(living(key)?.spec ?? {}) || isWholeNeeded(key, followers, parts)
+    needsEachTime(living(key) ?? { spec: {} }) || isWholeNeeded(key, followers, parts)
       ? MAX_NEEDED_RUNS
       : MAX_PAST_RUNS;
   const pasts = createPasts(o, (key) => wakeAfter(key, true), runsToKeep);

@@ -13,7 +13,7 @@ import { withGiveUpOfOther } from "../periods/given-up.ts";
  * with default settings runs only Monday. No run gets the weekend, and no person has given it up, so it is open in the follower.
  */
 export function isDroppedButNeeded({ is, time, upstream }: Progress): boolean {
-  if (is !== "skipped" || !needsEachTime(upstream.follower().owner.spec)) return false;
+  if (is !== "skipped" || !needsEachTime(upstream.follower().owner)) return false;
   return ![...earlierJobs([upstream]).values()].some(({ owner, lines }) => {
     const line = lines.get(time);
     if (line === undefined) return false;

@@ -130,7 +130,7 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
 function needsScheduleOfOrigin({ hasSameTimes, times, follower }: Upstream, time: number): boolean {
   if (!hasSameTimes || times.origin !== undefined) return false;
   const { owner, ledger } = follower();
-  if (ledger === undefined || !needsEachTime(owner.spec) || time <= ticksFrom(ledger)) return false;
+  if (ledger === undefined || !needsEachTime(owner) || time <= ticksFrom(ledger)) return false;
   const end = endOfLastPeriod(ledger);
   const begin = times.previous(time) ?? end;
   // After a skip of its own, its period begins earlier than that of the origin in any case.
@@ -274,11 +274,11 @@ function isClosedLongAgo(
  * Whether the time was too late for the job's own limits, so that its next run does the work. If an hourly load misses its deadline at
  * 12:00, a daily follower at 12:30 takes the load of 13:00. A follower with the same times waits for a repair.
  */
-const isLeftToNextRun = ({ hasSameTimes, owner: { spec } }: Upstream, line: PastRun): boolean =>
+const isLeftToNextRun = ({ hasSameTimes, owner }: Upstream, line: PastRun): boolean =>
   !hasSameTimes &&
   line.job === undefined &&
-  !needsEachTime(spec) &&
-  kindOfMiss(line, spec) === "tolerated";
+  !needsEachTime(owner) &&
+  kindOfMiss(line, owner.spec) === "tolerated";
 
 /** Times that were missed together have one line, at the last of them. Returns the job's next line after `time` if it is such a line. */
 export function missedWithOthers({ lines, times }: Results, time: number): PastRun | undefined {

@@ -2,13 +2,14 @@
  * These functions read and change the stored list of the scheduled times that are not done (docs/design/launch.md#open-times).
  * periods/open-times/ chooses which change a write makes. Pure.
  */
-import type { LockedCronJobSpec } from "../../api/spec/index.ts";
 import type { OpenState } from "../../api/status.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { orNone, present } from "../../base/present.ts";
 import type { Past, TimeRange } from "../formats/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../formats/period-ranges.ts";
 import type { TimeSpan } from "../formats/span.ts";
+import { lacksTemplate } from "../objects/variables.ts";
 import { unitOfWork } from "./each-time.ts";
 import type { OpenTimes, OpenRange, SharedTimes } from "../formats/open-times.ts";
 
@@ -20,8 +21,16 @@ interface WithList {
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_OPEN_RANGES = 200;
 
-/** Whether the spec wants a run for each scheduled time, so that the job's open times are listed. */
-export const needsEachTime = (spec: LockedCronJobSpec): boolean => unitOfWork(spec) !== undefined;
+/**
+ * Whether each scheduled time has work of its own, so that the job's open times are listed. The commands and the page lack the template
+ * of a reference, and so does the operator while a deploy replaces the CronJob. The status then has the last answer.
+ */
+export function needsEachTime({ spec, status }: Pick<LockedCronJob, "spec" | "status">): boolean {
+  if (unitOfWork(spec) !== undefined) return true;
+  return (
+    spec.cronJobRef !== undefined && lacksTemplate(spec) && status?.openTimes?.since !== undefined
+  );
+}
 
 /** Whether the ledger has lines that the list does not know. Releases up to 0.2.0 add lines, and leave the list alone. */
 export const isBehind = ({ openTimes, past }: WithList): boolean =>

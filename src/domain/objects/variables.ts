@@ -34,12 +34,15 @@ export const VARIABLES = Symbol("the variables that jobTemplate names");
 
 export interface WithTemplate {
   jobTemplate?: JobTemplate;
-  [VARIABLES]?: readonly string[];
+  [VARIABLES]?: readonly string[] | undefined;
 }
 
 /** A name counts anywhere, such as in a script. */
-export const variablesIn = (json = ""): readonly string[] =>
+export const variablesIn = (json: string): readonly string[] =>
   json.includes("LOCKEDCRON_") ? JOB_VARIABLES.filter((name) => json.includes(name)) : NONE;
+
+export const lacksTemplate = (spec: WithTemplate): boolean =>
+  (spec[VARIABLES] ?? spec.jobTemplate) === undefined;
 
 const known = new WeakMap<JobTemplate, readonly string[]>();
 

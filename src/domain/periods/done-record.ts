@@ -31,7 +31,7 @@ export interface DoneFacts extends TimesFacts {
 /** A job that has once needed each time goes on with its spans, so that an edit from Queue to Forbid and back loses none. */
 function keepsSpans({ openTimes }: Ledger, { owner }: TimesFacts): boolean {
   const hasNeededEachTime = openTimes?.done !== undefined || openTimes?.ranges !== undefined;
-  return hasNeededEachTime || (owner !== undefined && needsEachTime(owner.spec));
+  return hasNeededEachTime || (owner !== undefined && needsEachTime(owner));
 }
 
 /**

@@ -74,7 +74,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "open_times",
-    help: "How many scheduled times are not done, of a job with `Queue` or `catchUp.policy: All`. Only a success of the same time, `lockedcron confirm` or `lockedcron skip` lowers it. Absent at 0.",
+    help: "How many scheduled times are not done, of a job with `Queue` or `catchUp.policy: All`, or whose template names its date. Only a success of the same time, `lockedcron confirm` or `lockedcron skip` lowers it. Absent at 0.",
     of: ({ ledger }) => (ledger && openCount(ledger)) || undefined,
   },
   {

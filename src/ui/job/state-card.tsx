@@ -75,7 +75,7 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
         <h2>
           <Badge tone={tone} title={title} />
         </h2>
-        {!needsEachTime(object.spec) && <LastSuccess {...{ object, runs }} />}
+        {!needsEachTime(object) && <LastSuccess {...{ object, runs }} />}
         <p class="quiet">
           Next run <NextRun {...{ state, forecast }} />
         </p>

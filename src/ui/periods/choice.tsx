@@ -106,8 +106,8 @@ export function Choice(props: SheetProps) {
       <Gaps {...{ kept, slots, periods }} />
       {hasTimes && ticksWith(periods, "failed").length > 0 && (
         <p class="hint">
-          This job does not need each time, because it has neither Queue nor catchUp.policy All. A
-          later success is enough.
+          This job does not need each time, because it has neither Queue nor catchUp.policy All, and
+          its template names no date. A later success is enough.
         </p>
       )}
       <div class={hasChoice ? "actions of-choice" : "actions"}>

@@ -136,7 +136,9 @@ export function periodsOfSheet(
   const isPlainFailure = ({ tick, state }: PeriodRow, standing: Standing): boolean =>
     isManual(spec)
       ? isOpenState(state)
-      : standing === "open" && !needsEachTime(spec) && !openAt(records.ledger.openTimes, tick);
+      : standing === "open" &&
+        !needsEachTime(records.object) &&
+        !openAt(records.ledger.openTimes, tick);
   const requests = openBackfills(records, now);
   const [begin, voided] = [recordsBegin(records), voidSkipTimes(records)];
   for (const row of periodRows(records, { from: rowsBegin(records, { from, to }), to }, now)) {

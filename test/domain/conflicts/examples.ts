@@ -140,15 +140,14 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
   },
   periodDropped: {
     broken: [
-      [{ names: ["PREVIOUS"] }, "Give this job concurrencyPolicy Queue"],
+      [{ ...NONE, names: ["PREVIOUS"] }, "catchUp.policy None drops times"],
       [
-        { ...MOVED, ...EARLY, concurrencyPolicy: "Allow" },
+        { ...MOVED, ...EARLY, concurrencyPolicy: "Skip" },
         "it names LOCKEDCRON_PREVIOUS_MOVED_TIME",
       ],
-      [{ ...UNMOVED, ...after("daily") }, "Give daily concurrencyPolicy Queue"],
-      [{ ...UNMOVED, onResume: "FromNow" }, "Remove onResume"],
+      [{ ...UNMOVED, onResume: "FromNow" }, "onResume FromNow drops times"],
     ],
-    sound: [UNMOVED, { ...ALL, names: ["PREVIOUS"] }, { names: ["LAST_SUCCESS", "PREVIOUS"] }],
+    sound: [UNMOVED, { names: ["PREVIOUS"] }, { ...NONE, names: ["LAST_SUCCESS", "PREVIOUS"] }],
   },
   withoutScheduledTimes: {
     broken: [

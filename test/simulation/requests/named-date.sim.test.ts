@@ -1,5 +1,7 @@
 /** A template that names its date or its period says that each time has work, whatever the policy starts. */
 import { describe, expect, it } from "vitest";
+import { resources } from "../../../src/kube/kinds.ts";
+import { refuseCronJobController } from "../quarter/manifests.ts";
 import { DATED, naming, withBilling, type Billing } from "./named-date.ts";
 import { skipTo, statesOf } from "./open-times.ts";
 
@@ -61,6 +63,21 @@ describe("after an outage", () => {
       await w.ask("history mail --periods --check");
     }));
 });
+
+it("the template of a taken-over CronJob counts, also while a deploy replaces that CronJob", () =>
+  withBilling({}, async (w) => {
+    w.stage.admit = refuseCronJobController;
+    w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec: DATED } as never);
+    const reference = { cronJobRef: { name: "bill" }, jobTemplate: undefined };
+    w.create("bill", { ...reference, concurrencyPolicy: undefined });
+    await w.wait();
+    w.pods("bill", { seconds: 600 });
+    await skipTo(w, "2027-01-16T02:00:05Z");
+    expect(w.open()).toEqual(["01-15T02:00 Missed"]);
+    w.api.delete("cronjobs", w.keyOf("bill"));
+    await w.wait(700);
+    expect(w.get("bill").status!.openTimes!.count).toBe(2);
+  }));
 
 it("a time that None drops stays Missed, and a retry can start it", () =>
   withBilling({ bill: { ...DATED, catchUp: { policy: "None" } } }, async (w) => {

@@ -77,13 +77,13 @@ spec:
            message: counts days in one time zone. Set spec.timeZone, and remove timeZone from schedules
            reason: FieldValueForbidden
            fieldPath: .businessDays
-         - rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy != 'All' || self.concurrencyPolicy != 'Replace'"
+         - rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy != 'All' || !has(self.concurrencyPolicy) || self.concurrencyPolicy != 'Replace'"
            message: cannot be All with concurrencyPolicy Replace, because each late run would stop the one before it
            fieldPath: .catchUp.policy
-         - rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy == 'All' || self.concurrencyPolicy != 'Queue'"
+         - rule: "!has(self.catchUp) || !has(self.catchUp.policy) || self.catchUp.policy == 'All' || !has(self.concurrencyPolicy) || self.concurrencyPolicy != 'Queue'"
            message: must be All or absent with concurrencyPolicy Queue, which starts every run
            fieldPath: .catchUp.policy
-         - rule: "!has(self.queueLimit) || self.concurrencyPolicy == 'Queue'"
+         - rule: "!has(self.queueLimit) || (has(self.concurrencyPolicy) && self.concurrencyPolicy == 'Queue')"
            message: works only with concurrencyPolicy Queue
            fieldPath: .queueLimit
          - rule: "!has(self.manualRuns) || !has(self.manualRuns.env) || !self.manualRuns.env.exists(name, name.startsWith('LOCKEDCRON_'))"
@@ -133,15 +133,15 @@ spec:
            message: "remove startingDeadlineSeconds: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .startingDeadlineSeconds
-         - rule: "!has(self.cronJobRef) || !(self.concurrencyPolicy in ['Allow', 'Replace'])"
+         - rule: "!has(self.cronJobRef) || !(has(self.concurrencyPolicy) && self.concurrencyPolicy in ['Allow', 'Replace'])"
            message: "remove concurrencyPolicy: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .concurrencyPolicy
-         - rule: "!has(self.cronJobRef) || !(self.successfulJobsHistoryLimit != 3)"
+         - rule: "!has(self.cronJobRef) || !(has(self.successfulJobsHistoryLimit) && self.successfulJobsHistoryLimit != 3)"
            message: "remove successfulJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .successfulJobsHistoryLimit
-         - rule: "!has(self.cronJobRef) || !(self.failedJobsHistoryLimit != 1)"
+         - rule: "!has(self.cronJobRef) || !(has(self.failedJobsHistoryLimit) && self.failedJobsHistoryLimit != 1)"
            message: "remove failedJobsHistoryLimit: with cronJobRef, it comes from the CronJob"
            reason: FieldValueForbidden
            fieldPath: .failedJobsHistoryLimit
@@ -335,7 +335,6 @@ spec:
            Default: Forbid.
           type: string
           enum: [Allow, Forbid, Queue, Replace, Skip]
-          default: Forbid
          queueLimit: {description: "How many runs may wait with concurrencyPolicy Queue. When there are more, the oldest are recorded as missed. Default: 100.", type: integer, format: int32, minimum: 1, maximum: 1000}
          catchUp:
           description: Which runs start late when they could not start on time, for example during an outage.
@@ -363,7 +362,7 @@ spec:
          onScheduleChange:
           description: |-
            From when a changed schedule applies.
-           FromNow: from the moment of the change.
+           FromNow: from the moment of the change. Unless you write this value, a job that needs each time, or a taken-over CronJob, still runs a date that the change would drop.
            CatchUp: from the last scheduled time, as in a CronJob. A run that only the new schedule has may start at once.
            Default: FromNow.
           type: string
@@ -2809,14 +2808,14 @@ spec:
           type: object
           required: [spec]
          cronJobRef:
-          description: Takes over a CronJob of this namespace, instead of a jobTemplate. The schedule, the template and all other fields of a CronJob come from there, after each edit too. Only Queue and Skip replace its concurrencyPolicy. suspend counts in both.
+          description: Takes over a CronJob of this namespace, instead of a jobTemplate. The schedule, the template and all other fields of a CronJob come from there, after each edit too. Forbid, Queue and Skip replace its concurrencyPolicy. suspend counts in both.
           type: object
           required: [name]
           properties:
            name: {description: The name of the CronJob., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
-           fallback: {description: "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex. Default: false.", type: boolean}
-         successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0, default: 3}
-         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Unless it is 0, the first and the last nine tries of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused. Default: 1.", type: integer, format: int32, minimum: 0, default: 1}
+           fallback: {description: "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex, or the template names a LOCKEDCRON_ variable. Default: false.", type: boolean}
+         successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0}
+         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Unless it is 0, the first and the last nine tries of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused. Default: 1.", type: integer, format: int32, minimum: 0}
          heartbeat: {description: "Set it to true to report each run to the monitoring service that your administrator has chosen. It hears when a run starts, succeeds, fails or is missed. It can also alert you when it hears nothing. Default: false.", type: boolean}
          lock:
           description: How a run excludes other runs. A change applies from the next run on.

@@ -78,7 +78,7 @@ export function writeNeedsHistory(ledger: Ledger, facts: TimesFacts): boolean {
 export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
   const { owner, before } = facts;
   const isNeeded =
-    owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner.spec);
+    owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner);
   if (!isNeeded && ledger.openTimes === undefined) return ledger;
   const now = Math.floor(facts.now);
   const { count = 0, lines = [] } = ledger.past ?? {};
