@@ -523,6 +523,17 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"editWarning"');
     },
   },
+  // These zones never have the same date, so the ledger keeps that of the last run.
+  "former-date": {
+    needs: "openTimes",
+    async play(s) {
+      const spec = { schedule: OFTEN, timeZone: "Pacific/Pago_Pago", concurrencyPolicy: "Queue" };
+      await s.create(spec, SHORT);
+      await s.ledgerHas('"lastLaunched"');
+      await s.edit({ schedule: "0 3 29 2 *", timeZone: "Pacific/Kiritimati" });
+      await s.ledgerHas("Kiritimati");
+    },
+  },
   // The line of the run names who stopped it.
   stopped: {
     needs: "openTimes",

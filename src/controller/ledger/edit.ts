@@ -9,7 +9,8 @@ import { present } from "../../base/present.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { editWarningText } from "../../domain/periods/edit-warning.ts";
-import { type Ledger } from "../../domain/formats/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { needsEachTime } from "../../domain/ledger/open-times.ts";
 import { miss } from "../../domain/ledger/ledger.ts";
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { skipAt, voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
@@ -30,7 +31,6 @@ import { beforeSkip, skipText } from "../../domain/gates/skips.ts";
 import { awaitHistory, commit, entryOf, writeLedger } from "./cas.ts";
 import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-
 import {
   cureOf,
   lastTimeWithoutDate,
@@ -63,7 +63,13 @@ export async function rebase(
   const { backfill, backfills } = fromNow;
   const now = context.correctedClock.now();
   const after = catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow;
-  const edit = { before: ledger, after, old, edited: calendar.schedule };
+  const edit = {
+    before: ledger,
+    after,
+    old,
+    edited: calendar.schedule,
+    isNeededAfter: isNeededAfter(context, input.key),
+  };
   const cure = cureOf(owner, edit);
   const cured = { ...edit, after: cure.ledger };
   const lost = lastTimeWithoutDate(owner, cured, now);
@@ -95,6 +101,21 @@ export async function rebase(
   // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
   const previous = beginOfFirstDropped(owner, ledger, old);
   return (await writeMissed(context, input, next, { ...missed, previous }, decided)) ?? done();
+}
+
+/** A dependent job without a schedule has the dates of this one, and cannot skip or add one for an edit that it does not see. */
+function isNeededAfter(context: Needs<"owners" | "relations">, key: Key): boolean {
+  const { namespace, name } = splitKey(key);
+  const followers = (context.relations?.followersOf(key) ?? []).flatMap(
+    (one) => context.owners.cached(keyOf(namespace, one)) ?? [],
+  );
+  const sameTimes = new Set([name]);
+  for (const origin of sameTimes)
+    for (const follower of followers.filter(({ spec }) => timesFrom(spec) === origin)) {
+      if (needsEachTime(follower)) return true;
+      sameTimes.add(follower.metadata.name);
+    }
+  return false;
 }
 
 const LACKS_DATE = "the edited schedule has no time for that date";

@@ -37,17 +37,22 @@ export interface Cure {
 /** The ledger after the edit, with its warning and the cure. The warning and the skips of an earlier edit are removed. */
 export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   const { editWarning: _, ...after } = withSkipsOfEdit(edit.after, []);
-  const ledger =
-    unitOfWork(owner.spec) === undefined
-      ? after
-      : withFormerDates(after, edit, [lastRunOf(edit), lastDecided(edit)]);
+  const hasOwnWork = unitOfWork(owner.spec) !== undefined;
+  const ledger = hasOwnWork
+    ? withFormerDates(after, edit, [lastRunOf(edit), lastDecided(edit)])
+    : after;
   const found = editedDates({ ...edit, after }, namesDate(owner.spec));
   const cure = { ledger, told: [] };
-  return found ? withDroppedRuns(owner, withoutSecondRuns(owner, cure, found), found) : cure;
+  if (found === undefined) return cure;
+  const job = { ...owner, isNeeded: hasOwnWork || edit.isNeededAfter === true };
+  return withDroppedRuns(job, withoutSecondRuns(job, cure, found), found);
 }
 
+/** `isNeeded`: each of its times has work, here or in a dependent job. */
+type EditedJob = LockedCronJob & { isNeeded: boolean };
+
 function withoutSecondRuns(
-  { metadata, spec }: LockedCronJob,
+  { metadata, isNeeded }: EditedJob,
   cure: Cure,
   { names, repeated }: EditedDates,
 ): Cure {
@@ -55,14 +60,14 @@ function withoutSecondRuns(
   if (tick === undefined) return cure;
   const [reason, span] = [Reason.DateRepeated, names.edited(tick)];
   const warned = { ...cure.ledger, editWarning: { reason, tick, span } };
-  if (unitOfWork(spec) === undefined) return { ...cure, ledger: warned };
+  if (!isNeeded) return { ...cure, ledger: warned };
   const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
   const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}. To run it anyway: ${undo}`;
   return { ledger: withSkipsOfEdit(warned, repeated), told: [{ reason, message }] };
 }
 
 function withDroppedRuns(
-  owner: LockedCronJob,
+  { metadata, spec, isNeeded }: EditedJob,
   { ledger, told }: Cure,
   { names, last, dropped }: EditedDates,
 ): Cure {
@@ -71,19 +76,17 @@ function withDroppedRuns(
   const [reason, span] = [Reason.DateDropped, names.edited(tick)];
   const warned = { ...ledger, editWarning: { reason, tick, span } };
   // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
-  const since = last > 0 ? 0 : parseTime(owner.metadata.creationTimestamp);
+  const since = last > 0 ? 0 : parseTime(metadata.creationTimestamp);
   const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
-  if (late.length === 0 || !runsDroppedTimes(owner)) return { ledger: warned, told };
+  // The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it.
+  const isWanted =
+    spec.onScheduleChange !== "FromNow" && (isNeeded || spec.cronJobRef !== undefined);
+  if (late.length === 0 || !isWanted) return { ledger: warned, told };
   const others = late.length > 1 ? `, like the ${late.length - 1} before it` : "";
   const message = `after the edit of the schedule, ${span} would get no run, so ${rfc3339(tick)} is due now${others}`;
   const carried = [...(ledger.carried ?? []), ...late];
   return { ledger: { ...warned, carried }, told: [...told, { reason, message }] };
 }
-
-/** The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. */
-const runsDroppedTimes = ({ spec }: LockedCronJob): boolean =>
-  spec.onScheduleChange !== "FromNow" &&
-  (unitOfWork(spec) !== undefined || spec.cronJobRef !== undefined);
 
 /** The list of a checkpoint has replaced that of `cured`, whose job was created again with another schedule. */
 export function withListOfCure(ledger: Ledger, { openTimes }: Ledger): Ledger {
@@ -111,7 +114,7 @@ function opensDroppedTimes(owner: LockedCronJob, { suspended }: Ledger): boolean
   // The CronJob of a copy may have run the times of the copy's suspension.
   const isCopy = metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
   const isWaived = suspended === true && (spec.onResume === "FromNow" || isCopy);
-  return namesDate(spec) && runsDroppedTimes(owner) && !isWaived;
+  return namesDate(spec) && spec.onScheduleChange !== "FromNow" && !isWaived;
 }
 
 /**

@@ -16,6 +16,7 @@ import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
+import { standingWarning } from "./edit-warning.ts";
 import { dateOfTime } from "./former-dates.ts";
 import { DATE, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
@@ -27,6 +28,8 @@ export interface ScheduleEdit {
   after: Ledger;
   old: Schedule;
   edited: Schedule;
+  /** A dependent job that gets its times from this one needs each time. */
+  isNeededAfter?: boolean;
 }
 
 export interface EditedDates {
@@ -123,7 +126,7 @@ function droppedTimes(
   );
   // On the 22nd, the job is moved from the 25th to the 20th, and then to the 19th. The schedule of the 20th has no run in this
   // month either, so only the first warning shows that one is missing.
-  const { editWarning: earlier } = before;
+  const earlier = standingWarning(before);
   if (earlier?.reason === Reason.DateDropped && earlier.tick > last)
     promised.add(names.old(earlier.tick));
   promised.delete(names.edited(next));
@@ -132,7 +135,7 @@ function droppedTimes(
   const times: number[] = [];
   for (
     let tick = edited.previous(next);
-    tick !== null && tick > last;
+    tick !== null && tick > last && promised.size > 0;
     tick = edited.previous(tick)
   ) {
     const name = names.edited(tick);

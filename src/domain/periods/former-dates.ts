@@ -7,7 +7,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { periodsOf, withList } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
-import type { Schedule } from "../schedule/schedule.ts";
+import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { localDate } from "../schedule/units.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
@@ -29,6 +29,8 @@ export function withFormerDates(
   { before, old, edited }: { before: Ledger; old: Schedule; edited: Schedule },
   last: readonly number[],
 ): Ledger {
+  // Without the old schedule, no date is known.
+  if (old === NO_TIMES) return ledger;
   const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
   const formerDates = [...new Set([...undone.map(({ tick }) => tick), ...last])]
     .filter((tick) => tick > 0)

@@ -24,6 +24,7 @@ describe("a second run of a date", () => {
   it.each([
     ["a job that names its date", DATED],
     ["a job with Queue", { ...QUEUE, ...naming() }],
+    ["a job whose dates only the dependent job needs", { ...DATED, ...naming() }],
   ])("is skipped in %s, and in its dependent job", (_, bill) =>
     withBilling({ bill, mail: MAIL }, async (w) => {
       await skipTo(w, "2027-01-15T12:00Z");

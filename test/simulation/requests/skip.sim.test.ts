@@ -178,7 +178,10 @@ describe("an edit", () => {
     "warns a job with the defaults that $warning, and its command cures that",
     ({ old, edited, on, until, warning, periods }) =>
       withJobs(
-        { load: { schedule: old, concurrencyPolicy: "Forbid" }, mail: after("load") },
+        {
+          load: { schedule: old, concurrencyPolicy: "Forbid" },
+          mail: { ...after("load"), concurrencyPolicy: "Forbid" },
+        },
         async (w) => {
           await skipTo(w, on);
           w.edit("load", { schedule: edited });

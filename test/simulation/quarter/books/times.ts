@@ -141,10 +141,11 @@ export function isBookedElsewhere(
   );
 }
 
-/** An edit has put the time into the past, where no scheduled run has had its date. Only a job with the defaults leaves that to a person. */
+/** An edit has put the time into the past, where no scheduled run has had its date. Only a lone job with the defaults leaves that to a person. */
 export function isDateOfEdit(books: Books, job: BookedJob, time: number, by: number): boolean {
   const origin = originOf(books, job);
-  if (origin.hasDefaults && !origin.isReference) return false;
+  const hasFollower = books.jobs.some((one) => one !== origin && originOf(books, one) === origin);
+  if (origin.hasDefaults && !origin.isReference && !hasFollower) return false;
   const earlier = startedTimes(books, job, by).filter((one) => one !== time);
   return origin.timetables.some(
     (table, i) =>
