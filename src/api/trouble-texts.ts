@@ -201,12 +201,12 @@ export const TROUBLE: Rows = {
     "The message has the last error. If it has none, read the log of the operator. In a fleet, run `lockedcron fleet status`.",
   ],
   DateRepeated: [
-    "After an edit of the schedule, a date, a week or a month would get a second run. In a job that needs each time, the operator skips it, and says so in an event.",
-    "In any other job, use the `lockedcron skip` of the message if it must run only once.",
+    "After an edit of the schedule, a date, a week or a month gets a second run, unless that is skipped.",
+    "If it must run only once, use the `lockedcron skip` of the warning. For a job that needs each time, the operator has done that, and its event says so.",
   ],
   DateDropped: [
-    "After an edit of the schedule, a date, a week or a month would get no run. In a job that needs each time, and in a taken-over CronJob, the operator starts that run, and says so in an event.",
-    "Otherwise the next run gets its period. If it needs its own run, use the `lockedcron backfill` of the message. If the message has none, a backfill would do the period twice.",
+    "After an edit of the schedule, a date, a week or a month has no scheduled run left.",
+    "A Normal event says that [the operator starts that run](../schedules.md#after-you-edit-a-schedule). Otherwise the next run gets its period. If it needs its own run, use the `lockedcron backfill` of the warning. If that has none, a backfill would do the period twice.",
   ],
   SkipVoid: [
     "A person has skipped a time that the edited schedule lacks, so the skip leaves no run out.",

@@ -286,7 +286,11 @@ export function spansClosed(
   const isRepeated = within(coverageOf(records), { from: begin, to: begin + 1 }).some(
     ({ is }) => is === "doneAgain",
   );
-  const early = isRepeated ? "" : earlyNote(records, writtenTimes(object)?.next(begin) ?? begin);
+  const created = recordsFrom(records, undefined);
+  const isEarly = !isRepeated && (writtenTimes(object)?.next(begin) ?? begin) < created;
+  const early = isEarly
+    ? `\nThat work begins before the job's first run: the job exists since ${jobTime(object, created)}.`
+    : "";
   const work = `the work from ${spansText(object, spans)}`;
   const text = [
     action === "Confirm"

@@ -30,7 +30,7 @@ describe("a second run of a date", () => {
       await skipTo(w, "2027-01-15T12:00Z");
       await edit(w, { schedule: "0 22 * * *" });
       const status = await w.ask("status bill");
-      expect(status).toContain("an edit of the schedule has given this date a second run");
+      expect(status).toContain("its date has had a run before the edit of the schedule");
       expect(status).not.toContain("Warning:");
       await skipTo(w, "2027-01-15T23:00Z");
       await skipTo(w, "2027-01-16T23:00Z");

@@ -115,7 +115,7 @@ it("after an edit, its backfill names the first time that runs, and the confirma
     await w.wait();
     const confirmed = await w.ask(`confirm mail ${day}`);
     expect(confirmed).toContain("confirmed that the work from 2027-01-14T02:00:00Z");
-    expect(confirmed).not.toContain("Check the date");
+    expect(confirmed).not.toContain("the job exists");
   }));
 
 it("its proof fails for a dropped time that only the line of its later skip has", () =>

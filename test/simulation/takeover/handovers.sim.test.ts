@@ -299,6 +299,20 @@ describe("the way back of a reference", () => {
     }),
   );
 
+  it("needs --yes while the second run of a date is to be skipped", () =>
+    withSite(async (s) => {
+      s.deploy({ schedule: "1 12 * * *" });
+      s.refer({ concurrencyPolicy: "Queue" });
+      await s.until("12:01:30");
+      s.editCronJob({ schedule: "9 12 * * *" });
+      await s.wait();
+      const { code, error } = await s.run("migrate bill --back");
+      expect([code, error]).toEqual([
+        1,
+        expect.stringContaining("skipped run of 2027-01-14T12:09"),
+      ]);
+    }));
+
   it("keeps the reference if its last run fails meanwhile", () =>
     withSite(async (s) => {
       s.pods("bill", { fails: true, seconds: 30 });

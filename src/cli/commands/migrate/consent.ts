@@ -19,6 +19,14 @@ export function lostOpenTimes(locked: LockedCronJob): Loss[] {
   return [{ field: "status.openTimes", message, needsYes: true }];
 }
 
+/** After an edit from 02:00 to 22:00, the operator skips tonight's run. A CronJob would start it, and so bill today twice. */
+export function lostSkips({ status }: LockedCronJob): Loss[] {
+  const times = (status?.skips ?? []).map(({ scheduledTime }) => scheduledTime);
+  if (times.length === 0) return [];
+  const message = `a CronJob would start the skipped run of ${times.join(", ")}. Go back after that time`;
+  return [{ field: "status.skips", message, needsYes: true }];
+}
+
 /**
  * @param outcome what has not happened
  * @throws if one of the losses needs --yes

@@ -13,7 +13,7 @@ import {
 } from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lostVariables } from "../convert/fields.ts";
-import { lostOpenTimes } from "./consent.ts";
+import { lostOpenTimes, lostSkips } from "./consent.ts";
 import { asOther, createFrom, handOver, MOVED_BACK, startAgain, unmark } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
@@ -134,7 +134,7 @@ const keepBack = (move: Move): Step => ({
 /** The CronJob was resumed after the move, and the operator still refuses its Jobs. */
 function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
   const { name } = move;
-  const lost = [...lostVariables(cronJob.spec), ...lostOpenTimes(locked)];
+  const lost = [...lostVariables(cronJob.spec), ...lostOpenTimes(locked), ...lostSkips(locked)];
   return {
     text: `CronJob ${name} is active, and LockedCronJob ${name} is suspended. Let the CronJob start runs, as it is. It continues after the last run of the LockedCronJob.`,
     effect: "let the CronJob start runs",

@@ -13,7 +13,7 @@ import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lossOf, lostByReference, lostVariables, type Loss } from "../convert/fields.ts";
-import { lostOpenTimes, refuseLosses } from "./consent.ts";
+import { lostOpenTimes, lostSkips, refuseLosses } from "./consent.ts";
 import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
@@ -60,11 +60,17 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
     cronJob.spec.suspend === true
       ? [`CronJob ${name} is suspended. No run starts until you resume it.`]
       : [];
+  const waits =
+    cronJobRefTo(cronJob).fallback === true
+      ? []
+      : [
+          "Its template names a LOCKEDCRON_ variable, so it gets no fallback: while the operator is down, its runs wait.",
+        ];
   return [
     {
       text: `Create LockedCronJob ${name}, which refers to the CronJob. The spec of the CronJob stays as it is.`,
       effect: "create a LockedCronJob",
-      notes: [...stays, ...asOther(cronJob, io.now()).notes],
+      notes: [...stays, ...waits, ...asOther(cronJob, io.now()).notes],
       async check() {
         await may(move, ["create", "patch"], lockedCronJobs);
         await create(true);
@@ -163,6 +169,7 @@ function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined): Loss[] {
     ...lostByReference(locked.spec),
     ...lostVariables(cronJob?.spec ?? {}),
     ...lostOpenTimes(locked),
+    ...lostSkips(locked),
   ];
 }
 

@@ -11,7 +11,7 @@ import type { PlannedSkip } from "../../formats/open-times.ts";
 import { cursorOfPeriods } from "../cursor-record.ts";
 
 /** The note of the operator's own skips. It tells them from those of people, also in a status and in the other clusters of a fleet. */
-export const SECOND_RUN = "an edit of the schedule has given this date a second run";
+export const SECOND_RUN = "its date has had a run before the edit of the schedule";
 
 export const isOfEdit = ({ by }: PlannedSkip): boolean => by.note === SECOND_RUN;
 
