@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../../../src/api/types.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOf } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
-import { dateOf, DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
+import { dateOf, DAY, hasTime, HOUR, HOURS, ZONES } from "../timetable.ts";
 import { bookedRuns, runsOfJob } from "./books.ts";
 
 export const openTimesOf = ({ stage, jobs }: Scene) =>
@@ -47,7 +47,8 @@ export async function repairOpenDates(scene: Scene): Promise<void> {
   for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
     if (state !== "InDoubt" && state !== "MayHaveRun") continue;
     const time = Date.parse(first);
-    const { date = dateOf(job.timetables.at(-1)!.zone, time) } =
+    const { zone } = job.timetables.find((one) => hasTime(one, time)) ?? job.timetables.at(-1)!;
+    const { date = dateOf(zone, time) } =
       runsOfJob(books, job).find((run) => run.time === time) ?? {};
     const isBooked = bookedRuns(books, job).some((run) => run.date === date);
     const target = `${job.name} --run ${first}`;
