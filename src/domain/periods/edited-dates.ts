@@ -18,7 +18,7 @@ import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { standingWarning } from "./edit-warning.ts";
 import { dateOfTime } from "./former-dates.ts";
-import { DATE, localDate, unitOf, type Unit } from "../schedule/units.ts";
+import { DATE, earlyOnDate, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import { skipAt } from "./open-times/skips.ts";
 
@@ -108,11 +108,16 @@ export function lastDecided({ before, after, old }: ScheduleEdit): number {
   );
 }
 
-/** The undecided times of the old schedule up to `to` that nobody has skipped, at most the newest MAX_CARRIED. */
+/** Undecided times of the old schedule up to `to` that nobody has skipped, oldest first. The last one of each date is among them. */
 export function promisedTimes({ before, old }: ScheduleEdit, to: number): number[] {
   const { from, schedule } = backlogOf(before, old);
-  const oldest = schedule.lastFire(from, to, MAX_CARRIED - 1) ?? schedule.next(from);
-  return listTimes(schedule, oldest, { to }).filter((tick) => skipAt(before, tick) === undefined);
+  const times: number[] = [];
+  for (let tick = schedule.lastFire(from, to); tick !== null && times.length < MAX_CARRIED;) {
+    const isSkipped = skipAt(before, tick) !== undefined;
+    if (!isSkipped) times.unshift(tick);
+    tick = schedule.lastFire(from, (isSkipped ? tick : earlyOnDate(old, tick)) - 1);
+  }
+  return times;
 }
 
 function droppedTimes(
@@ -133,14 +138,15 @@ function droppedTimes(
   const [oldest] = [...promised].toSorted();
   if (oldest === undefined) return [];
   const times: number[] = [];
-  for (
-    let tick = edited.previous(next);
-    tick !== null && tick > last && promised.size > 0;
-    tick = edited.previous(tick)
-  ) {
+  for (let tick = edited.previous(next); tick !== null && tick > last && promised.size > 0;) {
     const name = names.edited(tick);
     if (name <= served || name < oldest) break;
     if (hasTime(edited, tick) && promised.delete(name)) times.unshift(tick);
+    tick = edited.previous(promised.has(name) ? tick : earliestTime(edited, tick));
   }
   return times;
 }
+
+/** Passes over the other times of a date. Only a time of the schedule has a time before it. */
+const earliestTime = (schedule: Schedule, tick: number): number =>
+  Math.min(tick, schedule.next(earlyOnDate(schedule, tick) - 1) ?? tick);

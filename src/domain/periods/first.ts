@@ -11,7 +11,7 @@ import type { RunPeriod } from "../formats/period-ranges.ts";
 import { spanOfEqual, type TimeSpan } from "../formats/span.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { parseSpec, specOfText } from "../schedule/spec.ts";
-import type { Edit } from "../ledger/backlog.ts";
+import { MAX_COUNTED, type Edit } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { endOfLastPeriod, withCursorAt } from "./cursor-record.ts";
 import { nextPeriod } from "./period.ts";
@@ -118,6 +118,8 @@ export function withFirstTimeApart(
     : schedule.previous(tick);
   if (previous === beginThatReadersInfer) return ledger;
   const withFirst = addPast(before.past, { ...single, tick, previous });
-  const laterTimes = { ...single, ...(count > 2 && { count: count - 1 }) };
+  // MAX_COUNTED means "at least". With one less, the list of open times would get only that many.
+  const later = count < MAX_COUNTED ? count - 1 : count;
+  const laterTimes = { ...single, ...(later > 1 && { count: later }) };
   return { ...ledger, past: addPast(withFirst, laterTimes) };
 }

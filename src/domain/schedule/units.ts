@@ -2,7 +2,8 @@
 import { rfc3339 } from "../../base/text.ts";
 import type { Schedule } from "./schedule.ts";
 
-const DAY_MS = 86_400_000;
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 /** So many times show how often a schedule runs. */
 const SAMPLED_TIMES = 8;
 
@@ -11,6 +12,16 @@ const dateOf = (timestamp: string): string => timestamp.slice(0, "2027-01-04".le
 /** In the zone of the schedule. */
 export const localDate = (schedule: Schedule, tick: number): string =>
   dateOf(schedule.timestamp(tick));
+
+/**
+ * An instant of the same date, up to this one, for a walk that needs each date and not each minute. It takes two steps to reach
+ * midnight, because 09:00 is only eight hours after it on the day when clocks go forward.
+ */
+export function earlyOnDate(schedule: Schedule, tick: number): number {
+  const clock = schedule.timestamp(tick).slice("2027-01-04".length, "2027-01-04T02:00:00".length);
+  const sinceMidnight = Date.parse(`1970-01-01${clock}Z`);
+  return tick - (sinceMidnight > 2 * HOUR_MS ? sinceMidnight - HOUR_MS : sinceMidnight);
+}
 
 function mondayOf(date: string): string {
   const daysSinceMonday = (new Date(date).getUTCDay() + 6) % 7;

@@ -215,6 +215,17 @@ describe("the dates that wait in a suspension", () => {
       }),
   );
 
+  it("are all known, also if each has 1,440 times", () =>
+    withBilling({ bill: { ...DATED, schedule: "* * * * *", suspend: true } }, async (w) => {
+      await skipTo(w, "2027-01-24T12:00:10Z");
+      await edit(w, { schedule: "0 2 * * *" });
+      await edit(w, { suspend: false });
+      await w.ask("retry bill --all --wait");
+      expect(w.dates().map((date) => Number(date.slice(3)))).toEqual([
+        24, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23,
+      ]);
+    }));
+
   it("are open if the new schedule lacks them", () =>
     withBilling({ bill: QUEUE }, async (w) => {
       await editOnMonday(w, "0 2 * * 1");
