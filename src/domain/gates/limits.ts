@@ -1,7 +1,6 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime } from "../ledger/backlog.ts";
-import { unitOfWork } from "../ledger/each-time.ts";
 import { unitOf } from "../schedule/units.ts";
 import { isUnlimited } from "../ledger/ledger.ts";
 import { hasAllTimes } from "../requests/backfill-end.ts";
@@ -72,9 +71,8 @@ export function newerRun({ claim }: Candidate, input: GateInput): Answer {
   }
   // While its origin is being created again, a follower knows none of its times. That is no edit.
   const isRemoved = hasAllTimes(ledger, schedule) && !hasTime(schedule, tick);
-  // Monday 02:00 waits for a mutex, and the job is moved to 04:00. That time is skipped as a second run, so this one has to stay.
-  const isRunOfDate = (): boolean =>
-    unitOfWork(owner.spec) !== undefined && unitOf([schedule], ledger.anchor) !== undefined;
+  // Monday 02:00 waits for a mutex, and the job is moved to 04:00. The edit has counted this claim as Monday's run, so it has to stay.
+  const isRunOfDate = (): boolean => unitOf([schedule], ledger.anchor) !== undefined;
   if ((refusal ?? waiting) !== undefined && tick <= ledger.anchor && isRemoved && !isRunOfDate()) {
     return skipAt(0, Reason.ScheduleChanged, "the schedule was edited");
   }

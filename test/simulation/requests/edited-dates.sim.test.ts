@@ -86,6 +86,24 @@ describe("a second run of a date", () => {
     ));
 });
 
+it.each(["5 12 * * *", "0 12 * * *"])(
+  "a run that waits for a mutex stays through an edit to %s, if a dependent job needs its date",
+  (schedule) => {
+    const lock = { mutexes: ["db"], waitSeconds: 600 };
+    const bill = { ...DATED, ...naming(), schedule: "2 12 * * *", lock };
+    return withBilling(
+      { bill, mail: MAIL, vacuum: { schedule: "1 12 * * *", lock } },
+      async (w) => {
+        w.pods("vacuum", { seconds: 150 });
+        await w.until("12:02:10");
+        await edit(w, { schedule });
+        await w.until("12:05:30");
+        expect(w.times("mail")).toEqual(["12:02"]);
+      },
+    );
+  },
+);
+
 describe("a date that an edit drops", () => {
   it("gets a scheduled run, which its dependent job follows", () =>
     withBilling({ bill: MONTHLY, mail: MAIL }, async (w) => {

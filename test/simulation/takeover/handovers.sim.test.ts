@@ -313,6 +313,19 @@ describe("the way back of a reference", () => {
       ]);
     }));
 
+  it("needs --yes for such a skip in a copy, too", () =>
+    withSite(async (s) => {
+      s.create("bill", { schedule: "1 12 * * *" });
+      await s.until("12:01:30");
+      s.edit("bill", { schedule: "9 12 * * *" });
+      await s.wait();
+      const { code, error } = await s.run("migrate bill --back");
+      expect([code, error]).toEqual([
+        1,
+        expect.stringContaining("skipped run of 2027-01-14T12:09"),
+      ]);
+    }));
+
   it("keeps the reference if its last run fails meanwhile", () =>
     withSite(async (s) => {
       s.pods("bill", { fails: true, seconds: 30 });

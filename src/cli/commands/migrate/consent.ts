@@ -20,12 +20,18 @@ export function lostOpenTimes(locked: LockedCronJob): Loss[] {
 }
 
 /** After an edit from 02:00 to 22:00, the operator skips tonight's run. A CronJob would start it, and so bill today twice. */
-export function lostSkips({ status }: LockedCronJob): Loss[] {
+function lostSkips({ status }: LockedCronJob): Loss[] {
   const times = (status?.skips ?? []).map(({ scheduledTime }) => scheduledTime);
   if (times.length === 0) return [];
   const message = `a CronJob would start the skipped run of ${times.join(", ")}. Go back after that time`;
   return [{ field: "status.skips", message, needsYes: true }];
 }
+
+/** What only the LockedCronJob knows of its times. */
+export const lostTimes = (locked: LockedCronJob): Loss[] => [
+  ...lostOpenTimes(locked),
+  ...lostSkips(locked),
+];
 
 /**
  * @param outcome what has not happened

@@ -13,7 +13,7 @@ import {
 } from "../../../domain/takeover/move.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lostVariables } from "../convert/fields.ts";
-import { lostOpenTimes, lostSkips } from "./consent.ts";
+import { lostOpenTimes, lostTimes } from "./consent.ts";
 import { asOther, createFrom, handOver, MOVED_BACK, startAgain, unmark } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
@@ -58,7 +58,7 @@ function wholeMove(
   const annotations = isActive ? markOf("back") : MOVED_BACK;
   const native = asOther(locked, io.now());
   if (native.object.kind !== cronJobs.kind) throw new Error(native.notes.join("; "));
-  const open = lostOpenTimes(locked);
+  const times = lostTimes(locked);
   const sourceNow = (): Promise<LockedCronJob> => client.get(lockedCronJobs, move);
   const owner = existing && ownerOf(existing);
   return [
@@ -66,8 +66,8 @@ function wholeMove(
       text: `Suspend LockedCronJob ${name}, and wait until its last run has ended.`,
       effect: "suspend the LockedCronJob",
       // ORDER: people see what a CronJob cannot do before anything changes.
-      notes: [...open.map(({ message }) => message), ...native.notes],
-      lost: [...open, ...native.lost],
+      notes: [...times.map(({ message }) => message), ...native.notes],
+      lost: [...times, ...native.lost],
       stopsRuns: true,
       check: () => mayHandBack(move),
       async act() {
@@ -81,7 +81,7 @@ function wholeMove(
         await haveEnded(move, () => activeRunsOf(move));
         // The last run may have failed meanwhile. The copy keeps that time, and a retry works in it.
         const [left] = lostOpenTimes(await sourceNow());
-        if (left !== undefined && left.message !== open[0]?.message)
+        if (left !== undefined && times.every(({ message }) => message !== left.message))
           io.error(`Warning: ${left.message}.\n`);
       },
     },
@@ -134,7 +134,7 @@ const keepBack = (move: Move): Step => ({
 /** The CronJob was resumed after the move, and the operator still refuses its Jobs. */
 function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
   const { name } = move;
-  const lost = [...lostVariables(cronJob.spec), ...lostOpenTimes(locked), ...lostSkips(locked)];
+  const lost = [...lostVariables(cronJob.spec), ...lostTimes(locked)];
   return {
     text: `CronJob ${name} is active, and LockedCronJob ${name} is suspended. Let the CronJob start runs, as it is. It continues after the last run of the LockedCronJob.`,
     effect: "let the CronJob start runs",

@@ -22,7 +22,7 @@ export const migrate: CommandSpec = {
 
 By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller may start the runs without a lock; see docs/migrate.md. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
 
-With --back, the CronJob continues after the last run of the LockedCronJob. A reference is deleted with its history, so export that first. A copy stays, suspended, and you need permission to patch cronjobs/status. lock.atMostSeconds becomes activeDeadlineSeconds. If the template names a LOCKEDCRON_ variable, or times are open, the command needs --yes.
+With --back, the CronJob continues after the last run of the LockedCronJob. A reference is deleted with its history, so export that first. A copy stays, suspended, and you need permission to patch cronjobs/status. lock.atMostSeconds becomes activeDeadlineSeconds. If the template names a LOCKEDCRON_ variable, times are open, or a skip waits, the command needs --yes.
 
 With --all, --all-namespaces or --selector, a failure does not stop the others, and the exit code is 1.`,
   operand: { value: "NAME", optional: true },

@@ -13,7 +13,7 @@ import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lossOf, lostByReference, lostVariables, type Loss } from "../convert/fields.ts";
-import { lostOpenTimes, lostSkips, refuseLosses } from "./consent.ts";
+import { lostOpenTimes, lostTimes, refuseLosses } from "./consent.ts";
 import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
 import { unclaimedLabels } from "./owner.ts";
@@ -168,8 +168,7 @@ function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined): Loss[] {
     ...(overridesPolicy(locked, cronJob) ? [lossOf("concurrencyPolicy", policy)] : []),
     ...lostByReference(locked.spec),
     ...lostVariables(cronJob?.spec ?? {}),
-    ...lostOpenTimes(locked),
-    ...lostSkips(locked),
+    ...lostTimes(locked),
   ];
 }
 
