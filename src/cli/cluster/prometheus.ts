@@ -1,6 +1,7 @@
 /** Whether the Prometheus operator uses the chart's monitors and rules. It ignores those that no instance selects, without a word. */
 import { undefinedIfGone } from "../../kube/errors.ts";
 import type { KubeObject, ResourceType } from "../../kube/index.ts";
+import { namespaces, resourceType } from "../../kube/resources.ts";
 import type { Named } from "./cluster.ts";
 import { changesToMatch, type Labels, type LabelSelector } from "./label-selector.ts";
 
@@ -25,20 +26,10 @@ export interface Purpose {
   loss: string;
 }
 
-const typeOf = (kind: string, plural: string, version = "v1"): ResourceType<never> => ({
-  apiVersion: `monitoring.coreos.com/${version}`,
-  kind,
-  plural,
-  namespaced: true,
-});
+const typeOf = (kind: string, plural: string, version = "v1"): ResourceType<never> =>
+  resourceType(`monitoring.coreos.com/${version}`, kind, plural);
 
 const PROMETHEUS = typeOf("Prometheus", "prometheuses");
-const NAMESPACE: ResourceType = {
-  apiVersion: "v1",
-  kind: "Namespace",
-  plural: "namespaces",
-  namespaced: false,
-};
 
 export const METRICS: Purpose = {
   objects: [
@@ -75,7 +66,7 @@ export async function probeSelection(named: Named, purpose: Purpose): Promise<st
   }
   if (ours.length === 0)
     return `not checked, because there is no ${kindsOf(purpose.objects.map(({ type }) => type))} ${namespace}/${name}`;
-  const { metadata: home } = await client.get(NAMESPACE, { name: namespace });
+  const { metadata: home } = await client.get(namespaces, { name: namespace });
   const advice: string[] = [];
   for (const type of purpose.instances) {
     const { items = [] } = (await undefinedIfGone(client.list(type))) ?? {};

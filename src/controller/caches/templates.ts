@@ -23,7 +23,6 @@ interface Omitted {
   templateHash: string;
   facts: TemplateFacts | undefined;
   priorityClass: string | undefined;
-  variables: readonly string[];
 }
 
 const TEMPLATE = Symbol("jobTemplate as JSON");
@@ -50,7 +49,7 @@ const PACKED: object = {
 const holding = <S extends object>(spec: S, template: string | Omitted | undefined): S =>
   Object.assign(Object.create(PACKED) as S, spec, {
     [TEMPLATE]: template,
-    [VARIABLES]: typeof template === "string" ? variablesIn(template) : template?.variables,
+    [VARIABLES]: typeof template === "string" ? variablesIn(template) : template?.facts?.variables,
   });
 
 /** A copy of the result has no template, so that copying does not parse it. */
@@ -65,7 +64,6 @@ export function packed<S extends { jobTemplate?: JobTemplate }>({ jobTemplate, .
     templateHash: templateHash(text),
     facts,
     priorityClass,
-    variables: variablesIn(text),
   });
 }
 

@@ -19,13 +19,13 @@ export function withOneTimePerDate(
   fresh: readonly PastRun[],
   schedule: Schedule,
 ): OpenTimes {
-  const { ranges = [], done, ...rest } = list;
+  const { ranges = [], ...rest } = list;
   // A time of an earlier schedule may have had another zone. If its date is not stored, it stands alone.
   const dateOf = (tick: number): string | number =>
     formerDate(list, tick) ?? (hasTime(schedule, tick) ? localDate(schedule, tick) : tick);
   const successes = Map.groupBy(
     [
-      ...(done?.succeeded ?? []).map(({ to }) => to),
+      ...(list.done?.succeeded ?? []).map(({ to }) => to),
       ...fresh
         .filter((line) => line.outcome === "Succeeded" && line.reason !== Reason.Confirmed)
         .flatMap(({ tick, previous }) => (previous === undefined ? [] : tick)),
@@ -40,7 +40,5 @@ export function withOneTimePerDate(
     const undone = open.filter((time) => time.state === "Outdated" || !isDone(time));
     return undone.find((time) => !isRepeatable(time)) ?? undone.slice(0, 1);
   });
-  return kept.length === times.length
-    ? list
-    : withTimesOpen({ ...rest, ...(done && { done }) }, kept);
+  return kept.length === times.length ? list : withTimesOpen(rest, kept);
 }
