@@ -12,6 +12,8 @@ export interface Provider {
   trouble: Extract<ParseScheduleResult, { ok: false }> | undefined;
   /** The job's status is about another version of the object. */
   isNewerThanStatus: boolean;
+  /** The object has started a scheduled run itself. */
+  hasStartedRuns: boolean;
   /** The object's own Jobs that have not ended. They count as active runs. */
   activeJobs: readonly JobView[];
   /** Whether the object still has this Job, which a person or a tool has created from it. */

@@ -1,6 +1,7 @@
 /** The CronJob of a reference, as the provider of its LockedCronJob. Pure. */
 import type { Provided } from "../job/provider.ts";
 import { deadlineAfterSettling } from "./guard.ts";
+import { ranUntil } from "./hold.ts";
 import { asJobOfCronJob } from "./jobs.ts";
 import { referenceTrouble, type Reference, type Resolved } from "./reference.ts";
 
@@ -15,6 +16,7 @@ export function resolved(unresolved: Provided, reference: Reference): Resolved {
     object: cronJob,
     trouble: referenceTrouble(owner),
     isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
+    hasStartedRuns: cronJob !== undefined && ranUntil(owner, cronJob) > 0,
     // One by hand, or the last one of the CronJob controller.
     activeJobs: [...jobs, ...uncontrolled].filter(({ outcome }) => outcome === undefined),
     hasExternalJob: (uid) => external.some((job) => job.uid === uid),
