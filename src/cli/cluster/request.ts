@@ -1,6 +1,8 @@
 /** Asks the operator for runs, by an annotation on the LockedCronJob. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
+import { keyOf } from "../../api/names.ts";
+import { uncheckedQuestion } from "../../client/requests/question.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Annotations } from "../../client/requests/manual-runs.ts";
 import type { Seen } from "../../client/facts/records.ts";
@@ -9,6 +11,7 @@ import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
 import { readSeen, withUser } from "../../client/cluster/ask.ts";
 import { change, lockedCronJobs, type Cluster } from "./cluster.ts";
+import { requireConsent } from "./consent.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 
 export const ID: Flag = {
@@ -41,6 +44,7 @@ export async function readOrRequest(
     return await read(cluster, call);
   } catch (error) {
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
+    await requireConsent(call, io, uncheckedQuestion(keyOf(cluster.namespace, name)));
     const annotations = await withUser(cluster.client, unchecked);
     await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
     await io.out(`${cluster.namespace}/${name}: requested (id ${id})\n`);

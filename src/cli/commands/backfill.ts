@@ -6,7 +6,6 @@ import { backfillRequested, backfillSpan, LARGE_BACKFILL } from "../../client/re
 import { backfillAnnotations, type RunsChange } from "../../client/requests/queue.ts";
 import { instantIn } from "../../client/time/read.ts";
 import type { Backfill } from "../../domain/formats/request.ts";
-import { parseInstant } from "../../domain/schedule/index.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import {
   quote,
@@ -19,7 +18,7 @@ import { ID, idOf, read, readOrRequest } from "../cluster/request.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
-import { createApproval } from "./backfill-approval.ts";
+import { ASKING_DETAILS } from "../cluster/consent.ts";
 import { recordsOf } from "./history.ts";
 import { FOR_PLAN, needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 import { historyIn } from "../../kube/history.ts";
@@ -34,7 +33,7 @@ export const backfill: CommandSpec = {
 
 A later edit of a calendar affects only the times beyond the first 1,000. An excluded time runs only if it had a Job before, and --from and --to both name it. Times within a current suspension wait for its end.
 
-If its input is a terminal, it asks before it may do any work twice, or starts over ${LARGE_BACKFILL} runs, unless both times are in RFC 3339, with seconds and an offset.
+It asks before it may do any work twice, also if that is not known, as for the days before the job existed. ${ASKING_DETAILS} An --id that was used before starts nothing, and needs no answer. Only on a terminal, it also asks before it starts over ${LARGE_BACKFILL} runs, or does only a part of an open period.
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -59,7 +58,6 @@ ${TIME_DETAILS}`,
       fallback: "Forbid",
     },
     ...PLAN_FLAGS,
-    { name: "yes", short: "y", help: "Do not ask." },
     ID,
     ...CLUSTER,
   ],
@@ -113,10 +111,7 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
       { ...wanted, ...downstream, to: Math.min(wanted.to, dueUpTo(seen.object, now)) },
       now,
     );
-  // Scripts of release 0.2.0 have only this form, and may run on a terminal.
-  const isReleasedCall = parseInstant(from) !== null && parseInstant(to) !== null;
-  const ask = isReleasedCall || call.switches.has("yes") ? undefined : io.ask;
-  await requestRuns(named, call, io, readNewest, changeOf, ask && createApproval(ask));
+  await requestRuns(named, call, io, readNewest, changeOf);
   return 0;
 }
 

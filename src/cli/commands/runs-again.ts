@@ -1,4 +1,4 @@
-/** What `backfill` and `retry` share: the plan of `--downstream` and `--dry-run`, the write, and the answer of the operator. */
+/** What `backfill` and `retry` share: the plan of `--downstream` and `--dry-run`, the question, the write, and the answer of the operator. */
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -7,6 +7,7 @@ import { commandFor } from "../../client/text/reader.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
 import { MANY_TIMES, hasCalendar } from "../../client/facts/schedule.ts";
 import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
+import type { AskingChange } from "../../client/requests/question.ts";
 import { jobTime, differsFromUtc } from "../../client/time/local.ts";
 import type { Records, Seen } from "../../client/facts/records.ts";
 import { knownLedger, lacksQueue, openBackfills } from "../../client/facts/requests.ts";
@@ -19,22 +20,24 @@ import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/clus
 import { lateStartWarner } from "../cluster/late-start.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor, tellWait } from "../cluster/request.ts";
-import { carryOut } from "../cluster/write.ts";
+import { carryOutIfAgreed, YES } from "../cluster/consent.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
-import type { Approval } from "./backfill-approval.ts";
+import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { recordsOf } from "./history.ts";
 import { isChosenWithoutCalendar, nameOf, repeatNotes } from "../../client/requests/stage.ts";
 
+/** They widen the plan, show it, or agree to it. */
 export const PLAN_FLAGS: readonly Flag[] = [
   {
     name: "downstream",
     help: "Also run the times of all jobs after it that depend on these, even if they have succeeded. Each waits for the new result.",
   },
-  { name: "dry-run", help: "Show what would run, and change nothing." },
+  { name: "dry-run", help: "Show what would run, and change nothing. It does not ask." },
+  YES,
 ];
 
 export const needsPlan = ({ switches }: Call): boolean =>
-  PLAN_FLAGS.some(({ name }) => switches.has(name));
+  switches.has("downstream") || switches.has("dry-run");
 
 export const FOR_PLAN = "The plan needs the history of each job";
 
@@ -48,10 +51,9 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
   io: Io,
   read: () => Promise<Read>,
   changeOf: (seen: Read) => Result,
-  approve?: Approval,
 ): Promise<Result> {
   const warnIfLate = lateStartWarner(named, io);
-  async function planned(seen: Read): Promise<Result & { stages: Stage[]; plan: string }> {
+  async function planned(seen: Read): Promise<Result & AskingChange & { plan: string }> {
     const change = changeOf(seen);
     const stages = needsPlan(call) ? await readPlan(named, seen as Read & Records, change) : [];
     const { asked, repeats, tick } = change;
@@ -60,7 +62,7 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
       await warnIfLate(records.object, periods[0]?.tick);
     return {
       ...change,
-      stages,
+      question: questionOfRuns(seen, change, stages.slice(1)),
       plan: stages.length === 0 ? "" : `${planText(stages, io.now())}\n`,
     };
   }
@@ -71,11 +73,7 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
     );
     return change;
   }
-  const done = await carryOut(named, io, read, async (seen) => {
-    const change = await planned(seen);
-    if (change.repeats) await approve?.(seen, change.repeats, change.stages.slice(1));
-    return change;
-  });
+  const done = await carryOutIfAgreed(named, call, io, read, planned);
   const { object, asked, plan } = done;
   await tellAnswer(named, object, asked?.id, io);
   if (asked?.downstream)

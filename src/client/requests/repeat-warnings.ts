@@ -10,7 +10,11 @@ export interface RepeatWarning {
   brief: string;
   /** For the backfill of one job. */
   full: string;
+  /** It is about other harm than work that runs twice. */
+  repeatsNothing?: boolean;
 }
+
+export const mayRepeat = ({ repeatsNothing }: RepeatWarning): boolean => repeatsNothing !== true;
 
 /** Empty if the new runs surely repeat nothing. */
 export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
@@ -48,6 +52,7 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
       note: `leaves ${cutsOpen} open in part`,
       brief: "It does only a part of an open period, whose rest then needs work by hand.",
       full: `It does only a part of ${cutsOpen === 1 ? "an open period" : `${cutsOpen} open periods`}, whose rest you then have to do by hand. A retry would do all of it.`,
+      repeatsNothing: true,
     },
     repeats.mayHaveMore === true && {
       note: "after a holiday, further times may be repeated",
