@@ -2,7 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
-import { unknownIn } from "../../client/requests/retry-all.ts";
+import { unknownIn, type RetriedAll } from "../../client/requests/retry-all.ts";
 import { notKnownText } from "../../client/requests/retry-coverage.ts";
 import { actionsText } from "../../client/advice/actions.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
@@ -14,7 +14,7 @@ import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { countOf, openAt } from "../../domain/ledger/open-times.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
-import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
+import { selectedIn } from "../../domain/requests/open-times.ts";
 import { periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
 import { findRequest, isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import type { Cluster, Named } from "../cluster/cluster.ts";
@@ -55,8 +55,7 @@ async function untilIdle(
 /** @returns 0 when none of the selected times is open any more */
 export async function awaitOpenTimes(
   named: Cluster & Named,
-  selection: Selection,
-  span: Span,
+  { selection, span, notOpen }: Pick<RetriedAll, "selection" | "span" | "notOpen">,
   io: Io,
 ): Promise<ExitCode> {
   const records = await untilIdle(named, io, (owner, newest) => {
@@ -71,7 +70,7 @@ export async function awaitOpenTimes(
   });
   const { ledger } = records;
   const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
-  return tellResult(records, span, left, io);
+  return tellResult(records, span, left + notOpen, io);
 }
 
 async function tellResult(records: Records, span: Span, left: number, io: Io): Promise<ExitCode> {

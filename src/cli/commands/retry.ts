@@ -2,6 +2,7 @@
 import { randomUUID } from "node:crypto";
 import { MOST_NAMED, retryAllRequested, type RetryAll } from "../../client/requests/retry-all.ts";
 import { retryRequested, type Retried } from "../../client/requests/retry.ts";
+import { openText } from "../../client/advice/open-times.ts";
 import { needsLookup, pastTimes, runNamed } from "../../client/periods/named-run.ts";
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
@@ -29,7 +30,7 @@ export const retry: CommandSpec = {
 
 It refuses a time that has succeeded, or whose run is still active. For a time that has succeeded, use backfill. It also refuses a triggered run, and a time from before a restore. A time in doubt needs --unfinished: its run may have finished, a manual run may have done its work, other runs have done a part of its period, or the repetition of its success has failed.
 
-With --all, --from, --to or several --run, it retries the open times of a job with Queue, catchUp.policy All or a template that names its date, one after the other, and nothing else. It leaves out a time that is under way or whose work may be done, so you can repeat the command. With --downstream, it takes up to 1,000 times, and --wait follows each job.
+With --all, --from, --to or several --run, it retries the open times of a job with Queue, catchUp.policy All or a template that names its date, one after the other, and nothing else. It requests no time that is under way, so you can repeat the command. If it leaves out any other time, such as one whose work may be done, it requests the rest and exits with 1, also with --dry-run. With --downstream, it takes up to 1,000 times, and --wait follows each job.
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -112,19 +113,28 @@ async function retryAll(
   io: Io,
   wanted: RetryAll,
 ): Promise<ExitCode> {
-  const { selection, span, object } = await requestRuns(
+  const { selection, span, object, leftOut, notOpen } = await requestRuns(
     named,
     call,
     io,
     () => readForRetry(named),
     (records) => ({ ...retryAllRequested(records, wanted, io.now()), object: records.object }),
   );
-  const code = call.switches.has("wait") ? await awaitOpenTimes(named, selection, span, io) : 0;
-  if (code !== 0) return code;
-  if (call.switches.has("wait") && wanted.hasDownstream)
-    return awaitFollowers(named, wanted.runs ? selection : span, io);
+  if (!call.switches.has("wait")) {
+    await tellOpenFollowers(named, object, io);
+    return tellLeftOut(named, leftOut + notOpen, io);
+  }
+  // While the command waits, a person may close a time that it has left out.
+  if ((await awaitOpenTimes(named, { selection, span, notOpen }, io)) !== 0) return 1;
+  if (wanted.hasDownstream) return awaitFollowers(named, wanted.runs ? selection : span, io);
   await tellOpenFollowers(named, object, io);
   return 0;
+}
+
+function tellLeftOut({ name }: Named, count: number, io: Io): ExitCode {
+  if (count === 0) return 0;
+  io.error(`${name}: ${openText(count)}, and ${count === 1 ? "gets" : "get"} no run.\n`);
+  return 1;
 }
 
 function whyAbsent(seen: Observed, { id, job, tick }: Retried): Absence {

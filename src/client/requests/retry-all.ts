@@ -27,7 +27,8 @@ import { waitsForTurn } from "../advice/fleet.ts";
 import { notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { choicesAt, rangesText, requireList, unknownTimesText } from "../advice/open-times.ts";
-import { findPeriodRow, periodRowAt, timeNamed } from "../periods/rows.ts";
+import type { PeriodRow } from "../periods/row.ts";
+import { belongsToNextRun, findPeriodRow, periodRowAt, timeNamed } from "../periods/rows.ts";
 import { missingText } from "../periods/proof.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
@@ -47,6 +48,10 @@ export interface RetriedAll extends RunsChange {
   selection: Selection;
   /** As it was asked for. */
   span: TypedSpan;
+  /** How many of the selected open times get no run, neither from this request nor from one that is under way. */
+  leftOut: number;
+  /** How many of the named times get no run because they are not open, although they are not known to be done. */
+  notOpen: number;
 }
 
 /** @throws Refusal if the job keeps no list, or if the list says nothing of a named time */
@@ -70,21 +75,26 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     }),
   };
   const periods = periodsToRetry(object, ledger, selection);
+  const unlisted = (times ?? [])
+    .filter((tick) => !openAt(list, tick))
+    .map((tick) => ({ tick, row: periodRowAt(records, tick, now) }));
+  const left = leftOut(records, selection, periods, now);
+  const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length;
+  const result = { selection, span, leftOut: left.count, notOpen };
   const notes = [
-    ...(times ?? [])
-      .filter((tick) => !openAt(list, tick))
-      .map((tick) => notOpenText(records, tick, now)),
-    ...leftOut(records, selection, periods, now),
+    ...unlisted.map(({ tick, row }) => notOpenText(records, tick, row)),
+    ...left.notes,
     times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
   const [first, last] = [periods[0]?.tick, periods.at(-1)?.tick];
   if (first === undefined || last === undefined)
     return {
-      selection,
-      span,
+      ...result,
       text: [
-        `nothing to retry${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
+        left.notes.length + notOpen > 0
+          ? "no retry is requested"
+          : `nothing to retry${notes.length > 0 ? "" : `. No ${(wanted.from ?? wanted.to) ? "time of this span" : "time"} is open`}`,
         ...notes,
       ].join("\n"),
     };
@@ -108,14 +118,17 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
   } as const;
   return {
     ...queueRequested(records, asked, now),
-    selection,
-    span,
+    ...result,
     text: text.filter(Boolean).join("\n"),
   };
 }
 
-function notOpenText(records: Records, tick: number, now: number): string {
-  const [{ object }, row] = [records, periodRowAt(records, tick, now)];
+/** Its work is done, or a run is going to do it. That does not hold for a time that a person has given up. */
+const needsNoRun = (row: PeriodRow): boolean =>
+  ["Done", "Confirmed", "Repeated", "Active", "Waiting"].includes(row.state) ||
+  belongsToNextRun(row);
+
+function notOpenText({ object }: Records, tick: number, row: PeriodRow): string {
   if (row.state === "Unknown")
     return `${jobTime(object, tick)} is not open, and whether it is done is not known.`;
   if (!isOpenState(row.state))
@@ -133,13 +146,13 @@ export function unknownIn(
   return unknown && !times && unknown.first <= to && from <= unknown.last ? unknown : undefined;
 }
 
-/** The selected times that the request does not have, and why. */
+/** The selected times that the request does not have, and why. Those that are under way get their run, and are not counted. */
 function leftOut(
   records: Records,
   selection: Selection,
   periods: readonly RunPeriod[],
   now: number,
-): string[] {
+): { count: number; notes: string[] } {
   const { object, ledger } = records;
   const requested = periods.length;
   const ranges = selectedIn(ledger, selection);
@@ -151,16 +164,18 @@ function leftOut(
     countOf(ranges) - countOf(doubts) - requested,
     unknownIn(ledger, selection),
   ];
-  const why =
-    requested < MAX_LISTED_TIMES
-      ? "a run or a request is under way"
-      : "one request has no room for more";
-  return [
-    rest > 0 && `Left out, because ${why}: ${rest} open ${rest === 1 ? "time" : "times"}.`,
+  const hasRoom = countOf(ranges) <= MAX_LISTED_TIMES;
+  const others = `${rest} open ${rest === 1 ? "time" : "times"}`;
+  const notes = [
+    rest > 0 &&
+      (hasRoom
+        ? `A run or a request is under way already for ${others}.`
+        : `Left out, because one request has no room for more: ${others}. Repeat the command when the requested runs have ended.`),
     doubts[0] &&
       `Left out, because the work may be done: ${rangesText(object, doubts)}. ${adviceOnDoubt(records, doubts[0], periods, now)}`,
     unknown && unknownTimesText(object, unknown),
   ].filter((text) => typeof text === "string");
+  return { count: (hasRoom ? 0 : rest) + countOf(doubts) + (unknown?.count ?? 0), notes };
 }
 
 /** @param requested the periods of the new request. A person must not do hours by hand that it is about to do */

@@ -1,7 +1,7 @@
 /** The proof, the open times and the advice, by the minutes that Jobs have really had. */
 import { describe, expect, it } from "vitest";
 import { DONE_UNTIL_ANNOTATION } from "../../../src/api/names.ts";
-import { at, failAt, MINUTELY, openOf, skipTo, statesOf } from "./open-times.ts";
+import { LEAVES_DOUBT, at, failAt, MINUTELY, openOf, skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const after = (name: string) => ({ after: [{ name }] });
@@ -151,7 +151,7 @@ it("a failed repetition of a success needs --unfinished, which says that it repe
     w.pods("load", { fails: true });
     await backfill(w, 1);
     expect(openOf(w, "load")).toEqual(["12:01 InDoubt"]);
-    expect(await w.ask("retry load --all")).toContain("nothing to retry");
+    expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);
     expect(await w.ask(`retry load --run ${at(1)} --unfinished`)).toContain("has succeeded before");
   }));
 

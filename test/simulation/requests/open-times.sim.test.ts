@@ -1,7 +1,7 @@
 /** Which times are open, and how people close them. */
 import { describe, expect, it } from "vitest";
 import { resources } from "../../../src/kube/kinds.ts";
-import { at, failAt, MINUTELY, statesOf, openOf } from "./open-times.ts";
+import { LEAVES_DOUBT, at, failAt, MINUTELY, statesOf, openOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 describe("an open time", () => {
@@ -192,7 +192,7 @@ describe("retry --all", () => {
       });
       await w.wait();
       expect(await w.outcomes("load")).toEqual(["Failed"]);
-      expect(await w.ask("retry load --all")).toContain("the work may be done");
+      expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);
       expect(await w.ask(`skip load --from ${at(0)} --to ${at(2)}`)).toContain(
         "A run may have done the work",
       );
@@ -219,7 +219,7 @@ describe("retry --all", () => {
       await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
       await w.wait(2);
       await w.ask("stop load --wait");
-      expect(await w.ask("retry load --all")).toContain("the work may be done");
+      expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);
       expect(await w.ask("history load")).toMatch(/STOPPED BY[^]*StopRequested.*admin.*admin/);
       await w.ask(`retry load --run ${at(1)} --unfinished --wait`);
       expect(await statesOf(w, "load")).toEqual(["Repeated"]);

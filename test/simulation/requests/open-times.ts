@@ -1,4 +1,5 @@
 /** What the tests of open times and of skips share. */
+import { expect } from "vitest";
 import type { World } from "./world.ts";
 
 export const MINUTELY = { schedule: "* * * * *" };
@@ -28,3 +29,9 @@ export async function skipTo(w: World, time: string) {
   await w.withoutOperator(() => w.wait((Date.parse(time) - w.stage.time.now) / 1000));
   await w.wait();
 }
+
+/** The answer of `retry --all` if all open times are in doubt. */
+export const LEAVES_DOUBT = {
+  code: 1,
+  out: expect.stringContaining("no retry is requested\nLeft out, because the work may be done"),
+};

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Work } from "../plan.ts";
-import { at, MINUTELY, statesOf } from "./open-times.ts";
+import { LEAVES_DOUBT, at, MINUTELY, statesOf } from "./open-times.ts";
 import { jobTemplate, withJobs } from "./world.ts";
 
 it("the proof shows the times between two takeovers of a CronJob as unknown", () =>
@@ -76,7 +76,7 @@ it.each([
     async (w) => {
       await w.until("12:04:00");
       expect(await statesOf(w, "load")).toEqual(["InDoubt"]);
-      expect(await w.ask("retry load --all")).toContain("nothing to retry");
+      expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);
     },
     { workOf: () => ({ ...QUITS, disruption: { how: "reboot", afterMs: 5_000 } }) },
   ),

@@ -107,7 +107,8 @@ describe("Friday 02:00 has failed, and the job is moved to 04:00", () => {
       await w.ask(backfillOf(day(14, "04")));
       await w.wait();
       expect(openOf(w, "load")).toEqual(["02:00 InDoubt", "04:00 Failed"]);
-      const text = await w.ask("retry load --all");
+      const { code, out: text } = await w.run("retry load --all");
+      expect(code).toBe(1);
       expect(text).toContain("wait for its result");
       expect(text).not.toMatch(/by hand|confirm/);
       await w.wait();
