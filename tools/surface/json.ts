@@ -61,6 +61,7 @@ const RUN: Required<Omit<Notice["run"], "spanFrom">> = {
   stoppedBy: { unverifiedUser: "bob" },
   podFailures: 2,
   mayHaveDone: NOON - 60_000,
+  told: { from: NOON - 120_000, to: NOON - 60_000 },
   alias: "report-m000000001",
 };
 

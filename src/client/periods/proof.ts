@@ -6,7 +6,14 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { hasStarted } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { contains, merged, overlaps, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
+import {
+  contains,
+  intervalOf,
+  merged,
+  overlaps,
+  spanOf,
+  type TimeSpan,
+} from "../../domain/formats/span.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualWorkText } from "../advice/actions.ts";
@@ -57,8 +64,6 @@ export const PERIOD_COLUMNS = [
   "span",
   "spanRuns",
 ] as const;
-
-const intervalOf = ({ from, to }: TimeSpan): string => `${rfc3339(from)}/${rfc3339(to)}`;
 
 export function periodEntry({
   tick,

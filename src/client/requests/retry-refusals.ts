@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
+import { workOfManualRun } from "../../domain/periods/manual-work.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
@@ -59,7 +59,8 @@ export function refuseTriggered(records: Records, run: Run, now: number): void {
   const isRepeated = repeatOfManualRun(records, run.job ?? "") !== undefined;
   if (!isConfirmed(object, run) && !isRepeated) refuseDoubt(object, [run], undefined);
   // A repair of the night was stopped, and may have finished. One more trigger would bill that day again.
-  const time = timeOfManualWork({ owner: object, ledger, schedule: writtenTimes(object) }, run);
+  const facts = { owner: object, ledger, schedule: writtenTimes(object) };
+  const { time } = workOfManualRun(facts, { ...run, isExternal: isExternal(run) });
   const row = time === undefined ? undefined : findPeriodRow(records, time, now);
   if (row?.state === "InDoubt") refuseRepaired(records, row.tick, row);
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");

@@ -14,7 +14,14 @@ export function requesterText({
 }
 
 /** Such as `variable MONTH; arguments`; empty when nothing was changed. */
-export function changesText({ env = [], args }: Requested = {}): string {
+export function changesText({ env = [], args, date, lacksDate }: Requested = {}): string {
   const variables = `${env.length === 1 ? "variable" : "variables"} ${env.join(", ")}`;
-  return [env.length > 0 && variables, args && "arguments"].filter(Boolean).join("; ");
+  return [
+    env.length > 0 && variables,
+    args && "arguments",
+    date && `date ${date}`,
+    lacksDate && "no date",
+  ]
+    .filter(Boolean)
+    .join("; ");
 }

@@ -24,7 +24,9 @@ import { podFailuresOf } from "../../domain/job/pod-failures.ts";
 import { TIME_LIMITS } from "../../domain/job/pods.ts";
 import { isRefusedPod } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
-import { timeOfManualWork } from "../../domain/periods/manual-work.ts";
+import { withManualWork } from "../../domain/periods/manual-work.ts";
+import { countsForHealth } from "../../domain/ledger/health.ts";
+import type { ManualFacts } from "../../domain/periods/facts.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
 import { mayHaveSucceeded } from "../../domain/requests/served.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
@@ -66,13 +68,18 @@ export async function runEnded(
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
-  const { reason, message, exit, work, copy, isDeleted: _, ...rest } = ended;
+  const { reason, message, exit, work, copy, isDeleted: _, success, failure, ...rest } = ended;
+  const facts = factsOf(input);
+  const counts = facts === undefined || countsForHealth(facts, run.manual);
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(context, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
   const { retry, note } = whatFollows(input, run, ended);
   const told = isInDoubt(work)
-    ? { reason: Reason.MayHaveFinished, message: `Job ${run.jobName} failed${note}` }
+    ? {
+        reason: counts ? Reason.MayHaveFinished : reason,
+        message: `Job ${run.jobName} failed${note}`,
+      }
     : { reason, message: message + note };
   const entry = entryOf(context, run.tick, what, told);
   const recorded = endRun(input.ledger, run.runId, {
@@ -80,7 +87,8 @@ export async function runEnded(
     entry,
     retry,
     goesOn: copy !== undefined,
-    ...present({ keptUntil, past: ended.past && withManualWork(input, run, ended.past) }),
+    ...(counts && present({ success, failure })),
+    ...present({ keptUntil, past: ended.past && lineOfRun(facts, run, ended.past) }),
   });
   const next = copy ? withCopy(recorded, copy, entry) : recorded;
   const { lost } = await writeLedger(context, input, next);
@@ -104,17 +112,14 @@ export async function runEnded(
   return undefined;
 }
 
+const factsOf = ({ owner, ledger, calendar }: StepInput): ManualFacts | undefined =>
+  owner && { owner, ledger, schedule: calendar?.ok === true ? calendar.schedule : undefined };
+
 /** A trigger that has finished, or may have, notes whose work that may have been. */
-function withManualWork({ owner, ledger, calendar }: StepInput, run: Run, past: PastRun): PastRun {
-  if (owner === undefined || !isOfTrigger(run.manual)) return past;
-  if (!mayHaveSucceeded(past)) return past;
-  const schedule = calendar?.ok === true ? calendar.schedule : undefined;
-  const mayHaveDone = timeOfManualWork(
-    { owner, ledger, schedule },
-    { ...run.manual, tick: run.tick },
-  );
-  return { ...past, ...present({ mayHaveDone }) };
-}
+const lineOfRun = (facts: ManualFacts | undefined, { manual, tick }: Run, line: PastRun): PastRun =>
+  facts !== undefined && isOfTrigger(manual) && mayHaveSucceeded(line)
+    ? withManualWork(facts, { ...manual, tick, isExternal: false }, line)
+    : line;
 
 function whatFollows(
   { owner, ledger, calendar: schedule }: StepInput,

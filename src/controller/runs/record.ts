@@ -50,7 +50,15 @@ export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   recordEvent(context, input, "Normal", EventReason.SuccessfulCreate, `Created job ${job}`);
   context.observe.started({
     owner: input.owner,
-    run: { tick, token, job, reason, attempt: n, replica },
+    run: {
+      tick,
+      token,
+      job,
+      reason,
+      attempt: n,
+      replica,
+      ...present({ requested: run.manual?.requested }),
+    },
   });
   // CRASH WINDOW started -> finalizer dropped: the ledger allows any replica to drop it.
   await context.onStep("started", input.key);

@@ -9,7 +9,8 @@ import { withExternalJob } from "../../domain/ledger/external-jobs.ts";
 import type { ExternalJob } from "../../domain/formats/run.ts";
 import { withEntry } from "../../domain/ledger/ledger.ts";
 import { pastRunsOf } from "../../domain/status/last-runs.ts";
-import { requestedIn, withExternalEnd } from "../../domain/takeover/external-record.ts";
+import { withExternalEnd } from "../../domain/takeover/external-record.ts";
+import { requestedIn } from "../../domain/takeover/job-changes.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
@@ -17,18 +18,17 @@ import { remove } from "../runs/delete.ts";
 import { failureText, PODS_POLL_MS } from "../runs/end.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 
-/** @param whole the Job with its template, which no cache has; undefined if it could not be read */
-export function addExternal(
-  context: Needs<Writes>,
+/** @param whole the Job with its template, which no cache has; undefined if it is gone */
+export async function addExternal(
+  context: Needs<Writes | "withTemplate">,
   input: StepInput,
   step: DecisionTo<"addExternal">,
   whole: Job | undefined,
 ): Promise<StepResult> {
   const { name, uid, createdAt: tick, outcome } = step.job;
-  const requested =
-    whole?.metadata.uid === uid
-      ? requestedIn(whole, input.owner as LockedCronJob, context.correctedClock.now())
-      : undefined;
+  const owner = input.owner as LockedCronJob;
+  const { spec } = (await context.withTemplate?.(owner)) ?? owner;
+  const requested = requestedIn(whole?.metadata.uid === uid ? whole : undefined, spec);
   const added = withExternalJob(input.ledger, { name, uid, tick, ...present({ requested }) });
   const entry = { ...entryOf(context, tick, "Launched", step), job: name, replica: FROM_CRON_JOB };
   return commit(context, input, outcome === undefined ? withEntry(added, entry) : added, "added");

@@ -5,6 +5,7 @@ import { ranUntil } from "../../domain/takeover/hold.ts";
 import { isMovedBack } from "../../domain/takeover/move.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
+import { undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/index.ts";
 import type { Watches } from "../caches/watches.ts";
 import type { StepExtensions } from "../context.ts";
@@ -100,7 +101,7 @@ export function createTakeovers(
       return cronJob === undefined ? 0 : ranUntil(owner, cronJob);
     },
     readJob: ({ namespace, name }) =>
-      o.client.get(resources.jobs, { namespace, name }).catch(() => undefined),
+      undefinedIfGone(o.client.get(resources.jobs, { namespace, name })),
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
     start: () => [keeper, labels].forEach((part) => part?.start()),

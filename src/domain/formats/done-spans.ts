@@ -30,10 +30,12 @@ export interface RepeatedSpan extends TimeSpan {
   isUnasked?: true;
 }
 
-/** The period of a run that may have finished. */
+/** The period of a run that may have finished, or the work that a manual run was told. */
 export interface DoubtfulSpan extends TimeSpan {
   tick: number;
   job: string;
+  /** Only of such a manual run: when it succeeded, ms. */
+  toldAt?: number;
 }
 
 /** Which lines of this ledger the spans have. Releases up to 0.3.0 add lines, and leave the spans alone: see legacy/done.ts. */

@@ -27,6 +27,8 @@ export const REQUESTED = openObject<Requested>()({
   tool: v.optional(text),
   env: v.optional(texts),
   args: v.optional(flag),
+  date: v.optional(text),
+  lacksDate: v.optional(flag),
   note: v.optional(text),
 });
 
@@ -51,7 +53,14 @@ const LIST_FIELDS = {
   confirmed: SPANS,
   givenUp: SPANS,
   inDoubt: v.optional(
-    v.array(openObject<DoubtfulSpan>()({ ...SPAN_FIELDS, tick: number, job: text })),
+    v.array(
+      openObject<DoubtfulSpan>()({
+        ...SPAN_FIELDS,
+        tick: number,
+        job: text,
+        toldAt: v.optional(number),
+      }),
+    ),
   ),
   unknown: SPANS,
 };

@@ -4,6 +4,7 @@
  */
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
+import { intervalOf, parseInterval, type TimeSpan } from "./span.ts";
 
 export interface PastRun {
   /** The scheduled time, ms. */
@@ -39,6 +40,8 @@ export interface PastRun {
   podFailures?: number;
   /** Of a manual run: the scheduled time whose work it may have done, ms. See history/manual-repairs.ts. */
   mayHaveDone?: number;
+  /** Of a manual run that has succeeded: the work of the date or the period that it was told. See periods/manual-work.ts. */
+  told?: TimeSpan;
   /**
    * The name that an external Job would have as a trigger. The line has it in the cell `job`, because 0.3.0 knows a trigger only
    * by such a name. That release would take `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
@@ -51,7 +54,7 @@ export interface PastRun {
   spanFrom?: number;
 }
 
-/** Who asked for a manual run, and what it changed. It never has a value of a variable or an argument. */
+/** Who asked for a manual run, and what it changed. Of the values of variables and arguments, it has only `date`. */
 export interface Requested {
   /** Everyone who may ask for a run can write any name. */
   unverifiedUser?: string;
@@ -61,8 +64,12 @@ export interface Requested {
   tool?: string;
   /** The names of the variables. */
   env?: string[];
-  /** It had other arguments. */
+  /** It had another command or other arguments. */
   args?: true;
+  /** What a person has put into the operator's variables of an external Job: a date, an instant, or a period as an interval of ISO 8601. */
+  date?: string;
+  /** An external Job lacks a date that its template names. */
+  lacksDate?: true;
   /** Of a confirmation or a skip. */
   note?: string;
 }
@@ -115,6 +122,7 @@ export const COLUMNS = [
  * - Since 0.3.0: the seconds of the period, who stopped the run, and the interval.
  * - After 0.3.0: the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a
  *   confirmed span.
+ * - After 0.4.0: the work that a manual run was told.
  */
 export function lineOf(run: PastRun): string {
   const { tick, startedAt, outcome, seconds, exitCode, attempt, token, job, count } = run;
@@ -128,6 +136,7 @@ export function lineOf(run: PastRun): string {
     run.mayHaveDone === undefined ? "" : rfc3339(run.mayHaveDone),
     run.alias === undefined ? "" : job,
     run.spanFrom ?? "",
+    run.told ? intervalOf(run.told) : "",
   ];
   return [
     rfc3339(tick),
@@ -153,9 +162,13 @@ function cellOf({
   tool,
   env = [],
   args,
+  date,
+  lacksDate,
   note,
 }: Requested): string {
-  const query = new URLSearchParams(present({ user, tool, args: args && "changed", note }));
+  const query = new URLSearchParams(
+    present({ user, tool, args: args && "changed", date, lacks: lacksDate && "date", note }),
+  );
   if (verifiedUser !== undefined) query.set("verified", "1");
   for (const name of env) query.append("env", name);
   return query.toString();
@@ -170,6 +183,8 @@ function requestedIn(cell: string): Requested {
     tool: query.get("tool") ?? undefined,
     env: orNone(query.getAll("env")),
     args: query.has("args") || undefined,
+    date: query.get("date") ?? undefined,
+    lacksDate: query.has("lacks") || undefined,
     note: query.get("note") ?? undefined,
   });
 }
@@ -194,6 +209,7 @@ export function runOfLine(line: string): PastRun | undefined {
     mayHaveDone,
     externalJob,
     spanFrom,
+    told,
   ] = rest;
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
@@ -212,6 +228,7 @@ export function runOfLine(line: string): PastRun | undefined {
       job: externalJob || job || undefined,
       alias: externalJob ? job : undefined,
       mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
+      told: told ? parseInterval(told) : undefined,
       spanFrom: numberIn(spanFrom),
       count: numberIn(count),
       intervalSeconds: numberIn(interval),

@@ -1,5 +1,6 @@
 /** This file has spans of time and their arithmetic. A span has the form that programs get: after `from`, up to and including `to`. Pure. */
 import { bisect } from "../../base/bisect.ts";
+import { rfc3339 } from "../../base/text.ts";
 import type { RunPeriod } from "./period-ranges.ts";
 
 export interface TimeSpan {
@@ -25,6 +26,15 @@ export const spanOfEqual = ({
   from: tick - count * (tick - previous),
   to: tick,
 });
+
+/** As in ISO 8601. */
+export const intervalOf = ({ from, to }: TimeSpan): string => `${rfc3339(from)}/${rfc3339(to)}`;
+
+/** undefined unless the text is an interval that has an instant. */
+export function parseInterval(text: string): TimeSpan | undefined {
+  const [from = NaN, to = NaN] = text.split("/").map(Date.parse);
+  return from < to ? { from, to } : undefined;
+}
 
 export const overlaps = (one: TimeSpan, other: TimeSpan): boolean =>
   one.from < other.to && other.from < one.to;

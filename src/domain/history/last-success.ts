@@ -5,7 +5,13 @@
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "./doubt.ts";
-import { endOf, ROUNDING_MS, isLostInRestore, isUsual, isScheduled } from "../ledger/lines.ts";
+import {
+  endOf,
+  ROUNDING_MS,
+  isLostInRestore,
+  isOfUnknownWork,
+  isScheduled,
+} from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
@@ -23,6 +29,10 @@ function newestSuccess(ledger: Ledger): number | undefined {
   return succeeded?.at === lastSuccess ? succeeded.tick : undefined;
 }
 
+/** On Monday, a person starts a Job with Friday's date. The next run must not begin its work on Monday. */
+const worksUpToItsTime = (run: Pick<PastRun, "requested"> = {}): boolean =>
+  !isOfUnknownWork(run) && run.requested?.date === undefined;
+
 /**
  * The ledger after a success. `lastSuccess` says when a run last succeeded, and `succeeded` has the newest scheduled time with a
  * success. If Friday has succeeded, a backfill of the Monday before it raises `lastSuccess`, and that time stays Friday.
@@ -34,7 +44,7 @@ export function withLastSuccess(
 ): Ledger {
   const { succeeded: _, ...rest } = ledger;
   const at = Math.max(endedAt, ledger.lastSuccess ?? 0);
-  const ownTime = run !== undefined && isUsual(run.manual?.requested) ? run.tick : 0;
+  const ownTime = run !== undefined && worksUpToItsTime(run.manual) ? run.tick : 0;
   const before = newestSuccess(ledger);
   // If the earlier successes are not known, only a run after which no scheduled time has started is surely the newest.
   const isNewestStarted = ownTime > 0 && ownTime >= (ledger.lastLaunched ?? 0);
@@ -65,7 +75,7 @@ export function lastSuccessBefore(
   const lines = ledger.past?.lines.filter((line) => line > since);
   const past = runsOfLines(lines).map((run) => withConfirmation(owner, run));
   const successes = past.filter(
-    (run) => run.outcome === "Succeeded" && run.tick < tick && isUsual(run.requested),
+    (run) => run.outcome === "Succeeded" && run.tick < tick && worksUpToItsTime(run),
   );
   const time = Math.max(newest < tick ? newest : 0, ...successes.map((run) => run.tick));
   // The lines have all results since a scheduled run that is among them, unless some were lost or are in another cluster.

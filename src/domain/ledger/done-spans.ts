@@ -127,11 +127,43 @@ export const withDoubt = (done: DoneSpans, doubt: DoubtfulSpan): DoneSpans =>
  */
 export function withoutDoubtOf(done: DoneSpans, period: TimeSpan, isChecked: boolean): DoneSpans {
   const { inDoubt: all = [] } = done;
-  const own = all.filter(({ tick }) => tick === period.to);
+  const own = all.filter(({ tick, toldAt }) => tick === period.to && toldAt === undefined);
   if (own.length === 0) return done;
   const inDoubt = all.flatMap((one) => (own.includes(one) ? cutOut([one], period) : [one]));
   const next = withLists(done, { inDoubt });
   return isChecked ? next : withUnknownSpans(next, within(merged(own), period));
+}
+
+const isTold = ({ toldAt }: DoubtfulSpan): boolean => toldAt !== undefined;
+
+const withRepeats = (done: DoneSpans, spans: readonly TimeSpan[]): DoneSpans =>
+  withLists(done, { again: mergedRepeats([...(done.again ?? []), ...merged(spans)]) });
+
+/**
+ * The spans after the success of a manual run that was told this work. What was done before is repeated. The rest is in doubt, and
+ * not done, because only a person closes a period without its own run.
+ */
+export function withTold(done: DoneSpans, told: Required<DoubtfulSpan>): DoneSpans {
+  const parts = doneParts(done, told);
+  const rest = without(told, [...parts, ...(done.givenUp ?? [])]);
+  const others = withoutTold(withRepeats(done, parts), told, { endsDoubt: () => true });
+  return rest.reduce((next, part) => withDoubt(next, { ...told, ...part }), others);
+}
+
+type ToldTest = (told: DoubtfulSpan) => boolean;
+
+/** The spans after a run with hours that manual runs were told. */
+export function withoutTold(
+  done: DoneSpans,
+  span: TimeSpan,
+  { endsDoubt, repeats }: { endsDoubt: ToldTest; repeats?: ToldTest },
+): DoneSpans {
+  const { inDoubt: all = [] } = done;
+  const met = all.filter((one) => isTold(one) && overlaps(one, span) && endsDoubt(one));
+  if (met.length === 0) return done;
+  const inDoubt = all.flatMap((one) => (met.includes(one) ? cutOut([one], span) : [one]));
+  const repeated = within(merged(met.filter((one) => repeats?.(one))), span);
+  return withRepeats(withLists(done, { inDoubt: inDoubt.toSorted(byBegin) }), repeated);
 }
 
 export const withUnknownSpans = (done: DoneSpans, spans: readonly TimeSpan[]): DoneSpans =>

@@ -13,7 +13,7 @@ export const namesDate = (spec: LockedCronJobSpec): boolean =>
   variablesOf(spec).includes(SCHEDULED_DATE_ENV);
 
 /** A program that begins at the last success does a failed Saturday on Sunday, and a retry would then do it again. */
-function namesPeriod(spec: LockedCronJobSpec): boolean {
+export function namesPeriod(spec: LockedCronJobSpec): boolean {
   const named = variablesOf(spec);
   const hasBegin = named.includes(PREVIOUS_TIME_ENV) || named.includes(PREVIOUS_MOVED_TIME_ENV);
   return hasBegin && !named.includes(LAST_SUCCESS_TIME_ENV);

@@ -71,9 +71,11 @@ export function linesOfCopies(lines: readonly PastRun[]): Set<PastRun> {
   );
 }
 
-/** False for a trigger with other variables or arguments, which may not have done the usual work. */
-export const isUsual = ({ env, args }: Requested = {}): boolean =>
-  env === undefined && args === undefined;
+/** Whether a manual run had another command, other arguments or other variables, or lacked its date. It may have done anything. */
+export const isOfUnknownWork = ({
+  requested,
+}: { requested?: Requested | undefined } = {}): boolean =>
+  (requested?.env ?? requested?.args ?? requested?.lacksDate) !== undefined;
 
 /** With these reasons, the outcome of a run does not tell whether its work was done. */
 export const isLostInRestore = (reason: string | undefined): boolean =>

@@ -4,7 +4,8 @@
  * job that stores no spans, need this file with any release. Pure.
  */
 import { hash32 } from "../../base/hash.ts";
-import type { Past } from "../formats/past-run.ts";
+import { kindOfRun } from "../ledger/run-kind.ts";
+import type { Past, PastRun } from "../formats/past-run.ts";
 import { isDoubtful, withResult } from "../history/done-lines.ts";
 import { linesOfCopies } from "../ledger/lines.ts";
 import { isUncounted } from "../ledger/done-spans.ts";
@@ -31,10 +32,12 @@ export const needsNoHistory = (done: DoneSpans | undefined, past: Past | undefin
  * The spans with the results that they lack, such as those of releases up to 0.3.0. The fencing token shows whether a result is
  * counted already, so that a Monday which is read twice does not become a double.
  * @param lines in the order of the history
+ * @param past the history that they come from, which also has the manual runs
  */
 export function withUncountedLines(
   stored: DoneSpans = {},
   lines: readonly SpannedLine[],
+  past: readonly PastRun[],
 ): DoneSpans {
   const { succeeded = [], confirmed = [], givenUp = [], inDoubt = [], unknown = [] } = stored;
   const recorded: TimeSpan[] = [...succeeded, ...confirmed, ...givenUp, ...inDoubt, ...unknown];
@@ -43,8 +46,8 @@ export function withUncountedLines(
     lines.flatMap(({ line }) => (isDoubtful(line) && line.exitCode === 0 ? line.tick : [])),
   );
   const copies = linesOfCopies(lines.map(({ line }) => line));
-  return lines.reduce((done, { line, begin }) => {
-    const span = spanOf({ tick: line.tick, previous: begin });
+  return withToldLines(lines, past).reduce((done, { line, begin }) => {
+    const span = line.told ?? spanOf({ tick: line.tick, previous: begin });
     // A run of the CronJob controller has no token. Its success is new if the spans have nothing of its period.
     const isNew =
       isUncounted(stored, line.token) ||
@@ -52,7 +55,22 @@ export function withUncountedLines(
     return isNew
       ? withResult(done, line, span, {
           isChecked: !timesWithExit0.has(line.tick) && !copies.has(line),
+          checkedAt: kindOfRun(line) === "backfill" ? line.startedAt : undefined,
         })
       : done;
   }, stored);
+}
+
+/** The lines with those of the manual runs that were told their work, each in its place. */
+function withToldLines(
+  lines: readonly SpannedLine[],
+  past: readonly PastRun[],
+): readonly SpannedLine[] {
+  const told = past.flatMap((line) => (line.told ? { line, begin: line.told.from } : []));
+  if (told.length === 0) return lines;
+  const places = new Map(past.map((line, place) => [line, place]));
+  // The line of a confirmed Job is a copy.
+  const placeOf = ({ line }: SpannedLine): number =>
+    places.get(line) ?? past.findIndex(({ job }) => job === line.job);
+  return [...lines, ...told].toSorted((a, b) => placeOf(a) - placeOf(b));
 }

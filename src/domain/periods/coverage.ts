@@ -78,7 +78,7 @@ export function doneOf(records: PeriodRecords, lines?: readonly SpannedLine[]): 
   if (done !== undefined) return done;
   // After an edit to `@manual`, triggers are the times of the job. No write adds those.
   if (stored && hasAllLines(stored, ledger?.past) && !isManual(owner.spec)) return stored;
-  return withUncountedLines(stored, lines ?? spannedLines(records));
+  return withUncountedLines(stored, lines ?? spannedLines(records), records.past);
 }
 
 /**

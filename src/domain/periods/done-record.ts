@@ -18,7 +18,9 @@ import { findRequest, RESTORED_ID } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
-import type { DoneSpans } from "../formats/done-spans.ts";
+import { namesDate, namesPeriod } from "../ledger/each-time.ts";
+import { localDate } from "../schedule/units.ts";
+import type { DoneSpans, DoubtfulSpan } from "../formats/done-spans.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import type { TimesFacts } from "./facts.ts";
 import { merged, spanOf, spanOfEqual, within, type TimeSpan } from "../formats/span.ts";
@@ -54,7 +56,7 @@ export function spansBefore(ledger: Ledger, facts: DoneFacts): DoneSpans | undef
   const past = facts.past ?? (ledgerLinesSuffice ? runsOfLines(before.past?.lines) : undefined);
   if (past === undefined) return undefined;
   const records = { owner, ledger: before, past, schedule };
-  const added = withUncountedLines(stored, spannedLines(records));
+  const added = withUncountedLines(stored, spannedLines(records), past);
   // A rebuilt ledger may have a run whose line is in the History. That result is counted now, and must not count again at the run's end.
   const done = withAllCounted(added, {
     ...before,
@@ -118,16 +120,20 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
   for (const line of fresh) {
     const run = before?.runs.find(({ jobName }) => jobName === line.job);
     const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
-    if (!isResult || isOfTrigger(run?.manual)) continue;
-    const span = spanOfResult(line, ledger, facts);
+    if (!isResult) continue;
+    const span =
+      line.told ?? (isOfTrigger(run?.manual) ? undefined : spanOfResult(line, ledger, facts));
     // A copy has the token of a run that is counted already.
     if (span === undefined || !(isOfCopy(run) || isNewResult(done, line, span))) continue;
-    const lost = line.outcome === "Succeeded" ? uncheckedLostTimes(run, before) : [];
-    const untold = [
-      ...untoldSpans(done, line, span, facts),
-      ...within(merged(lost.map(spanOfRange)), span),
-    ];
-    done = withResult(done, line, span, intentOf(run, before));
+    const closes = line.outcome === "Succeeded" && line.told === undefined;
+    const untold = closes
+      ? [
+          ...untoldSpans(done, line, span, facts),
+          ...within(merged(uncheckedLostTimes(run, before).map(spanOfRange)), span),
+        ]
+      : [];
+    const hasOtherDate = ({ tick }: DoubtfulSpan): boolean => isOfLaterDate(facts, line.tick, tick);
+    done = withResult(done, line, span, { ...intentOf(run, before), hasOtherDate });
     if (untold.length > 0) done = withUnknownSpans(done, untold);
   }
   return withinBound(withAllCounted(done, ledger));
@@ -140,7 +146,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
  */
 function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
   const { owner, before, schedule } = facts;
-  if (owner === undefined || before?.turn === undefined || line.outcome !== "Succeeded") return [];
+  if (owner === undefined || before?.turn === undefined) return [];
   if (kindOfRun(line) !== "backfill") return within(done.unknown ?? [], span);
   const past = facts.past ?? runsOfLines(before.past?.lines);
   const records = { owner, ledger: { ...before, runs: [] }, past, schedule, done };
@@ -177,6 +183,16 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
   return found && spanOf({ tick, previous: found.begin });
 }
 
+/**
+ * A person bills Saturday with a trigger at 00:30, and skips 02:00. Sunday's period then has both days, but a program that goes by its
+ * date bills only Sunday.
+ */
+function isOfLaterDate({ owner, schedule }: DoneFacts, tick: number, told: number): boolean {
+  if (owner === undefined || schedule === undefined) return false;
+  const goesByDate = namesDate(owner.spec) && !namesPeriod(owner.spec);
+  return goesByDate && localDate(schedule, tick) > localDate(schedule, told);
+}
+
 const isOfCopy = (run: Run | undefined): boolean => run?.why === Reason.JobCopied;
 
 /**
@@ -194,9 +210,11 @@ function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
     unfinished = false,
     kind,
     source,
+    at,
   } = findRequest(ledger, manual.id) ?? {};
   const isOutdated = openAt(ledger.openTimes, tick)?.state === "Outdated";
   // `retry` refuses a time in doubt without `--unfinished`, and `restored --start` is for the times that a person has checked.
   const isChecked = (kind === "Retry" && source !== "Upstream") || RESTORED_ID.test(manual.id);
-  return { isUnasked: onlyOpen && !unfinished && !isOutdated, isChecked };
+  const checkedAt = isChecked && unfinished ? at : undefined;
+  return { isUnasked: onlyOpen && !unfinished && !isOutdated, isChecked, checkedAt };
 }

@@ -22,3 +22,13 @@ export interface PeriodFacts {
   /** The lines of past runs, oldest first. Default: those of the ledger. */
   past?: readonly PastRun[] | undefined;
 }
+
+/** What the work of a manual run is judged by. */
+export interface ManualFacts {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  /** undefined when the schedule is not valid. */
+  schedule: Schedule | undefined;
+  /** The lines of past runs, oldest first. Default: those of the ledger. */
+  past?: readonly PastRun[] | undefined;
+}

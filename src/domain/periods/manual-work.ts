@@ -1,86 +1,55 @@
-/**
- * A manual run has no period. This file finds the scheduled time whose work it may do
- * (docs/design/scheduling.md#repairs-by-a-manual-run). Pure.
- */
-import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
-import { between, lastOf } from "../ledger/open-times.ts";
-import { isDone, outcomeAt, type TimeOutcome } from "../history/outcome.ts";
-import type { Schedule } from "../schedule/schedule.ts";
-import { specText } from "../schedule/spec.ts";
-import { hasTime } from "../ledger/backlog.ts";
-import type { Ledger } from "../formats/ledger.ts";
-import { hasStarted, isScheduled, isUsual, leavesPeriod } from "../ledger/lines.ts";
-import { cursorOfPeriods } from "./cursor-record.ts";
+/** This file sorts each trigger, and each Job that others create, by what it was told (docs/design/scheduling.md#manual-runs). Pure. */
+import type { PastRun } from "../formats/past-run.ts";
+import type { TimeSpan } from "../formats/span.ts";
+import { namesDate, namesPeriod } from "../ledger/each-time.ts";
+import { isOfUnknownWork } from "../ledger/lines.ts";
+import { isManual } from "../schedule/spec.ts";
+import { localDate, runsAtMostDaily } from "../schedule/units.ts";
+import type { ManualFacts } from "./facts.ts";
+import { lastUndoneTime } from "./last-time.ts";
+import { workOfDate } from "./told-work.ts";
+import { present } from "../../base/present.ts";
 
-interface Facts {
-  owner: LockedCronJob;
-  ledger: Ledger;
-  schedule: Schedule | undefined;
+export interface ManualWork {
+  /**
+   * - `unknown`: it has another command, other arguments or other variables, or lacks a date that its template names.
+   * - `date`: it was told a date or a period.
+   * - `none`: its program works on a period, and has got none.
+   * - `usual`: its program does what it does in a scheduled run.
+   */
+  is: "unknown" | "date" | "none" | "usual";
+  /** The scheduled time whose work it may do, ms. With `date`, that time may be done, or still to come. */
+  time?: number;
+  /** With `date`: the work that its success has done. Absent if the schedule has no time for that date. */
+  told?: TimeSpan;
 }
 
-/**
- * The last scheduled time that had come when the run started; undefined if that time is done, or the run has other variables or
- * arguments. Started on Saturday at 09:00, a program bills the same day as at 02:00. Once Sunday 02:00 has come, it bills Sunday,
- * also if that run still waits.
- */
-export function timeOfManualWork(
-  facts: Facts,
-  { tick: startedAt, requested }: Pick<PastRun, "tick" | "requested">,
-): number | undefined {
-  if (!isUsual(requested)) return undefined;
-  const { owner, ledger, schedule } = facts;
-  const past = runsOfLines(ledger.past?.lines);
-  const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
-  // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
-  const isLastTickScheduled =
-    schedule?.intervalSeconds === null && hasTime(schedule, ledger.lastTick);
-  const { at = 0, skipped = 0 } = cursorOfPeriods(ledger);
-  // The present schedule lacks the times from before an edit.
-  const recorded = [
-    isLastTickScheduled ? ledger.lastTick : 0,
-    ledger.lastLaunched ?? 0,
-    at,
-    skipped,
-    ...(ledger.carried ?? []),
-    ...past.filter(isScheduled).map(({ tick }) => tick),
-    ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
-    ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
-  ];
-  const added = timeAddedSince(ledger, startedAt);
-  const newestRecorded = Math.max(
-    0,
-    ...recorded.filter((tick) => tick <= latest && tick !== added),
-  );
-  // The run has started at 09:00, and at 09:01 an edit moves the job from 02:00 to 08:00. Until the ledger has that edit, its anchor
-  // does not show that the job has never had today's 08:00.
-  const applied = ledger.schedule === specText(owner.spec) ? schedule : undefined;
-  const time =
-    applied?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
-  // A job without open times has only these lines of a time that an edit has added, and whose backfill has failed.
-  const backfilled = past
-    .filter((line) => hasStarted(line) && line.previous !== undefined)
-    .flatMap(({ tick }) => (time < tick && tick <= latest && tick !== added ? tick : []));
-  const outcomeOf = (tick: number): TimeOutcome | undefined =>
-    outcomeAt({ owner, ledger, past }, tick);
-  const undone = [time, Math.max(0, ...backfilled)].filter(
-    (tick) => tick > 0 && !isDone(outcomeOf(tick)),
-  );
-  // No doubt keeps the next run from the hours of a skipped or dropped time, but it keeps a retry from those of the failed backfill.
-  return undone.find((tick) => !leavesPeriod(outcomeOf(tick)?.line)) ?? undone[0];
+export interface ManualRun extends Pick<PastRun, "tick" | "requested"> {
+  /** A person or a tool has created its Job, so the operator has set none of its variables. */
+  isExternal: boolean;
 }
 
-/**
- * A manual run has started at 09:00. At 09:01, an edit, or the backfill that it advises, gives the job today's 08:00, which that program
- * has not billed. The anchor alone does not tell, because a resume moves it too.
- */
-function timeAddedSince(
-  { editWarning, anchor, requests = [] }: Ledger,
-  startedAt: number,
-): number | undefined {
-  if (editWarning?.reason !== Reason.DateDropped || anchor <= startedAt) return undefined;
-  const { tick } = editWarning;
-  const first = requests.find(({ from, to }) => from <= tick && tick <= to);
-  return first === undefined || first.at > startedAt ? tick : undefined;
+/** ORDER: the first kind that fits applies. A trigger of a daily job that names both its date and its period has the date. */
+export function workOfManualRun(facts: ManualFacts, run: ManualRun): ManualWork {
+  if (isOfUnknownWork(run)) return { is: "unknown" };
+  const { spec } = facts.owner;
+  const date = isManual(spec) ? undefined : (run.requested?.date ?? dateOfTrigger(facts, run));
+  if (date !== undefined) return { is: "date", ...workOfDate(facts, date) };
+  if (namesPeriod(spec)) return { is: "none" };
+  return { is: "usual", ...present({ time: lastUndoneTime(facts, run.tick) }) };
+}
+
+/** In an hourly job, the date does not tell which of its 24 runs a trigger stands for. */
+function dateOfTrigger({ owner, schedule }: ManualFacts, run: ManualRun): string | undefined {
+  if (run.isExternal || schedule === undefined || !namesDate(owner.spec)) return undefined;
+  return runsAtMostDaily(schedule, run.tick) ? localDate(schedule, run.tick) : undefined;
+}
+
+/** What the line of a manual run gets, if the run has finished or may have. A run that was stopped has not surely done its date. */
+export function withManualWork(facts: ManualFacts, run: ManualRun, line: PastRun): PastRun {
+  const { time: mayHaveDone, told } = workOfManualRun(facts, run);
+  return {
+    ...line,
+    ...present({ mayHaveDone, told: line.outcome === "Succeeded" ? told : undefined }),
+  };
 }

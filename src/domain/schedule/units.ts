@@ -58,3 +58,20 @@ function hasOneTimePer(unit: Unit, schedule: Schedule, from: number): boolean {
  */
 export const unitOf = (schedules: readonly Schedule[], from: number): Unit | undefined =>
   UNITS.find((unit) => schedules.every((schedule) => hasOneTimePer(unit, schedule, from)));
+
+/** A weekly job is one, too. */
+export const runsAtMostDaily = (schedule: Schedule, from: number): boolean =>
+  1000 * ((schedule.origin ?? schedule).intervalSeconds ?? 0) >= DAY_MS ||
+  hasOneTimePer(DATE, schedule, from);
+
+/** Each offset from UTC is a multiple of this, and at most 14 hours, ms. */
+const OFFSET_STEP_MS = HOUR_MS / 4;
+
+/** The instants of a date in the zone of the schedule: after `from`, up to and including `to`. */
+export function spanOfDate(schedule: Schedule, date: string): { from: number; to: number } {
+  let instant = Date.parse(date) - 14 * HOUR_MS;
+  while (localDate(schedule, instant) < date) instant += OFFSET_STEP_MS;
+  const from = instant - 1;
+  while (localDate(schedule, instant) === date) instant += OFFSET_STEP_MS;
+  return { from, to: instant - 1 };
+}

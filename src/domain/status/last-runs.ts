@@ -5,28 +5,50 @@ import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { confirmedJobs, withConfirmation } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../ledger/misses.ts";
+import { countsForHealth } from "../ledger/health.ts";
 import { endOf } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult } from "../ledger/ledger.ts";
-import type { Ledger } from "../formats/ledger.ts";
+import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { triggeredJob } from "../ledger/run-kind.ts";
+import { kindOfRun, triggeredJob } from "../ledger/run-kind.ts";
 import { stateOfLine } from "../history/outcome.ts";
 import { conditionOf, statusSince } from "../objects/conditions.ts";
+import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { parseTime } from "../../base/text.ts";
 
-type Facts = Pick<RunFacts, "owner" | "ledger" | "jobs">;
+interface Facts extends Pick<RunFacts, "owner" | "ledger" | "jobs"> {
+  schedule: RunFacts["schedule"] | Schedule;
+}
+
+/** See `countsForHealth`. */
+export function isCounted(
+  { owner, ledger, schedule: given }: Facts,
+  run: Parameters<typeof countsForHealth>[1],
+): boolean {
+  const schedule = "next" in given ? given : given.ok ? given.schedule : undefined;
+  return countsForHealth({ owner, ledger, schedule }, run);
+}
+
+/** The newest runs that are over and tell how the job is doing, oldest first. */
+export const countedRunsOf = (facts: Facts): PastRun[] =>
+  pastRunsOf(facts.ledger).filter((run) => isCounted(facts, run));
 
 /** As a CronJob, it counts Jobs that a person created. When they are gone, only the old status knows of them. 0: never. */
-export function lastSuccessOf({ owner, ledger, jobs }: Facts): number {
-  const its = jobs.filter((job) => job.ownerUid === owner.metadata.uid && provesSuccess(job));
+export function lastSuccessOf(facts: Facts): number {
+  const { owner, ledger, jobs } = facts;
+  // Only the ledger knows whether a trigger had other arguments.
+  const its = jobs.filter(
+    (job) =>
+      job.ownerUid === owner.metadata.uid && job.manual?.kind !== "trigger" && provesSuccess(job),
+  );
   const told = parseTime(owner.status?.lastSuccessfulTime);
   const hasAny =
     confirmedJobs(owner).length > 0 ||
     ledger?.past?.lines.some((line) => line.includes(Reason.Confirmed));
-  const confirmed = (hasAny ? pastRunsOf(ledger) : [])
+  const confirmed = (hasAny ? countedRunsOf(facts) : [])
     .filter((run) => stateOfLine(withConfirmation(owner, run)) === "Confirmed")
     .map(endOf);
   return Math.max(
@@ -45,13 +67,24 @@ export const isNewerThan = (instant: number, stored: string | undefined): boolea
 export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
   runsOfLines(ledger?.past?.lines);
 
+/** Only a manual run has a line that says more than its entry. People give many of them one name. */
+const lineOfEntry = (ledger: Ledger, entry: Entry): PastRun | undefined =>
+  kindOfRun(entry) === "trigger"
+    ? pastRunsOf(ledger).findLast(
+        ({ job, tick }) => job === entry.job && Math.abs(entry.tick - tick) < 1000,
+      )
+    : undefined;
+
 /** How the newest run that had a Job has ended. */
-export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
+export function lastResultOf(facts: Facts): LockedCronJobStatus["lastResult"] {
+  const { owner, ledger } = facts;
   const stored = owner.status ?? {};
   if (ledger === undefined) return stored.lastResult;
   const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
   const endedAt = lastResult(ledger);
-  const newest = ledger.decisions.findLast(({ outcome }) => outcome !== undefined);
+  const newest = ledger.decisions.findLast(
+    (entry) => entry.outcome !== undefined && isCounted(facts, lineOfEntry(ledger, entry)),
+  );
   if (newest?.outcome === "Stopped" && newest.at >= endedAt) return "Stopped";
   // The ledger has no time of the last stop, and later decisions push its entry out.
   const hasNewResult =
@@ -64,11 +97,11 @@ export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["las
 }
 
 /** The longest of the last successful runs. Ten skipped times push all of them out of the ledger, so the status keeps it. */
-export function usualRunSecondsOf({ owner, ledger }: Facts): number | undefined {
-  const durations = pastRunsOf(ledger).flatMap(({ outcome, seconds }) =>
+export function usualRunSecondsOf(facts: Facts): number | undefined {
+  const durations = countedRunsOf(facts).flatMap(({ outcome, seconds }) =>
     outcome === "Succeeded" ? (seconds ?? []) : [],
   );
-  return durations.length === 0 ? owner.status?.usualRunSeconds : Math.max(...durations);
+  return durations.length === 0 ? facts.owner.status?.usualRunSeconds : Math.max(...durations);
 }
 
 /** The usual time of a job without a successful run. */
@@ -79,7 +112,10 @@ export const slowAfterMs = (usualSeconds = DEFAULT_RUN_SECONDS): number =>
   (300 + 2 * usualSeconds) * 1000;
 
 /** When a run started, also if its Job was deleted and its pods are left, ms; undefined while it has had no Job. */
-export function startOf({ ledger, jobs }: Facts, run: Run): number | undefined {
+export function startOf(
+  { ledger, jobs }: Pick<Facts, "ledger" | "jobs">,
+  run: Run,
+): number | undefined {
   if (run.jobUID === undefined) return undefined;
   const job = jobs.find(({ uid }) => uid === run.jobUID);
   if (job !== undefined) return job.startedAt;

@@ -17,6 +17,8 @@ import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
 import { conditionOf, statusSince } from "../objects/conditions.ts";
 import {
+  countedRunsOf,
+  isCounted,
   isNewerThan,
   lastSuccessOf,
   pastRunsOf,
@@ -165,11 +167,13 @@ function timeAfter(instant: number, { ledger, schedule }: KnownFacts): number | 
 
 /** Until when the oldest run that has a Job is within its usual time, ms. 0: no run gives more time. */
 function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
-  const unsuccessful = pastRunsOf(facts.ledger).filter(
+  const unsuccessful = countedRunsOf(facts).filter(
     (run) => (run.outcome === "Failed" || run.outcome === "Stopped") && endOf(run) > from,
   );
   if (unsuccessful.length >= UNSUCCESSFUL_RUNS) return 0;
-  const starts = activeRuns(facts.ledger).flatMap((run) => startOf(facts, run) ?? []);
+  const starts = activeRuns(facts.ledger)
+    .filter(({ manual }) => isCounted(facts, manual))
+    .flatMap((run) => startOf(facts, run) ?? []);
   if (starts.length > 0) return Math.min(...starts) + slowAfterMs(usualRunSecondsOf(facts));
   // Whoever started the run judges until its result is known.
   return facts.sharing?.mayRunElsewhere(facts.ledger) === true ? Infinity : 0;
@@ -211,14 +215,17 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
  * The newest scheduled time whose run has succeeded or that a person has closed, ms. A success without a line in this ledger, such as one in another cluster,
  * has no known scheduled time. That success counts for each time before its end.
  */
-function newestSucceededTime({ owner, ledger, jobs, schedule }: KnownFacts): number {
+function newestSucceededTime(facts: KnownFacts): number {
+  const { owner, ledger, jobs, schedule } = facts;
   const { lastSuccess = 0 } = ledger;
-  const recorded = pastRunsOf(ledger).filter(
+  const recorded = countedRunsOf(facts).filter(
     (run) =>
       isDone({ state: stateOfLine(withConfirmation(owner, run)) }) || isSkippedByPerson(run.reason),
   );
-  const complete = ledger.runs.filter(({ jobUID }) =>
-    jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
+  const complete = ledger.runs.filter(
+    ({ jobUID, manual }) =>
+      isCounted(facts, manual) &&
+      jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
   );
   const hasLine = recorded.some((run) => endOf(run) + ROUNDING_MS >= lastSuccess);
   const triggered = jobsOfTriggers(owner.metadata.name, schedule.isMoved ? pastRunsOf(ledger) : []);

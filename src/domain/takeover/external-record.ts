@@ -1,58 +1,19 @@
 /** What the ledger records of Jobs that the operator has not created. Pure. */
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { Job, JobTemplate, LockedCronJob } from "../../api/types.ts";
-import { orNone, present } from "../../base/present.ts";
-import { clipped, parseTime } from "../../base/text.ts";
+import { present } from "../../base/present.ts";
 import { addPast } from "../ledger/lines.ts";
-import type { PastRun, Requested } from "../formats/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { withOutcome, withResult, type Ending } from "../runs/end.ts";
 import { withExternalJob } from "../ledger/external-jobs.ts";
 import type { ExternalJob } from "../formats/run.ts";
 import { lastResult, withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { timeOfManualWork } from "../periods/manual-work.ts";
-import { managersOf, owns } from "../objects/managed-fields.ts";
+import { withManualWork } from "../periods/manual-work.ts";
 import { aliasOf } from "../ledger/run-kind.ts";
-import type { Schedule } from "../schedule/schedule.ts";
-
-/** An older Job may differ from the template only because the CronJob was edited since, ms. */
-const FRESH_MS = 10_000;
-const MOST_VARIABLES = 5;
-const MAX_NAME = 63;
-
-/** The tool that has created the Job, and what it has changed. */
-export function requestedIn(job: Job, owner: LockedCronJob, now: number): Requested | undefined {
-  const tool = managersOf(job).find((entry) => owns(entry, ["spec"]))?.manager;
-  const isFresh = now - parseTime(job.metadata.creationTimestamp) < FRESH_MS;
-  const requested = present({
-    tool: typeof tool === "string" ? clipped(tool, MAX_NAME) : undefined,
-    ...(isFresh && changesIn(job.spec as JobTemplate["spec"], owner.spec.jobTemplate?.spec)),
-  });
-  return Object.keys(requested).length === 0 ? undefined : requested;
-}
-
-/** A further variable or container is no change, because webhooks and tools add them to Jobs that do the usual work. */
-function changesIn(job: JobTemplate["spec"], template: JobTemplate["spec"] | undefined): Requested {
-  const differs = (a: unknown, b: unknown): boolean => JSON.stringify(a) !== JSON.stringify(b);
-  const pairs = (template?.template.spec.containers ?? []).flatMap((usual) => {
-    const own = job.template.spec.containers.find(({ name }) => name === usual.name);
-    return own === undefined ? [] : { usual, own };
-  });
-  const env = pairs.flatMap(({ usual, own }) =>
-    (usual.env ?? [])
-      .filter((variable) => (own.env ?? []).every((one) => differs(one, variable)))
-      .map(({ name }) => clipped(name, MAX_NAME)),
-  );
-  const args = pairs.some(
-    ({ usual, own }) => differs(usual.command, own.command) || differs(usual.args, own.args),
-  );
-  return present({
-    env: orNone([...new Set(env)].slice(0, MOST_VARIABLES)),
-    args: args || undefined,
-  });
-}
+import { countsForHealth } from "../ledger/health.ts";
+import type { ManualFacts } from "../periods/facts.ts";
 
 type Result = Pick<PastRun, "outcome" | "reason" | "startedAt" | "seconds">;
 
@@ -96,16 +57,13 @@ export interface ExternalEnd {
 }
 
 /** Its result counts like that of a trigger, but it gets no try. */
-export function withExternalEnd(
-  facts: { owner: LockedCronJob; ledger: Ledger; schedule: Schedule | undefined },
-  { job, seen, exit, now }: ExternalEnd,
-): Ledger {
+export function withExternalEnd(facts: ManualFacts, { job, seen, exit, now }: ExternalEnd): Ledger {
   const { owner, ledger } = facts;
   const { name, uid, tick, requested } = job;
   const { result, ...ending } = endOf(job, seen, now);
   // No watch has the pods of a stopped one, and its program may finish within the grace period.
   const mayHaveWorked = result.outcome !== "Failed";
-  const past: PastRun = {
+  const line: PastRun = {
     ...result,
     tick,
     job: name,
@@ -114,9 +72,9 @@ export function withExternalEnd(
     ...present({
       exitCode: exit?.exitCode,
       exitReason: exit?.exitReason,
-      mayHaveDone: mayHaveWorked ? timeOfManualWork(facts, job) : undefined,
     }),
   };
+  const past = mayHaveWorked ? withManualWork(facts, { ...job, isExternal: true }, line) : line;
   const recorded = {
     ...withExternalJob(ledger, { name, uid, tick, ended: true }),
     past: addPast(ledger.past, past, requested),
@@ -132,5 +90,6 @@ export function withExternalEnd(
     replica: FROM_CRON_JOB,
   };
   const manual = { kind: "trigger", id: uid, ...present({ requested }) } as const;
-  return withOutcome(withEntry(recorded, withResult(entry, past)), { tick, manual }, ending);
+  const told = withEntry(recorded, withResult(entry, past));
+  return countsForHealth(facts, job) ? withOutcome(told, { tick, manual }, ending) : told;
 }

@@ -4,6 +4,7 @@ import { runIdOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { fillIn } from "../../config/receivers.ts";
+import { countsForHealth } from "../../domain/ledger/health.ts";
 import { resumedAt } from "../../domain/status/last-runs.ts";
 import type { Outcome, PastRun } from "../../domain/formats/past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -34,6 +35,7 @@ export function hasHeartbeat(
   owner: LockedCronJob,
   { what, run }: Pick<Notice, "what" | "run">,
 ): boolean {
+  if (!countsForHealth({ owner, ledger: undefined, schedule: undefined }, run)) return false;
   if (what === "Missed" && run.tick <= resumedAt(owner)) return false;
   return what !== "Skipped" && !UNWANTED.includes(run.reason);
 }
@@ -98,6 +100,7 @@ export function cloudEventOf(url: string, cluster: string, notice: Notice): Lett
     intervalSeconds: ___,
     podFailures: _podFailures,
     mayHaveDone: _mayHaveDone,
+    told: _told,
     alias: _alias,
     ...facts
   } = run;

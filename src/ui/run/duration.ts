@@ -1,15 +1,14 @@
 /** How long a run took, beside the usual. */
 import { duration } from "../../base/text.ts";
 import type { Run } from "../runs/runs.ts";
-import { usualOf, type Usual } from "../runs/usual.ts";
+import { secondsOf, usualOf, type Usual } from "../runs/usual.ts";
 
 /** Compares a run with the successful ones before it. @returns undefined if there is nothing to compare */
 export function durationText(run: Run, runs: readonly Run[], now: number): string | undefined {
   const { state, tick, startedAt = tick, seconds } = run;
-  const before = runs.flatMap((one) =>
-    one.state === "Succeeded" && one.tick < tick ? (one.seconds ?? []) : [],
+  const usual = usualOf(
+    secondsOf(runs.filter((one) => one.state === "Succeeded" && one.tick < tick)),
   );
-  const usual = usualOf(before);
   if (usual === undefined) return undefined;
   const usually = `usually ${range(usual)}`;
   if (state !== "Running") {

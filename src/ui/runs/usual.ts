@@ -1,4 +1,5 @@
-import { runsOfLines } from "../../domain/formats/past-run.ts";
+import { runsOfLines, type PastRun } from "../../domain/formats/past-run.ts";
+import { isOfUnknownWork } from "../../domain/ledger/lines.ts";
 
 /** How long runs usually take, seconds. */
 export interface Usual {
@@ -24,12 +25,17 @@ export function usualOf(taken: readonly number[]): Usual | undefined {
 }
 
 /**
+ * How long the runs took that have succeeded. Those of unknown work count only if the job has no others.
+ * @param succeeded the newest last
+ */
+export function secondsOf(succeeded: readonly Pick<PastRun, "seconds" | "requested">[]): number[] {
+  const known = succeeded.filter((run) => !isOfUnknownWork(run));
+  return (known.length > 0 ? known : succeeded).flatMap(({ seconds }) => seconds ?? []);
+}
+
+/**
  * How long the runs of a LockedCronJob usually take, seconds: the median of the newest that succeeded.
  * @param lines of its history
  */
-export function usualSeconds(lines: readonly string[]): number | undefined {
-  const taken = runsOfLines(lines).flatMap(({ outcome, seconds }) =>
-    outcome === "Succeeded" ? (seconds ?? []) : [],
-  );
-  return usualOf(taken)?.middle;
-}
+export const usualSeconds = (lines: readonly string[]): number | undefined =>
+  usualOf(secondsOf(runsOfLines(lines).filter(({ outcome }) => outcome === "Succeeded")))?.middle;
