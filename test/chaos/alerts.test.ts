@@ -85,6 +85,7 @@ itInAll(
       "billing",
       "--from=2026-01-01T00:00:00Z",
       "--to=2026-01-01T00:00:00Z",
+      "--yes",
     );
     await alerts.of("LockedCronJobFailed");
 

@@ -306,7 +306,7 @@ describe("retry", () => {
 });
 
 describe("trigger and backfill", () => {
-  const BACKFILL = `backfill report --from ${at(NOON)} --to ${at(NOON)}`;
+  const BACKFILL = `backfill report --from ${at(NOON)} --to ${at(NOON)} --yes`;
   const withEnv = { manualRuns: { env: ["DAY"] } };
   const annotations = { [TRIGGER_ANNOTATION]: "x" };
 

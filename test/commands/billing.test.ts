@@ -126,6 +126,7 @@ describe.concurrent("billing by the calendar", () => {
       "--to",
       tick.toISOString(),
       "--downstream",
+      "--yes",
     );
     await outcomes("moved-too", 2);
     const all = [...(await variablesOf("moved")), ...(await variablesOf("moved-too"))];
@@ -145,11 +146,11 @@ describe.concurrent("billing by the calendar", () => {
     const plan = await ask("backfill", "p-load", ...range(1, 2), "--downstream", "--dry-run");
     expect(plan).toMatch(/p-load +2 .*\np-clean +2 .*p-load.*\np-bill +1 +2024-01-01T02:00:00Z/);
     expect((await site.get("p-load")).metadata.annotations).toBeUndefined();
-    await ask("backfill", "p-load", ...range(1, 2), "--downstream");
+    await ask("backfill", "p-load", ...range(1, 2), "--downstream", "--yes");
     expect(await outcomes("p-bill", 1)).toEqual(["Succeeded"]);
 
     await failing("p-load", true);
-    await ask("backfill", "p-load", ...range(1, 1), "--downstream");
+    await ask("backfill", "p-load", ...range(1, 1), "--downstream", "--yes");
     expect(await outcomes("p-bill", 2)).toEqual(["Succeeded", "Missed"]);
     await failing("p-load", false);
     await ask("retry", "p-load", "--run", "2024-01-01T01:00:00Z", "--downstream", "--unfinished");
@@ -201,7 +202,9 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
       const { token } = (await site.get(bill)).status!;
 
       const repair = async (...flags: string[]) =>
-        expect(await site.command("backfill", load, ...only, "--id=a", ...flags)).toMatchObject({
+        expect(
+          await site.command("backfill", load, ...only, "--id=a", ...flags, "--yes"),
+        ).toMatchObject({
           code: 0,
         });
       await repair(...(when === "at once" || x === "z" ? ["--downstream"] : []));
@@ -239,7 +242,9 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
       "r-load": { ...PAST, schedule: "@daily" },
       "r-bill": { ...PAST, schedule: "* * * * *", ...after("r-load") },
     });
-    expect(await site.command("backfill", "r-load", ...range(0, 0), "--downstream")).toMatchObject({
+    expect(
+      await site.command("backfill", "r-load", ...range(0, 0), "--downstream", "--yes"),
+    ).toMatchObject({
       code: 1,
       error: expect.stringContaining("r-bill: it has more than 1000 times"),
     });
@@ -292,16 +297,16 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       "c-load": { ...PAST, ...LASTING, schedule: "@hourly" },
       "c-bill": { ...QUEUE, ...after("c-load") },
     });
-    await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once");
+    await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once", "--yes");
     await until("a run is active", async () => (await site.get("c-load")).status?.active?.[0]?.uid);
     await setBackfill("c-load", null);
     expect(await outcomes("c-bill", 1)).toEqual(["Missed"]);
     expect(JSON.parse(await ask("history", "c-bill", "-o", "json"))).toMatchObject([
       { count: 4, reason: "BackfillCancelled" },
     ]);
-    expect(await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).toMatch(
-      /has ended as Cancelled.*3 times from .* were not run\n/s,
-    );
+    expect(
+      await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once", "--yes"),
+    ).toMatch(/has ended as Cancelled.*3 times from .* were not run\n/s);
   });
 
   it("after an edit, a pipeline can retry a time of the old schedule, and backfill those of the new one", async () => {
@@ -311,13 +316,13 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       "e-bill": { ...QUEUE, ...kept, ...after("e-load") },
     });
     await failing("e-load", true);
-    await ask("backfill", "e-load", ...range(4, 4));
+    await ask("backfill", "e-load", ...range(4, 4), "--yes");
     await outcomes("e-load", 1);
     await failing("e-load", false);
     await patch("e-load", { schedule: "0 */3 * * *" });
     await ask("retry", "e-load", "--downstream");
     await outcomes("e-bill", 1);
-    await ask("backfill", "e-load", ...range(3, 6), "--downstream");
+    await ask("backfill", "e-load", ...range(3, 6), "--downstream", "--yes");
     expect(await outcomes("e-bill", 3)).toEqual(Array(3).fill("Succeeded"));
     const hours = (await variablesOf("e-bill")).map((one) =>
       [one.PREVIOUS_TIME!, one.SCHEDULED_TIME!].map((time) => new Date(time).getUTCHours()),
@@ -334,13 +339,13 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       "i-load": { ...PAST, schedule: "@every 2h" },
       "i-bill": { ...QUEUE, ...after("i-load") },
     });
-    await ask("backfill", "i-load", ...range(3, 5), "--downstream");
+    await ask("backfill", "i-load", ...range(3, 5), "--downstream", "--yes");
     await outcomes("i-bill", 2);
     expect((await variablesOf("i-bill")).map((one) => Date.parse(one.SCHEDULED_TIME!))).toEqual(
       [3, 5].map((n) => Date.parse(hour(n))),
     );
     expect(
-      (await site.command("backfill", "i-load", ...range(2, 6), "--downstream")).error,
+      (await site.command("backfill", "i-load", ...range(2, 6), "--downstream", "--yes")).error,
     ).toContain(`--from ${hour(3)}`);
   });
 
@@ -350,7 +355,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       const own = await openSite("billing-month");
       const backfill = async (from: number, to: number) =>
         expect(
-          await own.command("backfill", "hours", ...range(from, to), "--downstream"),
+          await own.command("backfill", "hours", ...range(from, to), "--downstream", "--yes"),
         ).toMatchObject({ code: 0 });
       try {
         const first = await own.replica("a");
@@ -383,7 +388,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
         const startOld = (name: string) =>
           own.replica(name, { program: join(source.dir, "src/main.ts") });
         const backfill = (from: number, to: number, ...flags: string[]) =>
-          own.command("backfill", "hours", ...range(from, to), ...flags);
+          own.command("backfill", "hours", ...range(from, to), ...flags, "--yes");
         const hours = () => own.jobsOf("hours").map(({ time }) => new Date(time).getUTCHours());
         const first = await startOld("first");
         await create({ hours: { ...PAST, ...LASTING, schedule: "@hourly" } }, own);

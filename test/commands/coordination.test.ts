@@ -188,7 +188,7 @@ describeInAll("with other features", () => {
     const spec = { schedule: "0 0 * * *", suspend: true, concurrencyPolicy: "Allow" };
     await site.create(locked("days", { ...spec, maxActiveRuns: 3, ...LASTING }));
     const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-09T00:00:00Z"];
-    expect((await site.command("backfill", "days", ...range)).code).toBe(0);
+    expect((await site.command("backfill", "days", ...range, "--yes")).code).toBe(0);
     const [first] = await jobs("days", 3);
     await waits("days", "JobAlreadyActive");
     expect(site.jobsOf("days")).toHaveLength(3);

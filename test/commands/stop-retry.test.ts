@@ -24,7 +24,7 @@ async function createActive(name: string, schedule: string, last = FIRST): Promi
     Object.assign(spec, { schedule, suspend: true });
   });
   await site.client.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
-  await command("backfill", name, `--from=${FIRST}`, `--to=${last}`, "--policy=Allow");
+  await command("backfill", name, `--from=${FIRST}`, `--to=${last}`, "--policy=Allow", "--yes");
   const labelSelector = `${NAME_LABEL}=${name}`;
   const { items } = await until(
     "the runs have their Jobs",

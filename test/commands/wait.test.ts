@@ -92,7 +92,7 @@ describe.concurrent("--wait has the result of the run", () => {
 
   itInAll("of retry, if the second try succeeds", async () => {
     await create("again", {}, { suspend: false, notAfter: "2026-02-01T00:00:00Z" });
-    await command(`backfill again --from=${DAY} --to=${DAY}`);
+    await command(`backfill again --from=${DAY} --to=${DAY} --yes`);
     await until("a Job", async () => (await jobsOf("again"))[0]);
     await command("stop again --wait");
     await until("it is gone", async () => (await jobsOf("again")).length === 0);
@@ -104,7 +104,7 @@ describe.concurrent("--wait has the result of the run", () => {
     await create("old", SUCCEEDS, { successfulJobsHistoryLimit: 0 });
     const [step, job] = ["trigger old --wait --id=build", triggeredJob("old", "build")];
     await command(step);
-    await command(`backfill old --from=${DAY} --to=2026-01-12T00:00:00Z --policy=Allow`);
+    await command(`backfill old --from=${DAY} --to=2026-01-12T00:00:00Z --policy=Allow --yes`);
     await until("later runs have taken its place", async () => {
       const { status } = await site.client.get(lockedCronJobs, { namespace, name: "old" });
       const isOver = status?.backfill?.cursor === "2026-01-12T00:00:00Z" && !status.active?.length;

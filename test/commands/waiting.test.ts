@@ -95,7 +95,7 @@ describe.concurrent("no request is lost", () => {
     await create("ranges", { schedule: "0 0 * * *", suspend: true });
     const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-05T00:00:00Z"];
     const results = await Promise.all(
-      [1, 2, 3].map((id) => command("backfill", "ranges", ...range, `--id=${id}`)),
+      [1, 2, 3].map((id) => command("backfill", "ranges", ...range, `--id=${id}`, "--yes")),
     );
     expect(results.filter(({ code }) => code === 0)).toHaveLength(3);
     const statesAre = (states: string) =>
@@ -139,7 +139,7 @@ describeInAll("where two features meet", () => {
       const times = [0, 2_000, 4_000].map((ms) => first + ms);
       const [from, , to] = times.map((time) => new Date(time).toISOString());
       await until("the times have passed", () => Date.now() > times[2]!);
-      await command("backfill", name, `--from=${from}`, `--to=${to}`);
+      await command("backfill", name, `--from=${from}`, `--to=${to}`, "--yes");
       await command("resume", name);
       await until(
         "the backfill is done",

@@ -371,7 +371,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"coordinated"', "downstream");
       await sleep(TWO_TIMES_MS);
       const range = ["--from=2020-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z"];
-      await s.command("backfill", ...range, "--downstream", "--id=a");
+      await s.command("backfill", ...range, "--downstream", "--id=a", "--yes");
       await backfilled(s, "2024-02-29T02:00:00Z");
     },
   },
@@ -391,7 +391,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.create({ schedule: "@daily", notAfter: "2025-01-01T00:00:00Z" });
       await s.ledgerHas('"anchor"');
       const range = ["--from=2024-01-01T00:00:00Z", "--to=2024-01-03T00:00:00Z"];
-      for (const id of ["a", "b"]) await s.command("backfill", ...range, `--id=${id}`);
+      for (const id of ["a", "b"]) await s.command("backfill", ...range, `--id=${id}`, "--yes");
       await s.command("cancel", "--id=b");
       await s.ledgerHas('"Cancelled"');
     },
@@ -402,7 +402,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     async play(s) {
       await s.create(EACH_YEAR, { backoffLimit: 0 });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.command(
+        "backfill",
+        "--from=2024-01-01T00:00:00Z",
+        "--to=2025-01-01T00:00:00Z",
+        "--yes",
+      );
       await s.failPod();
       await s.failPod();
       await s.ledgerHas('"consecutiveFailures":2');
@@ -425,7 +430,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await editJob({ parallelism: 0 });
       await s.edit({ concurrencyPolicy: "Queue" });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", `--from=${newYear}`, `--to=${newYear}`);
+      await s.command("backfill", `--from=${newYear}`, `--to=${newYear}`, "--yes");
       await s.ledgerHas(STARTED);
       await s.command("stop");
       await s.ledgerHas('"runs":[]');
@@ -442,9 +447,9 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       const year = ["--from=2024-01-01T00:00:00Z", "--to=2024-01-01T00:00:00Z"];
       await s.create(EACH_YEAR, SHORT);
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", ...year);
+      await s.command("backfill", ...year, "--yes");
       await s.ledgerHas('"lastSuccess"');
-      await s.command("backfill", ...year);
+      await s.command("backfill", ...year, "--yes");
       await s.ledgerHas('"again"');
       await s.command("confirm", ...year);
       await s.ledgerHas('"confirmed":[');
@@ -483,7 +488,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     async play(s) {
       await s.create(EACH_YEAR, { backoffLimit: 0 });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", "--from=2023-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.command(
+        "backfill",
+        "--from=2023-01-01T00:00:00Z",
+        "--to=2025-01-01T00:00:00Z",
+        "--yes",
+      );
       for (let year = 2023; year <= 2025; year++) await s.failPod();
       await s.ledgerHas('"consecutiveFailures":3');
       await s.command("skip", "--run=2023-01-01T00:00:00Z", "--note=written off");
@@ -497,7 +507,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     async play(s) {
       await s.create({ schedule: "@hourly", notAfter: "2025-01-01T00:00:00Z" });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", "--from=2024-01-01T00:00:00Z", "--to=2024-02-29T23:00:00Z");
+      await s.command(
+        "backfill",
+        "--from=2024-01-01T00:00:00Z",
+        "--to=2024-02-29T23:00:00Z",
+        "--yes",
+      );
       await s.ledgerHas(STARTED);
     },
   },
@@ -606,7 +621,12 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     async play(s) {
       await s.create({ ...EACH_YEAR, fleet: {} }, { backoffLimit: 0 });
       await s.ledgerHas('"anchor"');
-      await s.command("backfill", "--from=2025-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z");
+      await s.command(
+        "backfill",
+        "--from=2025-01-01T00:00:00Z",
+        "--to=2025-01-01T00:00:00Z",
+        "--yes",
+      );
       await s.failPod();
       await s.ledgerHas('"ranges"');
       await s.ledgerHas('"is":"over"');

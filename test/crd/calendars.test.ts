@@ -90,7 +90,7 @@ test("no run is scheduled until the calendar exists, and an edit of it applies",
   const old = { ...report, metadata: { name: "old" }, spec: daily };
   await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, old, TEAM));
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z"];
-  const { out } = await site.command("backfill", "old", "-n", TEAM, ...range);
+  const { out } = await site.command("backfill", "old", "-n", TEAM, ...range, "--yes");
   expect(out).toContain("from 2026-01-01T00:00:00Z on, unless a calendar excludes them");
 
   await site.admin.delete(configMaps, KEY);

@@ -270,7 +270,15 @@ describe("lockedcron", () => {
     await statusOf("asked", (s) => s.lastTrigger === "one" && s.activeCount === 1);
     await command("trigger", "asked", "-n", "team", "--id=one");
     const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z", "--policy=Allow"];
-    const { code, out } = await command("backfill", "asked", "-n", "team", "--id=jan", ...range);
+    const { code, out } = await command(
+      "backfill",
+      "asked",
+      "-n",
+      "team",
+      "--id=jan",
+      ...range,
+      "--yes",
+    );
     expect([code, out]).toEqual([
       0,
       "team/asked: backfill requested for the runs from 2026-01-01T00:00:00Z on (id jan)\nWhether 2 of these periods have been done is not known, so check your own data.\n",
@@ -289,9 +297,9 @@ describe("lockedcron", () => {
     ]);
     // It waits until the active runs are over.
     const second = ["--from=2026-02-01T00:00:00Z", "--to=2026-02-02T00:00:00Z", "--id=feb"];
-    expect((await command("backfill", "asked", "-n", "team", ...second)).code).toBe(0);
+    expect((await command("backfill", "asked", "-n", "team", ...second, "--yes")).code).toBe(0);
     // With Allow, the next one passes it.
-    expect((await command("backfill", "asked", "-n", "team", ...range)).code).toBe(0);
+    expect((await command("backfill", "asked", "-n", "team", ...range, "--yes")).code).toBe(0);
     await statusOf(
       "asked",
       (s) => s.requests?.map(({ state }) => state).join() === "Done,Done,Open",

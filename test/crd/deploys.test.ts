@@ -67,7 +67,14 @@ describe("without an operator", () => {
         { ...requests("v1"), [TAKEN_ANNOTATION]: taken },
       ),
     );
-    const argv = ["backfill", "requests", `--from=${range.from}`, `--to=${range.to}`, "--id=mine"];
+    const argv = [
+      "backfill",
+      "requests",
+      `--from=${range.from}`,
+      `--to=${range.to}`,
+      "--id=mine",
+      "--yes",
+    ];
     expect(await command(...argv)).toContain("deploy by helm replaces this request");
     expect(requestedOf(await read("requests"), { kind: "backfill", id: "mine" })).toMatchObject({
       tool: PERSON_MANAGERS.commandLine,

@@ -72,13 +72,13 @@ test("list --not-ready goes by the condition Ready alone", async () => {
 test("a backfill into the future ends at the present", async () => {
   await create(STORED, "daily");
   const range = [`--from=${TICK}`, "--to=9999-01-01T00:00:00Z"];
-  expect((await command(STORED, "backfill", "daily", ...range)).code).toBe(0);
+  expect((await command(STORED, "backfill", "daily", ...range, "--yes")).code).toBe(0);
   const { annotations = {} } = (await read(STORED, "daily")).metadata;
   const { to } = JSON.parse(annotations[BACKFILL_ANNOTATION] ?? "") as { to: string };
   expect(Date.parse(to)).toBeLessThanOrEqual(Date.now());
 });
 
-test("a user who may only patch can trigger and backfill", async () => {
+test("a user who may only patch can trigger and backfill, with --yes", async () => {
   await create(STORED, "blind");
   const make = (words: string): Promise<string> =>
     cluster.kubectl(["create", "-n", STORED, ...words.split(" ")]);
@@ -99,7 +99,14 @@ test("a user who may only patch can trigger and backfill", async () => {
       ),
   );
   for (const words of [["trigger"], ["backfill", `--from=${TICK}`, `--to=${TICK}`]]) {
-    expect((await call([...words, "blind", "--id=one", ...flags])).code).toBe(0);
+    const argv = [...words, "blind", "--id=one", ...flags];
+    const { resourceVersion } = (await read(STORED, "blind")).metadata;
+    expect(await call(argv)).toMatchObject({
+      code: 1,
+      error: expect.stringContaining("not known"),
+    });
+    expect((await read(STORED, "blind")).metadata.resourceVersion).toBe(resourceVersion);
+    expect((await call([...argv, "--yes"])).code).toBe(0);
   }
   expect((await read(STORED, "blind")).metadata.annotations).toMatchObject({
     [TRIGGER_ANNOTATION]: "one",

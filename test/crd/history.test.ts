@@ -39,7 +39,7 @@ test("has each run, also when its Job is deleted, and after the ledger has forgo
   });
   await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-23T00:00:00Z"];
-  expect(await command("backfill", NAME, ...range)).toMatchObject({ code: 0 });
+  expect(await command("backfill", NAME, ...range, "--yes")).toMatchObject({ code: 0 });
 
   const linesOf = async (...argv: string[]): Promise<string[]> =>
     (await command("history", NAME, "--output=csv", ...argv)).out.trim().split("\n").slice(1);

@@ -113,7 +113,7 @@ test("the role edit changes its jobs", async () => {
   const calls = [
     "suspend idle",
     "resume idle",
-    "backfill idle --from 2026-01-01T00:00:00Z --to 2026-01-01T00:00:00Z",
+    "backfill idle --from 2026-01-01T00:00:00Z --to 2026-01-01T00:00:00Z --yes",
     "trigger idle",
     "stop holder",
   ];

@@ -244,9 +244,9 @@ describe.concurrent("the role", () => {
 
   test("backfills, cancels, stops and retries", async () => {
     await deploy("again", 1);
-    await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`);
+    await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`, "--yes");
     await until("it has its Job", () => kubectl("get", "jobs", `-l=${NAME_LABEL}=again`, "-oname"));
-    await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`);
+    await alice("backfill", "again", `--from=${DAY}`, `--to=${DAY}`, "--yes");
     expect(await alice("cancel", "again")).toContain(`because ${ALICE} asked for that`);
     await alice("stop", "again");
     await requestsOf("again", 2);

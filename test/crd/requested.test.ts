@@ -84,7 +84,7 @@ describe.concurrent("the history", () => {
 
   test("names a user who may only patch, and the one who retries the run", async () => {
     await create("again", 1);
-    await as("robot", "backfill", "again", `--from=${DAY}`, `--to=${DAY}`);
+    await as("robot", "backfill", "again", `--from=${DAY}`, `--to=${DAY}`, "--yes");
     await until("it has its Job", () => kubectl("get", "jobs", `-l=${NAME_LABEL}=again`, "-oname"));
     expect(await as(ALICE, "stop", "again")).toMatchObject({ code: 0 });
     await requestsOf("again", 1);

@@ -88,7 +88,9 @@ test("a person signs in, reads the failed log, and repeats the run after a rollo
       async () => JSON.parse((await command("history", "-o", "json")).out) as object[],
       ({ length }) => length === count,
     );
-  expect(await command("backfill", `--from=${DAY}`, `--to=${DAY}`)).toMatchObject({ code: 0 });
+  expect(await command("backfill", `--from=${DAY}`, `--to=${DAY}`, "--yes")).toMatchObject({
+    code: 0,
+  });
   expect(await history(1)).toMatchObject([{ exitCode: 3 }]);
   await cluster.kubectl([
     "-n",

@@ -52,7 +52,14 @@ export function monthEnd(scene: () => Scene): void {
       const { own, postgres, kubectl, command, outcomes } = billing;
       const backfill = async (from: string): Promise<void> => {
         expect(
-          await command("backfill", "book", `--from=${from}`, "--to=2025-12-01", "--downstream"),
+          await command(
+            "backfill",
+            "book",
+            `--from=${from}`,
+            "--to=2025-12-01",
+            "--downstream",
+            "--yes",
+          ),
         ).toMatchObject({ code: 0 });
       };
 
@@ -99,6 +106,7 @@ export function monthEnd(scene: () => Scene): void {
         "--from=2025-07-01T00:00:00+02:00",
         "--to=2025-09-01T00:00:00+02:00",
         "--downstream",
+        "--yes",
       );
       await outcomes("invoice", 6);
       const check = (name: string) =>
@@ -144,7 +152,7 @@ export function monthEnd(scene: () => Scene): void {
           await postgres.sql(
             `INSERT INTO usage (customer, used_at, amount) SELECT 'a', generate_series(timestamptz '${first}', '${last}', '1 hour'), 1`,
           );
-          await command("backfill", name, `--from=${month}`, `--to=${month}`);
+          await command("backfill", name, `--from=${month}`, `--to=${month}`, "--yes");
           expect((await outcomes(name, index + 1)).at(-1)).toBe("Succeeded");
         }
         expect(await postgres.sql("SELECT count(*) - count(DISTINCT usage_id) FROM offer")).toBe(

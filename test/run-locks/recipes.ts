@@ -73,7 +73,7 @@ export function recipes(scene: () => Scene): void {
         ALTER TABLE daily_invoice ADD CONSTRAINT closed CHECK (total <> 24)`);
       const totals = () => postgres.sql("SELECT total FROM daily_invoice ORDER BY period_end");
 
-      await command("backfill", "billing", "--from=2025-10-26", "--to=2025-10-27");
+      await command("backfill", "billing", "--from=2025-10-26", "--to=2025-10-27", "--yes");
       expect(await outcomes("billing", 2)).toEqual(["Failed", "Succeeded"]);
       await postgres.sql("ALTER TABLE daily_invoice DROP CONSTRAINT closed");
       expect(await command("retry", "billing", "--all", "--wait")).toMatchObject({ code: 0 });
@@ -82,7 +82,7 @@ export function recipes(scene: () => Scene): void {
       // The second one belongs to the next night.
       await postgres.sql(`INSERT INTO purchase VALUES
         ('a', '2025-10-27 01:49+01', 100), ('a', '2025-10-27 01:59+01', 1000)`);
-      await command("backfill", "billing", "--from=2025-10-27", "--to=2025-10-28");
+      await command("backfill", "billing", "--from=2025-10-27", "--to=2025-10-28", "--yes");
       expect((await outcomes("billing", 5)).at(-1)).toBe("Succeeded");
       expect(await command("trigger", "billing", "--wait")).toMatchObject({ code: 1 });
       expect(await totals()).toBe("24\n125\n1024");

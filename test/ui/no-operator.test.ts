@@ -116,7 +116,7 @@ it("a tenant is told nothing without evidence, and then that a request has no an
 it("a request is stored, with a warning", async () => {
   await asAdmin("suspend", "daily");
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-01T00:00:00Z"];
-  for (const [verb = "", ...flags] of [["trigger"], ["backfill", ...range], ["resume"]]) {
+  for (const [verb = "", ...flags] of [["trigger"], ["backfill", ...range, "--yes"], ["resume"]]) {
     const said = await asAdmin(verb, "daily", ...flags);
     expect(said).toMatchObject({ code: 0, error: expect.stringContaining(ABSENT) });
   }
@@ -157,7 +157,9 @@ it("a reference shows with the schedule of its CronJob, and its manifest as it w
   await asAdmin("suspend", "payout");
   expect((await admin.get(resources.lockedCronJobs, metadata)).spec.suspend).toBe(true);
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z"];
-  expect((await asAdmin("backfill", "payout", ...range)).out).toContain("2026-01-01T03:07:00Z");
+  expect((await asAdmin("backfill", "payout", ...range, "--yes")).out).toContain(
+    "2026-01-01T03:07:00Z",
+  );
 });
 
 it("the page shows a run that the ledger has, and the status not yet", async () => {

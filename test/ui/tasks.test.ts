@@ -207,7 +207,15 @@ it("skips tonight's run in 3 taps, and takes that back", async () => {
 });
 
 it("follows a backfill and cancels it in 3 taps", async () => {
-  await site.command("backfill", "filled", "-n", SPACE, `--from=${MONTH}-01`, `--to=${MONTH}-03`);
+  await site.command(
+    "backfill",
+    "filled",
+    "-n",
+    SPACE,
+    `--from=${MONTH}-01`,
+    `--to=${MONTH}-03`,
+    "--yes",
+  );
   await page.getByText("Backfill: 1 of 3 runs started").waitFor();
   await tap(job("filled"));
   await day(1, "1 running").waitFor();

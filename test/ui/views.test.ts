@@ -111,6 +111,7 @@ it("shows the progress of each request on a phone, and cancels one without a mis
     `--id=${id}`,
     `--from=${rfc3339(first)}`,
     `--to=${rfc3339(last)}`,
+    "--yes",
   );
   await using phone = await pages.open(`/jobs/${sample.key}`, {
     viewport: PHONE,

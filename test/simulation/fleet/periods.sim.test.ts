@@ -21,7 +21,7 @@ it("a failure, its retry, a double and a confirmation show in both clusters", ()
     await untilMinute(3.3);
     await expectFaults(billing, 3, ["Failed 1-2"]);
     expect(await us.command("retry", "bill", "--all", "--wait")).toMatchObject({ code: 0 });
-    await us.ask("backfill", 1, 1);
+    await us.ask("backfill", 1, 1, "--yes");
     await untilMinute(4.3);
     await expectFaults(billing, 4, ["Repeated 0-1"]);
     await us.command("confirm", "bill", "--run", timeOf(1));
@@ -135,7 +135,7 @@ if (!IS_QUICK) {
         eu.order(null);
         await untilMinute(3.5);
         expect(await eu.faults(1, 3)).toEqual(["Unknown 1-2"]);
-        await eu.ask("backfill", 2, 2);
+        await eu.ask("backfill", 2, 2, "--yes");
         await untilMinute(4.3);
         expect(await eu.faults(1, 4)).toEqual(["Unknown 1-2"]);
         us.install(THIS_RELEASE);

@@ -39,7 +39,7 @@ function commandOf({ do: verb, job, at, seconds }: ForecastStep): string {
   const time = (offset: number): string => rfc3339(START + 1000 * (at + offset));
   if (verb === "suspendUntil") return `suspend ${job} --until ${time(seconds)}`;
   if (verb === "backfill")
-    return `backfill ${job} --from ${time(-Math.min(seconds, at - 5))} --to ${time(0)}`;
+    return `backfill ${job} --from ${time(-Math.min(seconds, at - 5))} --to ${time(0)} --yes`;
   return verb === "skip" ? `skip ${job} --next` : `${verb} ${job}`;
 }
 

@@ -129,7 +129,7 @@ describe.each([
   it.each([
     `confirm bill --run ${NIGHT}`,
     `confirm bill --from ${NIGHT} --to ${NIGHT}`,
-    `backfill bill --from ${NIGHT} --to ${NIGHT}`,
+    `backfill bill --from ${NIGHT} --to ${NIGHT} --yes`,
     `retry bill --run ${NIGHT}`,
     "retry bill --all",
   ])("is named by %s while it is active", (line) =>
@@ -229,7 +229,9 @@ describe.each([
         code: 1,
         error: expect.stringContaining(job),
       });
-      expect(await w.ask(`backfill bill --from ${NIGHT} --to ${NIGHT}`)).toContain("not known");
+      expect(await w.ask(`backfill bill --from ${NIGHT} --to ${NIGHT} --yes`)).toContain(
+        "not known",
+      );
     }));
 
   it("leaves an automatic try alone, whose failure does not end the doubt", () =>

@@ -28,7 +28,7 @@ async function withStuckRequest(w: World) {
   await w.ask("suspend mail");
   await w.until("12:03:20");
   await w.withoutOperator(async () => {
-    await w.ask("backfill bill --from 2027-01-14T12:02Z --to 2027-01-14T12:02Z --downstream");
+    await w.ask("backfill bill --from 2027-01-14T12:02Z --to 2027-01-14T12:02Z --downstream --yes");
     await w.client.delete(resources.configMaps, CALENDAR);
   });
   await w.wait(10);

@@ -94,7 +94,7 @@ it("a run that waits for a mutex gets the period of a claim that an edit has dro
 
 it.each([
   [`retry load --run ${at(1)} --unfinished`, "Done"],
-  [`backfill load --from ${at(1)} --to ${at(1)}`, "Unknown"],
+  [`backfill load --from ${at(1)} --to ${at(1)} --yes`, "Unknown"],
 ])("a time in doubt after %s is %s", (line, state) =>
   withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
     w.pods("load", { fails: true, exitCode: 255 });
@@ -137,7 +137,7 @@ it("a skip opens the hours between two active backfills of its period", () =>
       await w.wait();
       w.pods("load", { seconds: 70 });
       for (const time of [at(3), at(6)])
-        await w.ask(`backfill load --from ${time} --to ${time} --policy Allow`);
+        await w.ask(`backfill load --from ${time} --to ${time} --policy Allow --yes`);
       await w.ask(`skip load --run ${at(9)}`);
       await w.wait();
       w.pods("load", {});
@@ -163,7 +163,7 @@ it.each([
     w.pods("load", first!);
     await w.until("12:01:15");
     w.pods("load", second!);
-    await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
+    await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --yes`);
     await w.wait(10);
     const advice = JSON.stringify(await w.run("history load --periods --check"));
     expect(advice.match(/lockedcron (confirm|skip)/g)).toEqual(["lockedcron confirm"]);

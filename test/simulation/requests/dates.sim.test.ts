@@ -140,7 +140,7 @@ it("a day of @every has the times that its runs have had", () =>
     { load: { schedule: "@every 7h" } },
     async (w) => {
       await skipTo(w, "2027-01-15T10:00Z");
-      await w.ask("backfill load --from today --to today");
+      await w.ask("backfill load --from today --to today --yes");
       await w.wait();
       w.replicas.killAll(true);
       expect(w.times("load").slice(3)).toEqual(["01-15T02:00", "01-15T09:00"]);
@@ -187,7 +187,7 @@ it("a backfill of a pipeline may follow its creation at once", () =>
   withJobs({}, async (w) => {
     w.create("book", { schedule: "@monthly", ...BERLIN });
     w.create("mail", { after: [{ name: "book" }] });
-    await w.ask("backfill book --from 2026-11 --to 2026-11 --downstream");
+    await w.ask("backfill book --from 2026-11 --to 2026-11 --downstream --yes");
     await w.wait();
     expect(w.periods("mail")).toEqual(["09-30T22:00 10-31T23:00"]);
   }));

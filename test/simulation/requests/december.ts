@@ -17,7 +17,7 @@ export const states = (w: World, name = "bill") =>
 
 export async function failDays(w: World, last: number) {
   w.pods("bill", { fails: true });
-  await w.ask(`backfill bill ${days(1, last)} --id failed`);
+  await w.ask(`backfill bill ${days(1, last)} --id failed --yes`);
   await w.wait();
   w.pods("bill", { seconds: 20 });
 }

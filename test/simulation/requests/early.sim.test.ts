@@ -24,7 +24,7 @@ const firstDay = (w: World): Promise<void> => w.until("12:03:30");
 describe("a new job that has backfilled the first days of a month", () => {
   it("fails the proof of that month, and of all its records, until the rest is closed", () =>
     withJobs({ load: DAILY }, async (w) => {
-      await w.ask("backfill load --from 2026-12-01 --to 2026-12-02");
+      await w.ask("backfill load --from 2026-12-01 --to 2026-12-02 --yes");
       await w.wait();
       const done = ["11-30T12:03 12-01T12:03 Done", "12-01T12:03 12-02T12:03 Done"];
       for (const flags of [DECEMBER, "--to 2026-12"])
@@ -48,7 +48,7 @@ describe("a new job that has backfilled the first days of a month", () => {
   it("fails it after the backfill of the whole month is cancelled", () =>
     withJobs({ load: DAILY }, async (w) => {
       w.pods("load", { seconds: 20 });
-      await w.ask(`backfill load ${DECEMBER}`);
+      await w.ask(`backfill load ${DECEMBER} --yes`);
       await w.wait(5);
       await w.ask("cancel load");
       await w.wait();
@@ -64,7 +64,7 @@ describe("a new job that has backfilled the first days of a month", () => {
     (verb) =>
       withJobs({ load: DAILY }, async (w) => {
         w.pods("load", { seconds: 20 });
-        await w.ask("backfill load --from 2026-12-29 --to 2026-12-31");
+        await w.ask("backfill load --from 2026-12-29 --to 2026-12-31 --yes");
         await w.wait(5);
         expect(await w.ask(`${verb} load ${DECEMBER}`)).toMatch(
           /from 2026-11-30T12:03:00Z to 2026-12-28T12:03:00Z(, which| is done)/,

@@ -174,7 +174,9 @@ describe("a Job from the CronJob", () => {
         create(w);
         await w.wait(10);
         expect(await w.ask(`${backfill} --dry-run`)).toContain("manual Job again may be repeated");
-        expect(await w.ask(backfill)).toContain("Job again, a manual run, has no recorded result");
+        expect(await w.ask(`${backfill} --yes`)).toContain(
+          "Job again, a manual run, has no recorded result",
+        );
       });
     }),
   );
@@ -202,7 +204,7 @@ describe("a Job from the CronJob", () => {
       await failBill(w, { after: [{ name: "load" }] });
       await w.withoutOperator(async () => {
         create(w);
-        const plan = await w.ask(`backfill load --from ${NIGHT} --to ${NIGHT} --downstream`);
+        const plan = await w.ask(`backfill load --from ${NIGHT} --to ${NIGHT} --downstream --yes`);
         expect(plan).toMatch(/^bill .*manual Job again may be repeated/m);
       });
     }));

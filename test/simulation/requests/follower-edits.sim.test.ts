@@ -53,11 +53,11 @@ it("its backfill warns of a time that only a backfill of the origin has had", ()
     const day = "--from 2027-01-16 --to 2027-01-16";
     w.edit("load", { schedule: "0 18 * * *" });
     await w.wait();
-    await w.ask(`backfill load ${day}`);
+    await w.ask(`backfill load ${day} --yes`);
     await w.wait();
     w.edit("load", { schedule: "0 2 * * *" });
     await w.wait();
-    const told = await w.ask(`backfill mail ${day}`);
+    const told = await w.ask(`backfill mail ${day} --yes`);
     await w.wait();
     expect(w.periods("mail").slice(2)).toEqual([
       "01-15T02:00 01-16T02:00",
@@ -87,7 +87,7 @@ it.each([
     await w.withoutOperator(async () => {
       change(w);
       const told = await w.ask(
-        `backfill mail --from 2027-01-15T${hour}:00:00Z --to 2027-01-15T${hour}:30:00Z`,
+        `backfill mail --from 2027-01-15T${hour}:00:00Z --to 2027-01-15T${hour}:30:00Z --yes`,
       );
       expect(told).toContain("Whether this period has been done is not known");
     });
@@ -111,7 +111,9 @@ it("after an edit, its backfill names the first time that runs, and the confirma
     w.edit("load", { schedule: "0 6 * * *" });
     await w.wait();
     const day = "--from 2027-01-15 --to 2027-01-15";
-    expect(await w.ask(`backfill mail ${day}`)).toContain("runs from 2027-01-15T02:00:00Z on");
+    expect(await w.ask(`backfill mail ${day} --yes`)).toContain(
+      "runs from 2027-01-15T02:00:00Z on",
+    );
     await w.wait();
     const confirmed = await w.ask(`confirm mail ${day}`);
     expect(confirmed).toContain("confirmed that the work from 2027-01-14T02:00:00Z");
@@ -154,7 +156,7 @@ it("a removed holiday is proven by the run after it, and gets no run from --down
         await w.ask("history mail --periods --check --from 2027-01-16 --to 2027-01-16"),
       ).toContain("the work from 2027-01-15T06:00:00Z to 2027-01-17T06:00:00Z");
       expect((await w.run("confirm mail --run 2027-01-16")).error).toContain("has no run");
-      await w.ask("backfill load --from 2027-01-16 --to 2027-01-16 --downstream");
+      await w.ask("backfill load --from 2027-01-16 --to 2027-01-16 --downstream --yes");
       await w.wait();
       expect(w.periods("mail").slice(1)).toEqual([
         "01-15T06:00 01-17T06:00",

@@ -63,7 +63,7 @@ it("its proof names the time that it waits for, and shows a later backfill as do
       w.edit("load", { schedule: "0 2 * * *" });
       await w.wait();
       const day = "--from 2027-01-17 --to 2027-01-17";
-      await w.ask(`backfill load ${day} --downstream`);
+      await w.ask(`backfill load ${day} --downstream --yes`);
       await w.wait();
       const rows = JSON.parse(await w.ask(`history mail --periods -o json ${day}`));
       expect(rows).toMatchObject([

@@ -7,7 +7,7 @@ const PIPELINE = {
   bill: { after: [{ name: "load" }] },
   mail: { after: [{ name: "bill" }] },
 };
-const BACKFILL = "backfill load --from 2027-01-14T12:03:00Z --to 2027-01-14T12:05:10Z";
+const BACKFILL = "backfill load --from 2027-01-14T12:03:00Z --to 2027-01-14T12:05:10Z --yes";
 const SCHEDULED = ["12:02", "12:04", "12:06"];
 const ALL = ["12:02", "12:03", "12:04", "12:05", "12:06"];
 
@@ -18,7 +18,7 @@ it("the later jobs start a time off the rhythm only for a backfill of their own"
     await w.until("12:07:00");
     expect(w.times("load").toSorted()).toEqual(ALL);
     expect(w.periods("bill")).toEqual(["12:00 12:02", "12:02 12:04", "12:04 12:06"]);
-    await w.ask("backfill bill --from 2027-01-14T12:05:00Z --to 2027-01-14T12:05:10Z");
+    await w.ask("backfill bill --from 2027-01-14T12:05:00Z --to 2027-01-14T12:05:10Z --yes");
     await w.wait();
     expect(w.times("bill")).toEqual([...SCHEDULED, "12:05"]);
     expect(w.times("mail")).toEqual(SCHEDULED);
@@ -112,7 +112,7 @@ it.each([
       await w.until("12:05:20");
       w.pods("bill", pods ?? {});
       const range = `--from 2027-01-14T${from}:00Z --to 2027-01-14T${from}:10Z`;
-      await w.ask(`backfill load ${range}${pods ? " --downstream" : ""}`);
+      await w.ask(`backfill load ${range} --yes${pods ? " --downstream" : ""}`);
       await w.wait(20);
       w.pods("bill", {});
       await w.until("12:06:30");

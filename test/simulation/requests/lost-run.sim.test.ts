@@ -6,7 +6,7 @@ import { describe, expect, it } from "vitest";
 import { at, failAt, MINUTELY, openOf, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
-const BACKFILL = `backfill load --from ${at(2)} --to ${at(2)}`;
+const BACKFILL = `backfill load --from ${at(2)} --to ${at(2)} --yes`;
 const RETRY = `retry load --run ${at(2)}`;
 const stateOf = async (w: World) =>
   (await statesOf(w, "load", `--from ${at(2)} --to ${at(2)}`)).join();
@@ -119,7 +119,7 @@ it("a failed backfill of those hours under another time is in doubt too", () =>
     await w.until("12:03:20");
     w.pods("load", { fails: true });
     w.edit("load", { schedule: "@every 30s" });
-    await w.ask("backfill load --from 2027-01-14T12:01:30Z --to 2027-01-14T12:01:30Z");
+    await w.ask("backfill load --from 2027-01-14T12:01:30Z --to 2027-01-14T12:01:30Z --yes");
     await w.wait(5);
     expect(openOf(w, "load")).toEqual(["12:01 InDoubt", "12:02 MayHaveRun"]);
   }));

@@ -12,7 +12,7 @@ describe("an edit of the hour", () => {
       withJobs({ bill }, async (w) => {
         await failDays(w, 1);
         async function askAndEdit() {
-          await w.ask(`backfill bill ${days(2, 3)}`);
+          await w.ask(`backfill bill ${days(2, 3)} --yes`);
           await w.ask("retry bill");
           w.edit("bill", { schedule: "0 5 * * *" });
         }
@@ -35,7 +35,7 @@ describe("an edit of the hour", () => {
       await w.wait(5);
       await w.ask("retry bill --wait");
       expect(
-        await w.ask("backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-14T12:02:00Z"),
+        await w.ask("backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-14T12:02:00Z --yes"),
       ).toContain("2 of these 2 periods have succeeded before, and run again. Of 2, only a part");
       await w.wait();
       expect(w.periods("bill")).toEqual([
@@ -53,10 +53,10 @@ describe("an edit of the hour", () => {
         const range = "--from 2027-01-14T12:02:00Z --to 2027-01-14T12:02:00Z";
         await w.until("12:02:30");
         w.edit("bill", { schedule: "2 12 * * *" });
-        await w.ask(`backfill bill ${range}`);
+        await w.ask(`backfill bill ${range} --yes`);
         await w.wait();
         expect(w.times("mail")).toEqual(["12:01"]);
-        await w.ask(`backfill mail ${range} --downstream`);
+        await w.ask(`backfill mail ${range} --downstream --yes`);
         await w.wait();
         for (const name of ["bill", "mail", "post"])
           expect(w.periods(name)).toEqual(["01-13T12:01 12:01", "01-13T12:02 12:02"]);
@@ -68,7 +68,7 @@ describe("an edit of the hour", () => {
       await w.until("12:01:20");
       w.edit("bill", bill);
       await w.wait(10);
-      await w.ask("backfill mail --from 2027-01-14T12:00:00Z --to 2027-01-14T12:01:10Z");
+      await w.ask("backfill mail --from 2027-01-14T12:00:00Z --to 2027-01-14T12:01:10Z --yes");
       await w.wait(5);
       expect(w.times("mail")).toEqual(["12:01", "12:01"]);
     }));
@@ -80,7 +80,7 @@ describe("an edit of the hour", () => {
         await w.until("12:02:10");
         w.edit("close", { schedule: "0 18 * * *" });
         await w.ask(
-          "backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-13T23:00:00Z --downstream",
+          "backfill bill --from 2027-01-13T00:00:00Z --to 2027-01-13T23:00:00Z --downstream --yes",
         );
         await w.wait(10);
         expect([w.times("bill"), w.times("close")]).toEqual([["12:01", "01-13T12:01"], ["12:02"]]);
@@ -89,7 +89,7 @@ describe("an edit of the hour", () => {
 
   itInAll("changes no time of a backfill with more than a thousand", () =>
     withJobs({ bill: { schedule: "30 * * * *", notAfter: "2026-12-31T00:00:00Z" } }, async (w) => {
-      await w.ask("backfill bill --from 2026-11-01T00:00:00Z --to 2026-12-12T23:59:59Z");
+      await w.ask("backfill bill --from 2026-11-01T00:00:00Z --to 2026-12-12T23:59:59Z --yes");
       w.edit("bill", { schedule: "45 * * * *" });
       await w.wait(3_000);
       expect(new Set(w.times("bill").filter((time) => time.endsWith(":30"))).size).toBe(42 * 24);
@@ -115,7 +115,7 @@ describe("--downstream", () => {
       const { patch } = w.client;
       const written: string[] = [];
       w.client.patch = (type, key, ...rest) => (written.push(key.name), patch(type, key, ...rest));
-      await w.withoutOperator(() => w.ask(`backfill bill ${days(3, 4)} --downstream`));
+      await w.withoutOperator(() => w.ask(`backfill bill ${days(3, 4)} --downstream --yes`));
       await w.wait();
       expect(written).toEqual(["bill"]);
       expect(Object.keys(pipeline).map((name) => daysOf(w, name))).toEqual([
@@ -171,11 +171,11 @@ describe("--downstream", () => {
       { bill, mail: { ...after("bill"), retry: { limit: 1, delaySeconds: 30 } } },
       async (w) => {
         w.pods("mail", { fails: true });
-        await w.ask(`backfill bill ${days(1)} --downstream`);
+        await w.ask(`backfill bill ${days(1)} --downstream --yes`);
         await w.wait(15);
         w.pods("mail", {});
         w.pods("bill", { seconds: 60, fails });
-        await w.ask(`backfill bill ${days(1)} --downstream`);
+        await w.ask(`backfill bill ${days(1)} --downstream --yes`);
         await w.wait(120);
         expect(await w.outcomes("mail")).toEqual(outcomes);
       },
@@ -185,9 +185,9 @@ describe("--downstream", () => {
   it("names the rest of each job when it is cancelled, and these commands complete the pipeline", () =>
     withJobs(pipeline, async (w) => {
       w.pods("bill", { seconds: 10 });
-      await w.ask(`backfill bill ${days(2, 4)} --downstream`);
+      await w.ask(`backfill bill ${days(2, 4)} --downstream --yes`);
       for (const line of (await w.ask("cancel bill")).match(/(?<=the rest: lockedcron ).*/g)!)
-        await w.ask(line);
+        await w.ask(`${line} --yes`);
       await w.wait(60);
       const all = [2, 3, 4];
       expect(Object.keys(pipeline).map((name) => daysOf(w, name))).toEqual([all, all, all, [4]]);
@@ -198,7 +198,7 @@ describe("--downstream", () => {
     (how) =>
       withJobs(pipeline, async (w) => {
         w.pods("tax", { seconds: 40 });
-        await w.ask(`backfill bill ${days(3, 4)} --downstream --id a`);
+        await w.ask(`backfill bill ${days(3, 4)} --downstream --id a --yes`);
         await w.wait(20);
         await (how === "command"
           ? w.ask("cancel bill")

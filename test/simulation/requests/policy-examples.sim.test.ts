@@ -54,7 +54,7 @@ it("a backfill takes turns with the schedule", async () => {
   const starts = await startsOf({ a: { ...HOURLY, concurrencyPolicy: "Queue" } }, async (w) => {
     w.pods("a", { seconds: 70 * 60 });
     await until(w, "02:30");
-    await w.ask(`backfill a --from ${at("00:00")} --to ${at("01:00")}`);
+    await w.ask(`backfill a --from ${at("00:00")} --to ${at("01:00")} --yes`);
     await until(w, "06:45");
   });
   expect(starts.map((start) => start.split(" ")[1])).toEqual([

@@ -36,7 +36,7 @@ describe("requests that wait", () => {
   it("give a time one success, also beside each other, and --wait takes it", () =>
     withJobs({ bill: { ...bill, concurrencyPolicy: "Allow" } }, async (w) => {
       await failDays(w, 1);
-      await w.ask(`backfill bill ${days(2, 3)}`);
+      await w.ask(`backfill bill ${days(2, 3)} --yes`);
       await Promise.all([1, 2].map(() => w.ask("retry bill --wait")));
       await w.wait();
       expect(daysOf(w)).toEqual([1, 2, 1, 3]);
@@ -49,7 +49,7 @@ describe("requests that wait", () => {
   it("end --wait for a follower if no operator takes them", () =>
     withJobs({ bill, mail: after("bill") }, async (w) => {
       w.pods("mail", { fails: true });
-      await w.ask(`backfill bill ${days(1)} --downstream`);
+      await w.ask(`backfill bill ${days(1)} --downstream --yes`);
       await w.wait();
       await w.withoutOperator(async () => {
         expect(await Promise.race([w.run("retry mail --wait"), w.wait(600)])).toMatchObject({
@@ -62,10 +62,10 @@ describe("requests that wait", () => {
   it("let a retry pass a backfill, which finds that success in the History", () =>
     withJobs({ bill }, async (w) => {
       w.pods("bill", { fails: true });
-      await w.ask(`backfill bill ${days(14)}`);
+      await w.ask(`backfill bill ${days(14)} --yes`);
       await w.wait();
       w.pods("bill", { seconds: 5 });
-      await w.ask(`backfill bill ${days(1, 14)}`);
+      await w.ask(`backfill bill ${days(1, 14)} --yes`);
       await w.ask("retry bill");
       await w.wait(120);
       expect(daysOf(w)).toEqual([14, 1, 14, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13]);
@@ -75,7 +75,7 @@ describe("requests that wait", () => {
     withJobs({ bill: { schedule: "1 12 * * *", suspend: true } }, async (w) => {
       await w.until("12:01:10");
       await w.ask("backfill bill --from 2027-01-14T12:00:00Z --to 2027-01-14T12:01:05Z");
-      await w.ask(`backfill bill ${days(1)}`);
+      await w.ask(`backfill bill ${days(1)} --yes`);
       await w.wait(10);
       expect(w.times("bill")).toEqual(["12-01T12:01"]);
       w.edit("bill", { schedule: "2 12 * * *", suspend: false });
@@ -113,7 +113,7 @@ describe("requests that wait", () => {
   itInAll("are refused beyond the limit, by the operator and by the command", () =>
     withJobs({ bill }, async (w) => {
       w.pods("bill", { seconds: Infinity });
-      const ask = () => w.run(`backfill bill ${days(1, 2)}`);
+      const ask = () => w.run(`backfill bill ${days(1, 2)} --yes`);
       for (let count = 0; count < 99; count++) await ask();
       const last = await Promise.all([ask(), ask()]);
       expect(last.filter(({ code }) => code === 1)).toMatchObject([
@@ -142,11 +142,11 @@ describe("requests that wait", () => {
 
   it("say what became of a used id, and are refused without a time", () =>
     withJobs({ bill, mail: after("bill") }, async (w) => {
-      await w.ask(`backfill bill ${days(1)} --id fix`);
+      await w.ask(`backfill bill ${days(1)} --id fix --yes`);
       expect(await w.ask(`backfill bill ${days(5, 6)} --id fix`)).toMatch(
         /backfill fix has ended as Done \(2026-12-01.*1 of 1 run started/,
       );
-      expect(await w.run(`backfill mail ${days(5)} --id none`)).toMatchObject({
+      expect(await w.run(`backfill mail ${days(5)} --id none --yes`)).toMatchObject({
         code: 1,
         error: expect.stringContaining("the history of bill has no time"),
       });
@@ -159,8 +159,8 @@ describe("requests that wait", () => {
 const withTwo = (play: (w: World) => Promise<unknown>) =>
   withJobs({ bill }, async (w) => {
     w.pods("bill", { seconds: 20 });
-    await w.ask(`backfill bill ${days(1, 3)} --id a`);
-    await w.ask(`backfill bill ${days(5, 6)} --id b`);
+    await w.ask(`backfill bill ${days(1, 3)} --id a --yes`);
+    await w.ask(`backfill bill ${days(5, 6)} --id b --yes`);
     await w.wait(5);
     await play(w);
   });
@@ -174,7 +174,7 @@ describe("a cancellation", () => {
         await w.ask("cancel bill --id a"),
       )!;
       expect(await w.ask(`backfill bill ${days(1, 3)} --id a`)).toContain("has ended as Cancelled");
-      await w.ask(rest!);
+      await w.ask(`${rest} --yes`);
       expect(w.requests("bill")[0]!.message).toMatch(/2026-12-03T02:00:00Z were not run$/);
       await w.wait(120);
       expect(daysOf(w)).toEqual([1, 5, 6, 2, 3]);
@@ -184,7 +184,7 @@ describe("a cancellation", () => {
     withTwo(async (w) => {
       await w.withoutOperator(async () => {
         w.annotate("bill", { [BACKFILL_ANNOTATION]: null });
-        await w.ask(`backfill bill ${days(9)} --id c`);
+        await w.ask(`backfill bill ${days(9)} --id c --yes`);
       });
       await w.wait(60);
       expect([daysOf(w), states(w)]).toEqual([
@@ -219,10 +219,10 @@ describe("a cancellation", () => {
 
   it("turns no success into a miss", () =>
     withJobs({ bill }, async (w) => {
-      await w.ask(`backfill bill ${days(3)}`);
+      await w.ask(`backfill bill ${days(3)} --yes`);
       await w.wait(10);
       w.pods("bill", { seconds: 20 });
-      await w.ask(`backfill bill ${days(1, 3)}`);
+      await w.ask(`backfill bill ${days(1, 3)} --yes`);
       await w.ask("cancel bill");
       expect((await w.ask("history bill -o csv")).match(/.*Missed.*/g)).toEqual([
         expect.stringMatching(/^2026-12-02T.*,$/),
@@ -252,7 +252,7 @@ describe("nothing runs twice, and no request ends unseen,", () => {
 
   it("when the replica dies after it has skipped more times than the Ledger has lines", () =>
     withJobs({ bill, close: { ...bill, ...after("bill") } }, async (w) => {
-      await w.withoutOperator(() => w.ask(`backfill close ${days(1, 20)}`));
+      await w.withoutOperator(() => w.ask(`backfill close ${days(1, 20)} --yes`));
       while (!w.ledgerText("close").includes(`${date(14)}T02`)) await w.wait(0.01);
       await w.withoutOperator(() => {});
       await w.wait();
@@ -291,7 +291,7 @@ describe("nothing runs twice, and no request ends unseen,", () => {
   it("when the job is copied with its annotations", () =>
     withJobs({ bill }, async (w) => {
       await w.withoutOperator(async () => {
-        await w.ask(`backfill bill ${days(1)} --id a`);
+        await w.ask(`backfill bill ${days(1)} --id a --yes`);
         w.create("copy", bill, w.get("bill").metadata.annotations);
       });
       await w.wait();

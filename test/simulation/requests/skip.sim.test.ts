@@ -73,7 +73,7 @@ describe("skip", () => {
       await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
       await w.until("12:03:10");
       expect(w.periods("load")).toEqual(["12:00 12:01", "12:01 12:03"]);
-      expect(await w.ask(`backfill load --from ${at(2)} --to ${at(2)}`)).toContain(
+      expect(await w.ask(`backfill load --from ${at(2)} --to ${at(2)} --yes`)).toContain(
         "has succeeded before",
       );
     }));

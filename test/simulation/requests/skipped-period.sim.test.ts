@@ -9,7 +9,7 @@ const JOBS = {
   file: { after: [{ name: "mail" }] },
 };
 const BOTH = "11:02 12:02";
-const backfillTo = (minute: number) => `backfill load --from ${at(1)} --to ${at(minute)}`;
+const backfillTo = (minute: number) => `backfill load --from ${at(1)} --to ${at(minute)} --yes`;
 
 const withWaitingTry = (play: (w: World) => Promise<void>) =>
   withJobs(JOBS, async (w) => {

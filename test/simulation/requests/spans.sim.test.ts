@@ -63,7 +63,7 @@ describe("a span without lines", () => {
         for (const time of [at(3), verb === "skip" ? at(4) : "12:04"])
           expect((await w.run(`${verb} load --run ${time}`)).error).toMatch(/period of .* is done/);
       w.pods("load", { seconds: 30 });
-      const { out, error } = await w.run(`backfill load ${range(4, 4)}`);
+      const { out, error } = await w.run(`backfill load ${range(4, 4)} --yes`);
       expect(out + error).toContain("succeeded before");
       await w.wait(5);
       expect(await w.ask("stop load")).toContain("succeeded before");
@@ -75,11 +75,11 @@ describe("confirm --from --to", () => {
   it("closes the repeated and the open times, and leaves the done and the active ones", () =>
     withLoad(async (w) => {
       await failAt(w, "load", [4], 6);
-      for (const span of [range(1, 2), range(5, 6)]) await w.ask(`backfill load ${span}`);
+      for (const span of [range(1, 2), range(5, 6)]) await w.ask(`backfill load ${span} --yes`);
       await w.wait(20);
       expect(await w.ask("status load")).not.toContain("twice");
       w.pods("load", { seconds: 10 });
-      await w.ask(`backfill load ${range(6, 6)}`);
+      await w.ask(`backfill load ${range(6, 6)} --yes`);
       await w.ask(`confirm load --from ${at(1)} --to 2027-01`);
       await w.wait(15);
       expect((await statesOf(w, "load")).join()).toBe(
@@ -108,7 +108,7 @@ describe("confirm --from --to", () => {
       await w.until("12:01:15");
       w.pods("load", {});
       await w.until("12:03:15");
-      await w.ask(`backfill load ${range(2, 3)}`);
+      await w.ask(`backfill load ${range(2, 3)} --yes`);
       await w.wait(10);
       await w.ask(
         `${/lockedcron (confirm .*--from.*)/.exec((await check(w)).error)![1]} --note dedup`,
@@ -130,7 +130,7 @@ describe("confirm --from --to", () => {
       expect(JSON.parse((await check(w, `${range(3, 4)} -o json`)).out)).toMatchObject([
         { periodStart: at(2), scheduled: at(4), state: "Confirmed", note: "checked" },
       ]);
-      await w.ask(`backfill load ${range(5, 5)}`);
+      await w.ask(`backfill load ${range(5, 5)} --yes`);
       await w.wait(10);
       expect(w.periods("load").at(-1)).toBe("12:04 12:05");
       expect(await statesOf(w, "load", range(2, 5))).toEqual(["Confirmed", "Repeated"]);
@@ -161,7 +161,7 @@ describe("confirm --from --to", () => {
     withLoad(async (w) => {
       await w.until("12:03:10");
       const { token } = JSON.parse(w.ledgerText("load")) as Ledger;
-      await w.ask(`backfill load ${range(2, 2)}`);
+      await w.ask(`backfill load ${range(2, 2)} --yes`);
       await w.until("12:15:10");
       const spans = [{ from: ms(1), to: ms(3) }];
       const { uid } = w.get("load").metadata;
@@ -174,7 +174,7 @@ describe("confirm --from --to", () => {
   it("lets a follower go on, with its own periods", () =>
     withJobs({ load: MINUTELY, bill: { after: [{ name: "load" }], suspend: true } }, async (w) => {
       await w.until("12:03:10");
-      await w.ask(`backfill load ${range(1, 3)}`);
+      await w.ask(`backfill load ${range(1, 3)} --yes`);
       await w.wait(15);
       await follow(w, (await check(w)).error);
       await w.ask("resume bill");
