@@ -17,7 +17,7 @@ const ROW = { time: TIME, periodStart: TIME - DAY, state: "Done" };
 /** `load` books its period in minute 13, and `mail` in minute 15. */
 function bookedDay() {
   const day = repairedDay();
-  const { books, type, run } = day;
+  const { books, type, approve, run } = day;
   return {
     ...day,
     verdict: () => judgeQuarter(books).map(({ kind }) => kind),
@@ -29,7 +29,11 @@ function bookedDay() {
       books.entries.push(...entriesOfWord(books, command));
     },
     repeat(line: string, at: number, output: string, more: Partial<Command> = {}): void {
-      type(line, at, { output, writtenId: `id-${at}`, ...more });
+      (line.startsWith("backfill") ? approve : type)(line, at, {
+        output,
+        writtenId: `id-${at}`,
+        ...more,
+      });
       run("load", at + 1, { id: `id-${at}` });
     },
   };
@@ -119,8 +123,8 @@ describe("a failing check", () => {
   ] as const)(
     "after a repetition that has $outcome gives $kinds. Confirmed: $isConfirmed",
     ({ outcome, isConfirmed, kinds }) => {
-      const { type, run, answer, check, verdict } = bookedDay();
-      type(`${BACKFILL} --id b`, 20, { output: WARNING });
+      const { approve, run, answer, check, verdict } = bookedDay();
+      approve(`${BACKFILL} --id b`, 20, { output: WARNING });
       run("load", 21, { id: "b", outcome });
       if (isConfirmed) answer("confirm", 30);
       check(40, failing);
@@ -144,6 +148,13 @@ describe("a second booking", () => {
     const { repeat, verdict } = bookedDay();
     repeat(line, 20, output);
     expect(verdict()).toEqual(kinds);
+  });
+
+  it("by a backfill that only warns is wrong", () => {
+    const { type, run, verdict } = bookedDay();
+    type(`${BACKFILL} --id b`, 20, { output: WARNING });
+    run("load", 21, { id: "b" });
+    expect(verdict()).toEqual(["a backfill repeats work unasked"]);
   });
 
   it("in a follower needs a warning about that follower", () => {
@@ -179,7 +190,7 @@ describe("after a repair by hand", () => {
   function repairedTwice() {
     const day = bookedDay();
     day.type("trigger load --id repair-1", 6);
-    day.run("load", 6, { cause: "trigger", id: "repair-1" });
+    day.run("load", 6, { cause: "trigger", id: "repair-1", manual: "clock" });
     return day;
   }
 

@@ -254,9 +254,29 @@ async function editWhileSuspended(scene: Scene): Promise<void> {
   });
 }
 
+/** The run of the job that `failing` draws then, if any, fails at the job's next time. The team reviews the night, and then acts. */
+export function afterNight(
+  scene: Scene,
+  job: BookedJob,
+  failing: () => BookedJob | undefined,
+  act: () => Promise<void>,
+): void {
+  const { broken, operator, stage } = scene;
+  afterNextTime(scene, job, async () => {
+    const { name } = failing() ?? {};
+    if (name !== undefined) broken.add(name);
+    await operator.rest();
+    broken.clear();
+    scene.later(stage.time.now, act);
+  });
+}
+
+export const lookAfterFailure = (scene: Scene): Promise<void> =>
+  scene.pick(onCall, retryNewest, retryLoop, retryAll, twoPeople, editThenRequest)(scene);
+
 /** The night fails, and someone starts the program by hand. A colleague who knows nothing of that may look after the failure too. */
 async function repairByHand(scene: Scene): Promise<void> {
-  const { books, broken, operator, stage, type, pick, chance } = scene;
+  const { books, operator, stage, type, pick, chance } = scene;
   const job = anyJob(scene);
   async function repair(): Promise<void> {
     const row = books.reviews.findLast(({ name }) => name === job.name)!.rows.at(-1);
@@ -268,15 +288,9 @@ async function repairByHand(scene: Scene): Promise<void> {
     await hesitate(scene);
     const hasStarted = books.runs.some((run) => run.id === id);
     if (!hasStarted || chance(0.5)) await operator.rest();
-    if (chance(0.8))
-      await pick(onCall, retryNewest, retryLoop, retryAll, twoPeople, editThenRequest)(scene);
+    if (chance(0.8)) await lookAfterFailure(scene);
   }
-  afterNextTime(scene, job, async () => {
-    broken.add(pick(job, job, originOf(books, job)).name);
-    await operator.rest();
-    broken.clear();
-    scene.later(stage.time.now, repair);
-  });
+  afterNight(scene, job, () => pick(job, job, originOf(books, job)), repair);
 }
 
 /** The person cancels the automatic try only if `trigger` tells of it. */

@@ -10,6 +10,7 @@ import type { Stage } from "../world/stage.ts";
 import type { BookedJob, Books } from "./books/books.ts";
 import { POLICIES } from "./dates/policies.ts";
 import type { TeamJob } from "./plan.ts";
+import { argumentsOf } from "./programs.ts";
 import { cronOf, type Timetable } from "./timetable.ts";
 
 export const TEAM = "billing";
@@ -40,7 +41,7 @@ export function createJob(
     ...(tries > 0 && { retry: { limit: tries, delaySeconds: TRY_DELAY_SECONDS } }),
   };
   const times = timetable && scheduleOf(timetable);
-  say?.(`CREATE ${name} ${JSON.stringify({ ...times, ...own })}`);
+  say?.(`CREATE ${name} ${JSON.stringify({ ...times, ...own, args: argumentsOf(job) })}`);
   const timetables = timetable ? [{ ...timetable, since: time.now }] : [];
   books.jobs.push({
     ...job,
@@ -54,7 +55,8 @@ export function createJob(
   if (timetable?.holidays)
     api.create(resources.configMaps, calendarOf(name, timetable.holidays) as unknown as Stored);
   const pod = podSpecWith("billing:1");
-  if (dates) Object.assign(pod.containers[0]!, { args: ["$(LOCKEDCRON_SCHEDULED_DATE)"] });
+  const args = argumentsOf(job);
+  if (args) Object.assign(pod.containers[0]!, { args });
   const native = {
     ...times,
     concurrencyPolicy: isNativePolicy(own.concurrencyPolicy) ? own.concurrencyPolicy : "Forbid",
@@ -64,7 +66,7 @@ export function createJob(
   };
   if (isReference)
     api.create(resources.cronJobs, { metadata: placeOf(name), spec: native } as Stored);
-  const spec = isReference ? own : { ...native, ...own };
+  const spec = { ...(!isReference && native), ...own, manualRuns: { args: true } };
   api.create(resources.lockedCronJobs, { metadata: placeOf(name), spec } as Stored);
 }
 

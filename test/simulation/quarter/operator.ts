@@ -1,6 +1,7 @@
 /** Stops and starts the team's only replica, and waits until it has nothing to do. */
+import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import type { Simulated } from "../world/command-line.ts";
-import type { Books } from "./books/books.ts";
+import type { Books, Gauges } from "./books/books.ts";
 import { TRY_DELAY_SECONDS } from "./manifests.ts";
 import type { Job } from "../../../src/api/types.ts";
 
@@ -58,6 +59,10 @@ export function operatorOf({ stage: { time, api, say }, replicas }: Simulated, b
     wait,
     kill,
     start,
+    gaugesOf(name: string): Gauges {
+      const facts = [...replicas.factsOf(0)].find(({ owner }) => owner.metadata.name === name);
+      return Object.fromEntries(JOB_GAUGES.map((gauge) => [gauge.name, facts && gauge.of(facts)]));
+    },
     async rest(): Promise<void> {
       start();
       changedAt = time.now;

@@ -1,6 +1,7 @@
 /** A team's pipelines, and the incidents of its quarter. An incident draws its details when it happens, from what people see then. */
 import { diceOf, type Dice } from "../plan.ts";
 import { BEGIN } from "../world/time.ts";
+import { BY_HAND } from "./by-hand.ts";
 import { INCIDENTS, OF_PERIODS, type Incident } from "./incidents.ts";
 import rare from "./rare.json" with { type: "json" };
 import {
@@ -13,9 +14,12 @@ import {
   type Cadence,
   type Timetable,
 } from "./timetable.ts";
+import { DATES_BY_HAND } from "./dates/by-hand.ts";
 import { OF_DATES } from "./dates/incidents.ts";
 import { POLICIES, type Policy } from "./dates/policies.ts";
 import { LOSSES } from "./losses.ts";
+
+export const ALL_INCIDENTS = { ...INCIDENTS, ...OF_DATES, ...BY_HAND, ...DATES_BY_HAND };
 
 export interface TeamJob {
   name: string;
@@ -30,6 +34,8 @@ export interface TeamJob {
   isReference?: boolean;
   /** Its program books its date, and its manifest has this policy. */
   dates?: Policy;
+  /** Its template passes the period as arguments, so its program books nothing without one. */
+  namesPeriod?: boolean;
 }
 
 export interface Pipeline {
@@ -44,7 +50,7 @@ export interface QuarterStep {
   at: number;
   /** The name of its first job. */
   pipeline: string;
-  incident: Incident | keyof typeof OF_DATES;
+  incident: keyof typeof ALL_INCIDENTS;
   seed: number;
 }
 

@@ -37,6 +37,7 @@ export function repairedDay() {
       job: `${name}-${at}`,
       ...times,
       cause: "request",
+      isOwn: true,
       id: "a",
       try: 1,
       outcome: "succeeded",
@@ -52,6 +53,12 @@ export function repairedDay() {
     const times = { startedAt: minute(at), wroteAt: minute(at) + 10, endedAt: minute(at) + 20 };
     books.commands.push({ argv: line.split(" "), ...times, code: 0, output: "", ...more });
     return books.commands.at(-1)!;
+  }
+  /** The command asks, and the person types it again with `--yes`. */
+  function approve(line: string, at: number, more: Partial<Command> = {}): Command {
+    const question = type(line, at - 0.5, { code: 1, output: `${more.output}\nadd --yes` });
+    delete question.wroteAt;
+    return type(`${line} --yes`, at, { ...more, question });
   }
   const load = job("load", {
     timetables: [{ cadence: "daily", hour: 6, zone: "UTC", since: minute(-60) }],
@@ -76,5 +83,18 @@ export function repairedDay() {
   }
   review("load", 5, "Failed");
   review("mail", 5, "Missed");
-  return { books, review, run, type, missAgain, load, mail, failed, retry, loaded, mailed };
+  return {
+    books,
+    review,
+    run,
+    type,
+    approve,
+    missAgain,
+    load,
+    mail,
+    failed,
+    retry,
+    loaded,
+    mailed,
+  };
 }

@@ -9,21 +9,35 @@ import { flagOf, type Books, type Command, type Row } from "./books/books.ts";
 import { spanText } from "./books/entries.ts";
 import { entriesOfWord } from "./books/words.ts";
 import { placeOf } from "./manifests.ts";
+import type { Container } from "./programs.ts";
 import { readProof } from "./witness.ts";
 
 export interface Typing {
   /** It dies as it is about to make this call of the API server, counted from 1, or its first call after a write. */
   killedAt?: number | "afterWrite";
   advisedBy?: Command | undefined;
+  question?: Command;
 }
 
-export type Terminal = ReturnType<typeof createTerminal>;
+export type Terminal = (line: string, typing?: Typing) => Promise<Command>;
 
 const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 const NEEDS_ROWS = /^(confirm|skip|retry .* --all)\b/;
+/** Then the person ends a command that still waits. */
+const PATIENCE_MS = 300_000;
 const BACKFILL = "lockedcron.io/backfill";
 
-export function createTerminal(cluster: Simulated, books: Books) {
+function changesOf({ argv }: Command): Container {
+  const valuesOf = (flag: string): string[] =>
+    argv.flatMap((word) => (word.startsWith(`--${flag}=`) ? word.slice(flag.length + 3) : []));
+  const env = valuesOf("env")
+    .map((text) => text.split("="))
+    .map(([name, value]) => ({ name, value }));
+  const lists = { command: valuesOf("command"), args: valuesOf("args"), env };
+  return Object.fromEntries(Object.entries(lists).filter(([, list]) => list.length > 0));
+}
+
+export function createTerminal(cluster: Simulated, books: Books): Terminal {
   const { stage, client, commandThrough } = cluster;
   const { time, api, say } = stage;
 
@@ -34,7 +48,7 @@ export function createTerminal(cluster: Simulated, books: Books) {
         killedAt === "afterWrite"
           ? command.wroteAt !== undefined
           : ++calls >= (killedAt ?? Infinity);
-      if (!isDead) return send();
+      if (!isDead && time.now < command.startedAt + PATIENCE_MS) return send();
       die();
       return new Promise(() => {});
     }
@@ -65,7 +79,8 @@ export function createTerminal(cluster: Simulated, books: Books) {
   }
 
   function createFromCronJob(command: Command): void {
-    const cronJob = api.get("cronjobs", placeOf(command.argv[1]!)) as CronJob;
+    const cronJob = structuredClone(api.get("cronjobs", placeOf(command.argv[1]!))) as CronJob;
+    Object.assign(cronJob.spec.jobTemplate!.spec.template.spec.containers[0]!, changesOf(command));
     api.create(
       resources.jobs,
       jobOf(cronJob, flagOf(command, "--id")!, { "cronjob.kubernetes.io/instantiate": "manual" }),
@@ -82,7 +97,7 @@ export function createTerminal(cluster: Simulated, books: Books) {
     return (await readProof(cluster, books, name, { first: named, last: named })).rows;
   }
 
-  return async (line: string, { killedAt, advisedBy }: Typing = {}): Promise<Command> => {
+  return async (line: string, { killedAt, advisedBy, question }: Typing = {}): Promise<Command> => {
     const argv = line.split(" ");
     const command: Command = {
       argv,
@@ -93,6 +108,7 @@ export function createTerminal(cluster: Simulated, books: Books) {
       code: "killed",
       output: "",
       advisedBy,
+      question,
     };
     const number = books.commands.push(command);
     say?.(`$${number} ${line}${advisedBy ? " (as recommended)" : ""}`);

@@ -14,8 +14,9 @@ import {
   type Run,
   type ShownRequest,
 } from "./books/books.ts";
-import { isRepair, workOfDate } from "./books/manual-runs.ts";
+import { spanText } from "./books/entries.ts";
 import { placeOf } from "./manifests.ts";
+import { deedOfManualRun, variableOf, type Container } from "./programs.ts";
 
 const CAUSES: Record<string, Run["cause"]> = {
   backfill: "request",
@@ -23,28 +24,33 @@ const CAUSES: Record<string, Run["cause"]> = {
   trigger: "trigger",
 };
 
-function runOf({ metadata, spec }: Job, createdAt: number): Run {
-  const { template } = spec as unknown as {
-    template: { spec: { containers: { env?: { name: string; value: string }[] }[] } };
-  };
-  const env = (name: string) =>
-    template.spec.containers[0]!.env?.find((one) => one.name === `LOCKEDCRON_${name}`)?.value;
+function runOf(books: Books, { metadata, spec }: Job, createdAt: number): Run {
+  const { template } = spec as unknown as { template: { spec: { containers: Container[] } } };
+  const container = template.spec.containers[0]!;
+  const env = (name: string) => variableOf(container, name);
   const own = metadata.labels?.["lockedcron.io/name"];
   const [kind = "", id] = own
     ? (metadata.annotations?.["lockedcron.io/manual"]?.split("/") ?? [])
     : ["trigger", metadata.name];
-  return {
+  const run: Run = {
     name: own ?? metadata.ownerReferences![0]!.name,
     job: metadata.name,
-    time: Date.parse(env("SCHEDULED_TIME") ?? metadata.creationTimestamp),
+    time: Date.parse(own ? env("SCHEDULED_TIME")! : metadata.creationTimestamp),
     previous: Date.parse(env("PREVIOUS_TIME") ?? ""),
     cause: CAUSES[kind] ?? "schedule",
+    isOwn: own !== undefined,
     id: kind === "retry" ? undefined : id,
     try: Number(env("TRY") ?? 1),
     createdAt,
     endedAt: Infinity,
     outcome: "active",
   };
+  const triesManualRun = (one: Run): boolean =>
+    run.cause === "try" && one.cause === "trigger" && one.name === own && one.time === run.time;
+  if (run.cause === "trigger" || books.runs.some(triesManualRun))
+    return { ...run, ...deedOfManualRun(books, run, container) };
+  if (jobOf(books, run.name).dates) return { ...run, date: env("SCHEDULED_DATE") };
+  return Number.isNaN(run.previous) ? run : { ...run, work: { from: run.previous, to: run.time } };
 }
 
 /** @param doubtful the Jobs whose pod reports no reliable exit code */
@@ -53,11 +59,12 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
     const { metadata, status } = (after ?? before)!;
     if (metadata.annotations?.["lockedcron.io/placeholder"] !== undefined) return;
     if (before === undefined) {
-      const run = runOf(after!, at);
+      const run = runOf(books, after!, at);
       books.runs.push(run);
       const previous = Number.isNaN(run.previous) ? "" : stamp(run.previous);
+      const deed = [run.manual, run.manual && run.work && spanText(run.work), run.date];
       return stage.say?.(
-        `JOB ${run.job} (${previous}, ${stamp(run.time)}] by ${run.cause} ${run.id ?? ""}`,
+        `JOB ${run.job} (${previous}, ${stamp(run.time)}] by ${[run.cause, run.id, ...deed].filter(Boolean).join(" ")}`,
       );
     }
     const run = books.runs.findLast(({ job }) => job === metadata.name)!;
@@ -74,16 +81,13 @@ export function watchJobs({ stage }: Simulated, books: Books, doubtful: Readonly
   });
 }
 
-/** A program that finishes books its period, whatever Kubernetes and the operator learn of it. */
+/** A program that finishes books its work, whatever Kubernetes and the operator learn of it. */
 export function watchPrograms({ stage }: Simulated, books: Books): void {
   stage.onProgramFinished = (job) => {
     const run = books.runs.findLast((one) => one.job === job)!;
-    const { name, previous, time, createdAt } = run;
-    const { from, to } = isRepair(run)
-      ? workOfDate(books, jobOf(books, name), createdAt)
-      : { from: previous, to: time };
-    if (!Number.isNaN(from))
-      books.entries.push({ name, kind: "run", at: stage.time.now, from, to, job });
+    const { name, work } = run;
+    run.finishedAt = stage.time.now;
+    if (work) books.entries.push({ name, kind: "run", at: run.finishedAt, ...work, job });
   };
 }
 

@@ -19,11 +19,11 @@ import {
 import { isRepair } from "./books/manual-runs.ts";
 import { isSettled } from "./books/times.ts";
 import { closeBooks } from "./closing.ts";
-import { INCIDENTS } from "./incidents.ts";
 import { createJob, placeOf, refuseCronJobController, TEAM } from "./manifests.ts";
 import { operatorOf } from "./operator.ts";
 import type { Scene } from "./people.ts";
-import type { Pipeline, QuarterPlan, QuarterStep } from "./plan.ts";
+import { ALL_INCIDENTS, type Pipeline, type QuarterPlan, type QuarterStep } from "./plan.ts";
+import { withAnswers } from "./questions.ts";
 import { createTerminal } from "./terminal.ts";
 import { DAY, HOUR, timeAfter } from "./timetable.ts";
 import {
@@ -34,8 +34,7 @@ import {
   watchPrograms,
   watchStatus,
 } from "./witness.ts";
-import { watchDates } from "./dates/books.ts";
-import { OF_DATES, openTimesOf, repairOpenDates } from "./dates/incidents.ts";
+import { openTimesOf, repairOpenDates } from "./dates/incidents.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
@@ -69,7 +68,7 @@ function randomRange({ between, pick }: Dice, { createdAt }: BookedJob, now: num
 async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, broken: Set<string>) {
   const { stage } = cluster;
   const operator = operatorOf(cluster, books);
-  const type = createTerminal(cluster, books);
+  const type = withAnswers(cluster, books, createTerminal(cluster, books));
   const booked = ({ jobs }: Pipeline) => jobs.map(({ name }) => jobOf(books, name));
 
   function sceneOf(pipeline: Pipeline, seed: number): Scene {
@@ -115,7 +114,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const scene = sceneOf(pipeline, seed);
     await (scene.chance(0.75) ? review(pipeline) : operator.wait(scene.between(1, 5_000)));
     stage.say?.(`INCIDENT ${incident}`);
-    await { ...INCIDENTS, ...OF_DATES }[incident](scene);
+    await ALL_INCIDENTS[incident](scene);
     if (!scene.chance(0.85)) return;
     // Runs and requests of the incident are still under way.
     await checkParts(pipeline, 1);
@@ -214,7 +213,6 @@ export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books
       cluster.stage.answersAccessReviews = true;
       cluster.stage.admit = refuseCronJobController;
       watchJobs(cluster, books, doubtful);
-      watchDates(cluster, books);
       watchPrograms(cluster, books);
       watchStatus(cluster, books);
       return playDays(plan, cluster, books, broken);

@@ -254,6 +254,8 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   return {
     start,
     release,
+    /** What a scrape of this replica computes its gauges from. */
+    factsOf: (slot: number) => slots[slot]!.controller.facts(),
     crash(crash: Crash): void {
       if (crash.point === undefined) return hit(slots[crash.slot ?? lastWriter]!, crash);
       armed.add(crash);

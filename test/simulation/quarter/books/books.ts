@@ -2,7 +2,7 @@
 import { stamp } from "../../world/time.ts";
 import type { TeamJob } from "../plan.ts";
 import type { Timetable } from "../timetable.ts";
-import type { Entry } from "./entries.ts";
+import type { Entry, Span } from "./entries.ts";
 
 export interface Books {
   /** Each job stands behind those that it follows. */
@@ -13,6 +13,7 @@ export interface Books {
   entries: Entry[];
   reviews: Review[];
   proofs: Proof[];
+  probes: Probe[];
   /** When no replica ran. */
   outages: { from: number; to: number }[];
   /** How many of them began right at the end of a run. */
@@ -82,6 +83,15 @@ export interface Review {
   count: number | undefined;
 }
 
+export type Gauges = Record<string, number | undefined>;
+
+/** The gauges of a job at the quiet moments before and after a probe. */
+export interface Probe extends Span {
+  name: string;
+  before: Gauges;
+  after: Gauges;
+}
+
 /** One Job. */
 export interface Run {
   name: string;
@@ -90,6 +100,18 @@ export interface Run {
   previous: number;
   /** A Job from kubectl counts as a trigger, whose id is its name. */
   cause: "schedule" | "try" | "request" | "trigger";
+  /** The operator has created it. */
+  isOwn: boolean;
+  /**
+   * From where the program of a manual run, or of its try, takes what to bill: from its `arguments`, our `variables` or the `clock`. A
+   * `probe` bills nothing, and neither does a program that needs a date or a period and gets none.
+   */
+  manual?: "probe" | "arguments" | "variables" | "noDate" | "noPeriod" | "clock" | undefined;
+  /** What its program books if it finishes: a period, or a date. */
+  work?: Span | undefined;
+  date?: string | undefined;
+  /** When its program finished, whatever Kubernetes has learnt of that. */
+  finishedAt?: number;
   /** Of its request. */
   id: string | undefined;
   /** Counts from 1. */
@@ -100,7 +122,7 @@ export interface Run {
 }
 
 export interface Command {
-  /** Without the program. Two verbs are kubectl's: `annotate` removes `lockedcron.io/backfill`, and `create` makes a Job from a CronJob. */
+  /** Without the program. Two verbs are kubectl's: `annotate` removes `lockedcron.io/backfill`, and `create` makes a Job from a CronJob, changed by `--command=`, `--args=` and `--env=`. */
   argv: string[];
   startedAt: number;
   endedAt: number;
@@ -116,6 +138,8 @@ export interface Command {
   dryRun?: string;
   /** The command whose output has recommended it. */
   advisedBy?: Command | undefined;
+  /** The same command without `--yes`, whose question the person has read. */
+  question?: Command | undefined;
 }
 
 /** A line of `lockedcron history`. */
@@ -146,6 +170,7 @@ export const emptyBooks = (): Books => ({
   entries: [],
   reviews: [],
   proofs: [],
+  probes: [],
   outages: [],
   crashes: 0,
   end: 0,
@@ -161,20 +186,9 @@ export const originOf = (books: Books, job: BookedJob): BookedJob =>
 export const isOrFollows = (books: Books, name: string, first: string): boolean =>
   name === first || jobOf(books, name).after.some((one) => isOrFollows(books, one.name, first));
 
-/** A trigger and its tries have no scheduled time, and are left out. */
+/** A manual run and its tries have no scheduled time, and are left out. */
 export const runsOf = ({ runs }: Books, name: string, time?: number): Run[] =>
-  runs.filter(
-    (run) =>
-      run.name === name &&
-      (time ?? run.time) === run.time &&
-      !runs.some(
-        (one) =>
-          one.cause === "trigger" &&
-          one.name === name &&
-          one.time === run.time &&
-          (one === run || run.cause === "try"),
-      ),
-  );
+  runs.filter((run) => run.name === name && (time ?? run.time) === run.time && !run.manual);
 
 export const hasOpenRequest = ({ shown }: BookedJob): boolean =>
   [...shown.values()].some(({ state }) => state === "Open");

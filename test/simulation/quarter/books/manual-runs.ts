@@ -1,7 +1,17 @@
-/** Runs that a person starts with `trigger`, or with `kubectl create job --from`. They get no period. */
+/** Runs that a person starts with `trigger`, or with `kubectl create job --from`. */
 import { timeBefore } from "../timetable.ts";
-import { jobOf, mayBeDone, runsOf, type BookedJob, type Books, type Run } from "./books.ts";
+import {
+  flagOf,
+  jobOf,
+  mayBeDone,
+  runsOf,
+  writesOf,
+  type BookedJob,
+  type Books,
+  type Run,
+} from "./books.ts";
 import type { Span } from "./entries.ts";
+import { isApproved } from "./questions.ts";
 import { dueTimes, timetablesOf } from "./times.ts";
 
 /** Begins the id of a manual run that bills. The others stand for a test, which looks the same to the product and books nothing. */
@@ -16,14 +26,23 @@ export function workOfDate(books: Books, job: BookedJob, now: number): Span {
   return { from: timeBefore(table, to), to };
 }
 
-/** A manual run has started after this time and before the next one, and had finished by then, or may have. */
+/** A person has told the run its date in a Job of their own, or has said yes to the question of `trigger`. */
+export const isMeantToRepeat = (books: Books, run: Run): boolean =>
+  run.manual === "variables" &&
+  (!run.isOwn ||
+    writesOf(books, "trigger", run.name).some(
+      (one) =>
+        isApproved(one) &&
+        books.runs.some(({ id, time }) => id === flagOf(one, "--id") && time === run.time),
+    ));
+
+/** A run that reads the clock has started after this time and before the next one, and had finished by then, or may have. */
 function hasManualRun(books: Books, name: string, time: number, by: number): boolean {
   const next = dueTimes(books, jobOf(books, name), by).find((one) => one > time) ?? Infinity;
-  const withPeriod = runsOf(books, name);
   return books.runs.some(
     (run) =>
       run.name === name &&
-      !withPeriod.includes(run) &&
+      run.manual === "clock" &&
       time <= run.time &&
       run.time < next &&
       run.endedAt <= by &&
@@ -31,8 +50,21 @@ function hasManualRun(books: Books, name: string, time: number, by: number): boo
   );
 }
 
-/** A manual run may have done hours of this run. After an edit, they may also lie in the period of another time. */
+/** The manual runs that were told a period with instants of this span. */
+export const toldRuns = ({ runs }: Books, name: string, { from, to }: Span): Run[] =>
+  runs.filter(
+    (run) =>
+      run.name === name && run.manual === "variables" && run.work!.from < to && from < run.work!.to,
+  );
+
+/**
+ * A manual run may have done hours of this run, and anyone can tell that from its Job. After an edit, they may also lie in the period of
+ * another time. A probe or a smoke test is no such run.
+ */
 export const hasManualWork = (books: Books, { name, previous, time }: Run, by: number): boolean =>
+  toldRuns(books, name, { from: previous, to: time }).some(
+    (run) => run.endedAt <= by && mayBeDone(run),
+  ) ||
   runsOf(books, name).some(
     (one) => one.previous < time && previous < one.time && hasManualRun(books, name, one.time, by),
   );

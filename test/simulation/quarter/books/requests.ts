@@ -147,11 +147,14 @@ function requestOf(books: Books, command: Command): Request {
   return { command, id: idOf(command), name, at, parts };
 }
 
-/** A command that was killed after a write has asked for all that it names. */
+/** A command that was killed after a write has asked for all that it names. `retry` also exits with 1 if it has requested only a part. */
 export const requestsIn = (books: Books): Request[] =>
   books.commands
     .filter((one) => isRequest(one) && firstUseOf(books, one) === undefined)
-    .filter(({ code, wroteAt }) => code === 0 || (code === "killed" && wroteAt !== undefined))
+    .filter(
+      ({ argv, code, wroteAt }) =>
+        code === 0 || ((code === "killed" || argv[0] === "retry") && wroteAt !== undefined),
+    )
     .map((command) => requestOf(books, command));
 
 /** The commands that have cancelled this job's part of the request, or have raced with the request. */

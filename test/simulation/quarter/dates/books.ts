@@ -1,29 +1,22 @@
 /** The accounts of a program that books its date, and the dates that the team's timetables ask for. */
-import type { Job, JobTemplate } from "../../../../src/api/types.ts";
-import type { Simulated } from "../../world/command-line.ts";
 import type { BookedJob, Books, Run } from "../books/books.ts";
-import { dateOf, DAY, timesIn, type Timetable } from "../timetable.ts";
+import { dateOf, DAY, hasTime, timesIn, type Timetable } from "../timetable.ts";
 
-export type DatedRun = Run & { date?: string | undefined };
-
-/** ORDER: after `watchJobs`, which adds the run. */
-export function watchDates({ stage }: Simulated, books: Books): void {
-  stage.api.on<Job>("jobs", ({ before, after }) => {
-    const run: DatedRun | undefined = books.runs.at(-1);
-    if (before !== undefined || run === undefined || run.job !== after!.metadata.name) return;
-    const { env } = (after!.spec as JobTemplate["spec"]).template.spec.containers[0]!;
-    run.date = env?.find(({ name }) => name === "LOCKEDCRON_SCHEDULED_DATE")?.value;
-  });
-}
-
-export const runsOfJob = ({ runs }: Books, { name }: BookedJob): DatedRun[] =>
+export const runsOfJob = ({ runs }: Books, { name }: BookedJob): Run[] =>
   runs.filter((run) => run.name === name);
 
-/** The runs whose program has finished by then. */
-export const bookedRuns = (books: Books, job: BookedJob, by = Infinity): DatedRun[] =>
-  runsOfJob(books, job).filter((run) =>
-    books.entries.some((entry) => entry.job === run.job && entry.at <= by),
+/** The runs whose program has booked a date by then. */
+export const bookedRuns = (books: Books, job: BookedJob, by = Infinity): Run[] =>
+  runsOfJob(books, job).filter(
+    ({ date, finishedAt }) => date !== undefined && finishedAt !== undefined && finishedAt <= by,
   );
+
+/** The date that its Job has got, or else the one in the zone that has had this time. */
+export function dateOfTime(books: Books, job: BookedJob, time: number): string {
+  const { zone } = job.timetables.find((one) => hasTime(one, time)) ?? job.timetables.at(-1)!;
+  const run = runsOfJob(books, job).find((one) => one.time === time && !one.manual);
+  return run?.date ?? dateOf(zone, time);
+}
 
 export interface OwedDate {
   date: string;

@@ -1,10 +1,10 @@
-/** What happens to a job that books its date. Its team never backfills, so no date may be booked twice. */
+/** What happens to a job that books its date. Its team never backfills, so only a manual run may book a date twice. */
 import type { LockedCronJob } from "../../../../src/api/types.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOf } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
-import { dateOf, DAY, hasTime, HOUR, HOURS, ZONES } from "../timetable.ts";
-import { bookedRuns, runsOfJob } from "./books.ts";
+import { DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
+import { bookedRuns, dateOfTime } from "./books.ts";
 
 export const openTimesOf = ({ stage, jobs }: Scene) =>
   (stage.api.get("lockedcronjobs", placeOf(jobs[0]!.name)) as LockedCronJob).status?.openTimes;
@@ -46,10 +46,7 @@ export async function repairOpenDates(scene: Scene): Promise<void> {
   const job = jobs[0]!;
   for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
     if (state !== "InDoubt" && state !== "MayHaveRun") continue;
-    const time = Date.parse(first);
-    const { zone } = job.timetables.find((one) => hasTime(one, time)) ?? job.timetables.at(-1)!;
-    const { date = dateOf(zone, time) } =
-      runsOfJob(books, job).find((run) => run.time === time) ?? {};
+    const date = dateOfTime(books, job, Date.parse(first));
     const isBooked = bookedRuns(books, job).some((run) => run.date === date);
     const target = `${job.name} --run ${first}`;
     await type(isBooked ? `confirm ${target}` : `retry ${target} --unfinished`);

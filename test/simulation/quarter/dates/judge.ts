@@ -1,26 +1,46 @@
 /** Judges a job that books its date by its dates: none twice, and none lost without a word. */
 import type { Violation } from "../../judge/seen.ts";
-import { timeOf, writesOf, type BookedJob, type Books } from "../books/books.ts";
+import {
+  runsOf,
+  timeOf,
+  writesOf,
+  type BookedJob,
+  type Books,
+  type Proof,
+  type Run,
+} from "../books/books.ts";
+import { isMeantToRepeat } from "../books/manual-runs.ts";
 import { timetablesOf } from "../books/times.ts";
 import { ofProof, ofRun } from "../judge/violations.ts";
 import { dateOf, DAY, hasTime } from "../timetable.ts";
-import { bookedRuns, owedDates, runsOfJob, type DatedRun, type OwedDate } from "./books.ts";
+import { bookedRuns, owedDates, dateOfTime, runsOfJob, type OwedDate } from "./books.ts";
 
 /** A try or a retry of an older time takes no longer. */
 const BUSY_MS = 60_000;
 
-function* doubles(books: Books, job: BookedJob): Iterable<Violation> {
-  const isOneOfTwo = ({ time }: DatedRun): boolean =>
+/** Each run that has booked a date again, with a run that had booked it before. */
+function repeatsOf(books: Books, job: BookedJob, by = Infinity): { first: Run; second: Run }[] {
+  const isOneOfTwo = ({ time, manual }: Run): boolean =>
+    !manual &&
     job.timetables.some((table) => table.cadence === "twiceDaily" && hasTime(table, time));
-  const runs = bookedRuns(books, job);
-  for (const [index, run] of runs.entries()) {
-    const isSecond = runs
+  const runs = bookedRuns(books, job, by).toSorted((a, b) => a.finishedAt! - b.finishedAt!);
+  return runs.flatMap((second, index) =>
+    runs
       .slice(0, index)
-      .some(
-        (one) =>
-          one.date === run.date && (one.time === run.time || !(isOneOfTwo(one) || isOneOfTwo(run))),
-      );
-    if (isSecond) yield ofRun("a date is booked twice", run);
+      .filter(({ date }) => date === second.date)
+      .filter((one) => one.time === second.time || !(isOneOfTwo(one) || isOneOfTwo(second)))
+      .map((first) => ({ first, second })),
+  );
+}
+
+/** A person who starts a date that is still to come answers for its scheduled run, but not for a colleague's retry. */
+function* doubles(books: Books, job: BookedJob): Iterable<Violation> {
+  for (const { first, second } of repeatsOf(books, job)) {
+    const isRetry = runsOf(books, job.name, second.time).some(({ cause }) => cause === "request");
+    const isMeant =
+      isMeantToRepeat(books, second) ||
+      (isMeantToRepeat(books, first) && !second.manual && !isRetry);
+    if (!isMeant) yield ofRun("a date is booked twice", second);
   }
 }
 
@@ -33,7 +53,7 @@ function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boole
   });
   if (isSkipped) return true;
   const runs = runsOfJob(books, job);
-  if (runs.some((run) => run.date === date)) return false;
+  if (runs.some((run) => run.date === date && !run.manual)) return false;
   if (job.dates === "Skip")
     return runs.some((run) => run.createdAt < time + BUSY_MS && time < run.endedAt + BUSY_MS);
   if (job.dates !== "FromNow") return job.dates === "None";
@@ -59,12 +79,32 @@ function* losses(books: Books, job: BookedJob): Iterable<Violation> {
     yield { kind: "a date is lost", at: job.closedAt, text: `${job.name} ${date}` };
 }
 
+/** A date of its rows that a run which was told it has doubled, and that no person has put right since. */
+function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string | undefined {
+  const dates = new Set(rows.map(({ time }) => dateOfTime(books, job, time)));
+  const isConfirmed = ({ date, finishedAt }: Run): boolean =>
+    writesOf(books, "confirm", job.name).some(
+      (one) =>
+        finishedAt! < one.wroteAt &&
+        one.wroteAt <= at &&
+        dateOfTime(books, job, timeOf(books, one)) === date,
+    );
+  return repeatsOf(books, job, at).find(
+    ({ first, second }) =>
+      [first.manual, second.manual].includes("variables") &&
+      dates.has(second.date!) &&
+      !isConfirmed(second),
+  )?.second.date;
+}
+
 function* falseProofs(books: Books, job: BookedJob): Iterable<Violation> {
   for (const proof of books.proofs.filter(({ name, passes }) => name === job.name && passes)) {
     const { rows, at } = proof;
     const [first, last] = [rows[0]?.time ?? 0, rows.at(-1)?.time ?? 0];
     const gap = lackingDates(books, job, last - DAY, at).find(({ time }) => time > first + DAY);
     if (gap) yield ofProof("the check passes over a date", proof, gap.date);
+    const double = doubledDate(books, job, proof);
+    if (double) yield ofProof("the check passes over a doubled date", proof, double);
   }
 }
 

@@ -1,7 +1,8 @@
-/** Each recommended command works. `served.ts` then asks for its runs. */
+/** Each recommended command works, if need be after its question. `served.ts` then asks for its runs. */
 import type { Violation } from "../../judge/seen.ts";
 import type { Books, Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
+import { isQuestion } from "../books/questions.ts";
 import { ofCommand } from "./violations.ts";
 
 /** So long the status may lag behind a Job. */
@@ -28,7 +29,7 @@ function isOvertaken(books: Books, command: Command, source: Command): boolean {
 export function* failedAdvice(books: Books): Iterable<Violation> {
   for (const command of books.commands) {
     const { advisedBy, code, argv } = command;
-    if (advisedBy === undefined || code === 0) continue;
+    if (advisedBy === undefined || code === 0 || isQuestion(command)) continue;
     if (code === 2 || !isOvertaken(books, command, advisedBy))
       yield ofCommand(`a ${argv[0]} that ${advisedBy.argv[0]} recommends fails`, command);
   }

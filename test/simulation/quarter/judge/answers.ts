@@ -14,6 +14,7 @@ import {
 } from "../books/books.ts";
 import { hasManualWork } from "../books/manual-runs.ts";
 import { knownBy, RECORD_MS } from "../books/order.ts";
+import { isQuestion } from "../books/questions.ts";
 import { firstPart, firstUseOf, idOf, isRequest } from "../books/requests.ts";
 import { isBookedElsewhere } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
@@ -51,6 +52,7 @@ function isValid(books: Books, command: Command): boolean {
 
 function faultOfRequest(books: Books, command: Command): string | undefined {
   const { code, output, argv } = command;
+  if (isQuestion(command)) return undefined;
   const first = firstUseOf(books, command);
   const saysUsed = output.includes("This id was used before");
   if (first !== undefined)

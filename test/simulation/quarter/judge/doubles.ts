@@ -1,21 +1,29 @@
-/** Rule 2: only `backfill`, `--unfinished` and `--downstream` book an instant twice, and they say so first. */
+/** Rule 2: only `backfill`, `--unfinished` and `--downstream` book an instant twice, and they say so first. A backfill needs a yes. A Job that a person creates with a period is that person's word. */
 import type { Violation } from "../../judge/seen.ts";
 import { runsOf, type Books, type Command, type Run } from "../books/books.ts";
 import { entriesOf, isBooked, piecesOf, spanText, type Entry } from "../books/entries.ts";
+import { isMeantToRepeat } from "../books/manual-runs.ts";
+import { isApproved } from "../books/questions.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 
 const WARNING = /succeeded before|not known|may be repeated|that work runs again/;
 const WARNING_OF_NEXT_RUN = /next scheduled run overlaps|repeated by a scheduled run/;
 
+const toldBy = ({ question, dryRun, output }: Command): string =>
+  [question?.output, dryRun, output].join("\n");
+
 const asksForRepeat = ({ argv }: Command): boolean =>
   argv[0] === "backfill" || argv.includes("--unfinished") || argv.includes("--downstream");
 
 /** A line of a plan is about the job that it begins with, and any other line about the job of the command. */
-function warnsOf({ jobs }: Books, { argv, output, dryRun = "" }: Command, name: string): boolean {
-  return `${dryRun}\n${output}`.split("\n").some((line) => {
-    const subject = jobs.find((job) => line.startsWith(`${job.name} `))?.name ?? argv[1];
-    return subject === name && WARNING.test(line);
-  });
+function warnsOf({ jobs }: Books, command: Command, name: string): boolean {
+  const { argv } = command;
+  return toldBy(command)
+    .split("\n")
+    .some((line) => {
+      const subject = jobs.find((job) => line.startsWith(`${job.name} `))?.name ?? argv[1];
+      return subject === name && WARNING.test(line);
+    });
 }
 
 /** The run that made this entry. For a try, it is the run that failed first. */
@@ -43,9 +51,10 @@ const isOwedRepeat = (books: Books, requests: Request[], run: Run): boolean =>
 /** A weekly job becomes daily, and a backfill bills Tuesday before the next scheduled run bills the week so far. That double is the backfill's. */
 const wasBookedAhead = (requests: Request[], { name, to, at }: Entry): boolean =>
   requests.some(
-    ({ command: { output, dryRun = "", startedAt }, parts }) =>
-      startedAt < at &&
-      WARNING_OF_NEXT_RUN.test(dryRun + output) &&
+    ({ command, parts }) =>
+      command.startedAt < at &&
+      isApproved(command) &&
+      WARNING_OF_NEXT_RUN.test(toldBy(command)) &&
       parts.get(name)?.may.includes(to) === true,
   );
 
@@ -56,12 +65,18 @@ function faultOfRepeat(
   entry: Entry,
   earlier: Entry[],
 ): string | undefined {
+  const runOf = ({ job }: Entry): Run | undefined => books.runs.findLast((one) => one.job === job);
+  const own = runOf(entry)!;
+  if (own.manual)
+    return isMeantToRepeat(books, own) ? undefined : "a manual run books an instant twice";
+  const isMeant = (one: Entry): boolean => {
+    const first = runOf(one);
+    return wasBookedAhead(requests, one) || (first !== undefined && isMeantToRepeat(books, first));
+  };
   const run = firstTryOf(books, entry);
   const command = run && requestOfRun(requests, run)?.command;
   if (run === undefined || command === undefined)
-    return earlier.every((one) => wasBookedAhead(requests, one))
-      ? undefined
-      : "the schedule books an instant twice";
+    return earlier.every(isMeant) ? undefined : "the schedule books an instant twice";
   const { argv, advisedBy } = command;
   // A plain retry may make up only for a repeat downstream.
   const owing = requests.filter(
@@ -72,6 +87,7 @@ function faultOfRepeat(
     if (argv[0] === "backfill" && advisedBy && !advisedBy.output.includes("To run it anyway"))
       return "a printed backfill books an instant twice";
   }
+  if (argv[0] === "backfill" && !isApproved(command)) return "a backfill repeats work unasked";
   if (warnsOf(books, command, run.name)) return undefined;
   const where = run.name === argv[1] ? "" : " of a follower";
   return `a ${argv[0]} repeats work${where} without a warning`;

@@ -10,7 +10,6 @@ import {
   type Piece,
   type Span,
 } from "../books/entries.ts";
-import { isRepair } from "../books/manual-runs.ts";
 import { spanOfTimes } from "../books/times.ts";
 import { ofProof } from "./violations.ts";
 
@@ -25,13 +24,12 @@ function claimedSpans(books: Books, proof: Proof): Span[] {
 
 /**
  * Monday is repaired by hand, and a colleague backfills it in spite of the warning. The product cannot know what the manual run has done,
- * so the summary must name it. Rule 2 judges the second booking like any other.
+ * so the summary must name it. Rule 2 judges the second booking like any other. A run that was told its period in our variables has no such excuse.
  */
 function isLeftToReader({ runs }: Books, { summary = "" }: Proof, { bookings }: Piece): boolean {
   const first = runs.find(({ job }) => job === bookings[0]!.job);
-  return (
-    bookings.length === 2 && first !== undefined && isRepair(first) && summary.includes(first.job)
-  );
+  const isUntold = first?.manual === "clock" || first?.manual === "arguments";
+  return bookings.length === 2 && isUntold && summary.includes(first.job);
 }
 
 export function* falseProofs(books: Books): Iterable<Violation> {

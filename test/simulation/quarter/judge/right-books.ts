@@ -2,6 +2,7 @@
 import type { Violation } from "../../judge/seen.ts";
 import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
+import { toldRuns } from "../books/manual-runs.ts";
 import { claimedFrom, knownBy, RECORD_MS, recordedBy } from "../books/order.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 import { shownSpan, spanOfTimes } from "../books/times.ts";
@@ -96,6 +97,9 @@ function isRight(scene: Scene, piece: Piece): boolean {
   const [booking, last] = [piece.bookings[0], runs.at(-1)];
   const isOfLastJob = last?.outcome === "succeeded" && last.job === booking?.job;
   if (last === undefined ? word === 0 || booking?.kind === "run" : !isOfLastJob) return false;
+  const isAfterBooking = (run: Run): boolean =>
+    run.createdAt <= proof.at && run.endedAt > Math.max(word, last?.createdAt ?? 0);
+  if (toldRuns(books, proof.name, piece).some(isAfterBooking)) return false;
   if (runs.some((run) => hasUnknownEnd(books, run) && !isSaidUnfinished(scene, run, runs)))
     return false;
   if (last !== undefined && awaitsWordOnLoss(scene, piece, runs, word)) return false;
