@@ -154,7 +154,11 @@ function storedText(object: LockedCronJob, rows: readonly PeriodRow[]): string |
 }
 
 /** Those that started in the span, or may have done the work of one of its rows. Successes first, because they may have doubled work. */
-function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], span: Span): string[] {
+function manualRunsIn(
+  { object, past }: Records,
+  rows: readonly PeriodRow[],
+  span: Span,
+): PastRun[] {
   // Each run of such a job is a row.
   if (isManual(object.spec)) return [];
   const triggered = jobsOfTriggers(object.metadata.name, past);
@@ -163,13 +167,14 @@ function manualRunsIn({ object, past }: Records, rows: readonly PeriodRow[], spa
     [{ tick: time }, ...past.filter(({ tick }) => tick === time)].some((period) =>
       rows.some((row) => overlaps(spanOf(row), spanOf(period))),
     );
-  const isInSpan = ({ tick, mayHaveDone }: PastRun): boolean =>
-    (span.from <= tick && tick <= span.to) ||
-    (mayHaveDone !== undefined && sharesHours(mayHaveDone));
+  const isInSpan = ({ tick, mayHaveDone, told }: PastRun): boolean =>
+    told
+      ? rows.some((row) => overlaps(spanOf(row), told))
+      : (span.from <= tick && tick <= span.to) ||
+        (mayHaveDone !== undefined && sharesHours(mayHaveDone));
   return past
     .filter((line) => triggered.has(line.job ?? "") && hasStarted(line) && isInSpan(line))
-    .toSorted((a, b) => Number(b.outcome === "Succeeded") - Number(a.outcome === "Succeeded"))
-    .map(({ job, outcome }) => `${job} (${outcome})`);
+    .toSorted((a, b) => Number(b.outcome === "Succeeded") - Number(a.outcome === "Succeeded"));
 }
 
 /** The span has an end, and a scheduled time may still come before it. */
@@ -189,6 +194,10 @@ export function periodsSummary(
   if (rows.length === 0) return "No scheduled time of this span has come.\n";
   const { object } = records;
   const manual = manualRunsIn(records, rows, span);
+  const dated = manual.flatMap(({ job, told }) =>
+    told ? `${job} (${spansText(object, [told])})` : [],
+  );
+  const undated = manual.flatMap(({ job, told, outcome }) => (told ? [] : `${job} (${outcome})`));
   const counts = [...Map.groupBy(rows, ({ state }) => state)].map(
     ([state, some]) => `${some.length} ${state}`,
   );
@@ -215,8 +224,8 @@ export function periodsSummary(
       .slice(0, MOST_NAMED),
     rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
       "A time that was skipped or dropped by an edit waits until the run that gets its period has succeeded.",
-    manual.length > 0 &&
-      `Manual runs have no period, so the proof does not count these: ${someOf(manual)}.`,
+    dated.length > 0 && `These manual runs had a date, and have succeeded: ${someOf(dated)}.`,
+    undated.length > 0 && `The proof does not count these manual runs: ${someOf(undated)}.`,
     restarted.length > 0 &&
       `Pods have failed or restarted inside these Jobs, so their program may have run more than once: ${someOf([...new Set(restarted)])}.`,
   ];

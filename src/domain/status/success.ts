@@ -12,6 +12,8 @@ import { endOf, isSkippedByPerson, ROUNDING_MS } from "../ledger/lines.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import { namesPeriod } from "../ledger/each-time.ts";
 import { isDone, stateOfLine } from "../history/outcome.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { suspensionOf } from "../suspend/suspension.ts";
@@ -224,15 +226,20 @@ function newestSucceededTime(facts: KnownFacts): number {
   );
   const complete = ledger.runs.filter(
     ({ jobUID, manual }) =>
-      isCounted(facts, manual) &&
+      !isOfTrigger(manual) &&
       jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
   );
   const hasLine = recorded.some((run) => endOf(run) + ROUNDING_MS >= lastSuccess);
-  const triggered = jobsOfTriggers(owner.metadata.name, schedule.isMoved ? pastRunsOf(ledger) : []);
-  // The time of a trigger is an instant.
+  const triggered = jobsOfTriggers(owner.metadata.name, pastRunsOf(ledger));
+  /** The time of a manual run is an instant. A repair of last week, or a run without its period, has not done last night. */
+  function timeOf({ tick, job = "", told }: PastRun): number {
+    if (!triggered.has(job)) return tick;
+    const started = schedule.unmovedAt(tick);
+    return Math.min(started, told?.to ?? (namesPeriod(owner.spec) ? 0 : started));
+  }
   return Math.max(
     hasLine || lastSuccess === 0 ? 0 : schedule.unmovedAt(lastSuccess),
-    ...recorded.map(({ tick, job = "" }) => (triggered.has(job) ? schedule.unmovedAt(tick) : tick)),
-    ...complete.map(({ tick, manual }) => (isOfTrigger(manual) ? schedule.unmovedAt(tick) : tick)),
+    ...recorded.map(timeOf),
+    ...complete.map(({ tick }) => tick),
   );
 }

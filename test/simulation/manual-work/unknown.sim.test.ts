@@ -1,0 +1,84 @@
+/** A manual run of unknown work says nothing of the job's health. */
+import { describe, expect, it } from "vitest";
+import { naming, withBill, type Hands } from "./world.ts";
+
+const WATCHED = { manualRuns: { args: true }, pauseAfterFailures: 1, successDeadlineSeconds: 10 };
+
+function healthOf(w: Hands) {
+  const { conditions, lastResult, lastSuccessfulTime, lastFailureTime, ...status } = w.status();
+  const { consecutiveFailures, usualRunSeconds, successDeadline } = status;
+  return {
+    conditions: conditions!.map(({ type, status, reason }) => `${type} ${status} ${reason}`),
+    times: { lastSuccessfulTime, lastFailureTime, successDeadline },
+    results: { lastResult, consecutiveFailures, usualRunSeconds },
+  };
+}
+
+describe.each([
+  ["another command", {}, (w: Hands) => void w.start({ command: ["dump", "--version"] })],
+  ["a further variable", {}, (w: Hands) => void w.start({ env: [{ name: "DRY", value: "1" }] })],
+  ["no date", naming("SCHEDULED_DATE"), (w: Hands) => void w.start()],
+  ["the arguments of a trigger", {}, (w: Hands) => w.trigger({ args: ["--dry-run"] })],
+])("a run with %s", (_, container, start) => {
+  it("ends no failure, pause or missed deadline by its success", () =>
+    withBill({ container, spec: WATCHED }, async (w) => {
+      await w.night(14, true);
+      const before = healthOf(w);
+      expect(before.conditions).toContain("SuccessOverdue True SuccessDeadlineMissed");
+      start(w);
+      await w.wait();
+      expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+      expect(healthOf(w)).toEqual(before);
+      expect(await w.states()).toEqual(["14 Failed"]);
+    }));
+
+  it.each([
+    ["Failed", { fails: true }],
+    ["Succeeded", { seconds: 20 }],
+    ["Stopped", { seconds: 600 }],
+  ])("leaves a healthy job as it is, with the outcome %s", (outcome, pods) =>
+    withBill({ container, spec: WATCHED }, async (w) => {
+      await w.night(14);
+      const before = healthOf(w);
+      w.pods("bill", pods);
+      start(w);
+      await w.wait();
+      if (outcome === "Stopped") await w.ask("stop bill");
+      await w.wait();
+      expect(await w.outcomes("bill")).toEqual(["Succeeded", outcome]);
+      expect(healthOf(w)).toEqual(before);
+      expect((await w.run("list --problems")).out).not.toContain("bill");
+    }),
+  );
+});
+
+it("counts in a job without scheduled runs", () =>
+  withBill({ schedule: "0 0 30 2 *" }, async (w) => {
+    w.pods("bill", { fails: true });
+    w.start({ args: ["monday.dump"] });
+    await w.wait();
+    expect(w.status()).toMatchObject({ lastResult: "Failed", consecutiveFailures: 1 });
+    w.pods("bill", {});
+    w.start({ args: ["sunday.dump"] });
+    await w.wait();
+    expect(w.status()).toMatchObject({
+      lastResult: "Succeeded",
+      usualRunSeconds: expect.any(Number),
+    });
+  }));
+
+it.each([
+  ["that has run while no replica did", {}],
+  ["of a template that a replica does not keep", { args: ["x".repeat(20_000)] }],
+])("knows a probe %s", (_, container) =>
+  withBill({ container }, async (w) => {
+    await w.night(14, true);
+    await w.withoutOperator(async () => {
+      w.start({ command: ["dump", "--version"] });
+      await w.wait(120);
+    });
+    await w.wait();
+    expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
+    expect(w.status().lastResult).toBe("Failed");
+  }),
+);
