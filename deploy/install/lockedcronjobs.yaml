@@ -368,9 +368,9 @@ spec:
           type: string
           enum: [CatchUp, FromNow]
          suspend: {description: "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. Default: false.", type: boolean, default: false}
-         pauseAfterFailures: {description: "After so many failed runs in a row, no scheduled run starts. They start again when a manual run succeeds, or after lockedcron resume. onResume decides what happens to the runs in between. Default: no limit.", type: integer, format: int32, minimum: 1}
+         pauseAfterFailures: {description: "After so many failed runs in a row, no scheduled run starts. They start again when a retry, or a manual run without changed arguments or variables, succeeds, or after lockedcron resume. onResume decides what happens to the runs in between. Default: no limit.", type: integer, format: int32, minimum: 1}
          pendingTimeoutSeconds: {description: "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active. Default: no limit.", type: integer, format: int32, minimum: 1}
-         successDeadlineSeconds: {description: "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, until that time, a later one or a trigger succeeds. It stops no run. A trigger and a suspended job have no deadline. Default: no deadline.", type: integer, format: int32, minimum: 1}
+         successDeadlineSeconds: {description: "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, until that time, a later one or a manual run of its work succeeds. It stops no run. A trigger and a suspended job have no deadline. Default: no deadline.", type: integer, format: int32, minimum: 1}
          manualRuns:
           description: What lockedcron trigger may change for its run. Nothing by default.
           type: object

@@ -117,6 +117,7 @@ export const Reason = {
   JobCopied: "JobCopied",
   JobFinished: "JobFinished",
   JobGone: "JobGone",
+  UnknownWork: "UnknownWork",
   Replaced: "Replaced",
   AtMostExceeded: "AtMostExceeded",
   MayHaveFinished: "MayHaveFinished",

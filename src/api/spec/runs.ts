@@ -124,7 +124,7 @@ export const RUN_FIELDS = {
     lost: "a CronJob continues, however many runs fail",
     schema: integer({
       description:
-        "After so many failed runs in a row, no scheduled run starts. They start again when a manual run succeeds, or after " +
+        "After so many failed runs in a row, no scheduled run starts. They start again when a retry, or a manual run without changed arguments or variables, succeeds, or after " +
         "lockedcron resume. onResume decides what happens to the runs in between.",
       minimum: 1,
       absent: "no limit",
@@ -149,7 +149,7 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
-        "until that time, a later one or a trigger succeeds. It stops no run. A trigger and a suspended job have no deadline.",
+        "until that time, a later one or a manual run of its work succeeds. It stops no run. A trigger and a suspended job have no deadline.",
       minimum: 1,
       absent: "no deadline",
     }),

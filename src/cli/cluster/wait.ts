@@ -102,7 +102,10 @@ function endText({ object, ledger }: Observed, job: string, end: End): string {
   const { outcome } = end;
   const reason = mayHaveFinished(end) ? Reason.MayHaveFinished : end.reason;
   const decisions = ledger?.decisions.map(withJobAndOutcome) ?? decisionsOf(object.status);
-  const message = decisions.findLast((one) => one.job === job && one.reason === reason)?.message;
+  const { message } =
+    decisions.findLast(
+      (one) => one.job === job && [reason, Reason.UnknownWork].includes(one.reason),
+    ) ?? {};
   const why = [reason, message].filter(Boolean).join(": ");
   if (outcome !== "Failed")
     return `Job ${job} ${outcome === "Stopped" ? "was stopped" : "did not start"}: ${why}`;
@@ -110,6 +113,8 @@ function endText({ object, ledger }: Observed, job: string, end: End): string {
   if (reason === Reason.NeverStarted || reason === Reason.MayHaveFinished)
     return why + actionsText(object, actionsFor(object, { reason, job }));
   const log = `Job ${job} has failed. Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
+  // Without the line of such a run, only the message says whether it may have finished.
+  if (reason === Reason.UnknownWork) return `${log}\n${message}`;
   return reason === "" || reason === Reason.JobFinished ? log : `${log}\nReason: ${reason}`;
 }
 

@@ -1,4 +1,6 @@
 /** `lockedcron status` for a person: the state, its causes and the commands, then the schedule and the last runs. */
+import { changesText } from "../../client/text/requested.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
@@ -144,6 +146,12 @@ function requestsText(facts: JobFacts): string {
 
 const KINDS: Readonly<Record<string, string>> = { trigger: " (trigger)", retry: " (further try)" };
 
+/** Without it, a probe would look like the repair of the failure below it. */
+function changedText({ requested }: PastRun): string {
+  const changes = changesText(requested);
+  return changes && `Changed: ${changes}.`;
+}
+
 function runsText(facts: JobFacts): string {
   const { object } = facts;
   const runs = recentRuns(facts).slice(-MOST_ROWS).toReversed();
@@ -160,7 +168,10 @@ function runsText(facts: JobFacts): string {
   const leads = table(rows).split("\n");
   const width = Math.max(...leads.map(({ length }) => length));
   const lines = runs.map((run, i) =>
-    wrapped(`  ${leads[i]?.padEnd(width)}   `, endCause(object, run) ?? ""),
+    wrapped(
+      `  ${leads[i]?.padEnd(width)}   `,
+      [changedText(run), endCause(object, run)].filter(Boolean).join(" "),
+    ),
   );
   return `Last runs:\n${lines.join("")}`;
 }

@@ -14,7 +14,7 @@ import {
   type Result,
 } from "../../domain/runs/result.ts";
 import { copyText, replacesJobOf, withCopy } from "../../domain/runs/copy.ts";
-import { closeRun, endRun, releaseKept, type Ending } from "../../domain/runs/end.ts";
+import { closeRun, endRun, releaseKept, uncounted, type Ending } from "../../domain/runs/end.ts";
 import { activeRuns, stopRun } from "../../domain/ledger/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
@@ -68,28 +68,28 @@ export async function runEnded(
   run: Run,
   ended: Ended,
 ): Promise<StepResult | undefined> {
-  const { reason, message, exit, work, copy, isDeleted: _, success, failure, ...rest } = ended;
+  const { reason, message, exit, work, copy, isDeleted: _, ...rest } = ended;
   const facts = factsOf(input);
-  const counts = facts === undefined || countsForHealth(facts, run.manual);
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(context, run) : undefined;
   const what = started ? "Finished" : (ended.again ?? ended.later) === true ? "Waiting" : "Missed";
   const { retry, note } = whatFollows(input, run, ended);
   const told = isInDoubt(work)
     ? {
-        reason: counts ? Reason.MayHaveFinished : reason,
+        reason: Reason.MayHaveFinished,
         message: `Job ${run.jobName} failed${note}`,
       }
     : { reason, message: message + note };
   const entry = entryOf(context, run.tick, what, told);
-  const recorded = endRun(input.ledger, run.runId, {
+  const ending = {
     ...rest,
     entry,
     retry,
     goesOn: copy !== undefined,
-    ...(counts && present({ success, failure })),
     ...present({ keptUntil, past: ended.past && lineOfRun(facts, run, ended.past) }),
-  });
+  };
+  const counts = facts === undefined || countsForHealth(facts, run.manual);
+  const recorded = endRun(input.ledger, run.runId, counts ? ending : uncounted(ending));
   const next = copy ? withCopy(recorded, copy, entry) : recorded;
   const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;

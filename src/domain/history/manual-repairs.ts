@@ -1,4 +1,4 @@
-/** Manual runs that may have done the work of a scheduled time (docs/design/scheduling.md#repairs-by-a-manual-run). Pure. */
+/** Manual runs that may have done the work of a scheduled time (docs/design/scheduling.md#manual-runs). Pure. */
 import type { PastRun } from "../formats/past-run.ts";
 
 /**

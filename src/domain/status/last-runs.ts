@@ -10,9 +10,9 @@ import { endOf } from "../ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult } from "../ledger/ledger.ts";
-import type { Entry, Ledger } from "../formats/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { kindOfRun, triggeredJob } from "../ledger/run-kind.ts";
+import { triggeredJob } from "../ledger/run-kind.ts";
 import { stateOfLine } from "../history/outcome.ts";
 import { conditionOf, statusSince } from "../objects/conditions.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -67,24 +67,20 @@ export const isNewerThan = (instant: number, stored: string | undefined): boolea
 export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
   runsOfLines(ledger?.past?.lines);
 
-/** Only a manual run has a line that says more than its entry. People give many of them one name. */
-const lineOfEntry = (ledger: Ledger, entry: Entry): PastRun | undefined =>
-  kindOfRun(entry) === "trigger"
-    ? pastRunsOf(ledger).findLast(
-        ({ job, tick }) => job === entry.job && Math.abs(entry.tick - tick) < 1000,
-      )
-    : undefined;
+/** Whether the decision records the end of a run that tells how the job is doing. */
+export const isCountedEnd = ({
+  outcome,
+  reason,
+}: Pick<DecisionRecord, "outcome" | "reason">): boolean =>
+  outcome !== undefined && reason !== Reason.UnknownWork;
 
 /** How the newest run that had a Job has ended. */
-export function lastResultOf(facts: Facts): LockedCronJobStatus["lastResult"] {
-  const { owner, ledger } = facts;
+export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
   const stored = owner.status ?? {};
   if (ledger === undefined) return stored.lastResult;
   const { lastSuccess = 0, lastFailure = 0, consecutiveFailures = 0 } = ledger;
   const endedAt = lastResult(ledger);
-  const newest = ledger.decisions.findLast(
-    (entry) => entry.outcome !== undefined && isCounted(facts, lineOfEntry(ledger, entry)),
-  );
+  const newest = ledger.decisions.findLast(isCountedEnd);
   if (newest?.outcome === "Stopped" && newest.at >= endedAt) return "Stopped";
   // The ledger has no time of the last stop, and later decisions push its entry out.
   const hasNewResult =

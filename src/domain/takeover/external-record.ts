@@ -5,7 +5,7 @@ import { present } from "../../base/present.ts";
 import { addPast } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { finishedText, type JobView } from "../job/job.ts";
-import { withOutcome, withResult, type Ending } from "../runs/end.ts";
+import { uncounted, withOutcome, withResult, type Ending } from "../runs/end.ts";
 import { withExternalJob } from "../ledger/external-jobs.ts";
 import type { ExternalJob } from "../formats/run.ts";
 import { lastResult, withEntry } from "../ledger/ledger.ts";
@@ -90,6 +90,6 @@ export function withExternalEnd(facts: ManualFacts, { job, seen, exit, now }: Ex
     replica: FROM_CRON_JOB,
   };
   const manual = { kind: "trigger", id: uid, ...present({ requested }) } as const;
-  const told = withEntry(recorded, withResult(entry, past));
-  return countsForHealth(facts, job) ? withOutcome(told, { tick, manual }, ending) : told;
+  const end = countsForHealth(facts, job) ? { ...ending, entry } : uncounted({ ...ending, entry });
+  return withOutcome(withEntry(recorded, withResult(end.entry, past)), { tick, manual }, end);
 }

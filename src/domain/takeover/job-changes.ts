@@ -47,7 +47,8 @@ export function requestedIn(job: Job | undefined, spec: LockedCronJobSpec): Requ
     ),
     args: hasOtherCommand || undefined,
     date,
-    lacksDate: !neededDates(spec).every(has) || undefined,
+    // Other arguments may have the date themselves.
+    lacksDate: (!hasOtherCommand && !neededDates(spec).every(has)) || undefined,
   });
   return Object.keys(requested).length === 0 ? undefined : requested;
 }

@@ -15,10 +15,14 @@ function healthOf(w: Hands) {
 }
 
 describe.each([
-  ["another command", {}, (w: Hands) => void w.start({ command: ["dump", "--version"] })],
-  ["a further variable", {}, (w: Hands) => void w.start({ env: [{ name: "DRY", value: "1" }] })],
-  ["no date", naming("SCHEDULED_DATE"), (w: Hands) => void w.start()],
-  ["the arguments of a trigger", {}, (w: Hands) => w.trigger({ args: ["--dry-run"] })],
+  ["another command", {}, (w: Hands): unknown => w.start({ command: ["dump", "--version"] })],
+  [
+    "a further variable",
+    {},
+    (w: Hands): unknown => w.start({ env: [{ name: "DRY", value: "1" }] }),
+  ],
+  ["no date", naming("SCHEDULED_DATE"), (w: Hands): unknown => w.start()],
+  ["the arguments of a trigger", {}, (w: Hands): unknown => w.trigger({ args: ["--dry-run"] })],
 ])("a run with %s", (_, container, start) => {
   it("ends no failure, pause or missed deadline by its success", () =>
     withBill({ container, spec: WATCHED }, async (w) => {

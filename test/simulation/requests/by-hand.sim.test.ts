@@ -322,7 +322,7 @@ it("the manual's repair by hand prints what the page shows", () =>
       await w.wait();
       await skipTo(w, "2027-01-15T09:00Z");
       w.pods("bill", {});
-      create(w, "bill-by-hand");
+      create(w, "bill-by-hand", {});
       await w.wait();
       const { error } = await w.run("retry bill");
       w.replicas.killAll(true);

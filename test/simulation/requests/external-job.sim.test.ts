@@ -14,11 +14,8 @@ describe("a Job from the CronJob", () => {
   it.each([
     ["other arguments", { ...USUAL, args: ["--dry-run"] }, "Failed"],
     ["another value of a variable", { env: [{ name: "MODE", value: "secret" }] }, "Failed"],
-    [
-      "a variable that a tool adds",
-      { env: [...USUAL.env, { name: "HASH", value: "secret" }] },
-      "InDoubt",
-    ],
+    ["a further variable", { env: [...USUAL.env, { name: "HASH", value: "secret" }] }, "Failed"],
+    ["another image", { ...USUAL, image: "secret" }, "InDoubt"],
   ])("with %s gets its state, and no value is stored", (_, container, state) =>
     withFailure({}, async (w) => {
       create(w, "again", container);

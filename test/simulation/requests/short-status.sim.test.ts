@@ -105,12 +105,9 @@ it("a successful trigger with other arguments does not make a failed time done",
       w.pods("report", {});
       await w.ask("trigger report --args=dry --wait");
       await w.wait();
-      expect(await top(w, "report")).toBe(`team/report: Scheduled run not done
-  The run of Fri 15 Jan, 00:30 has not succeeded. The last success was of
-  another run.
-    To retry it: lockedcron retry report -n team --run report-29999490
-    To confirm it, if its work is done:
-    lockedcron confirm report -n team --run 2027-01-15T00:30:00+01:00`);
+      const status = await w.ask("status report -o short");
+      expect(status).toMatch(/^team\/report: Failed\n  The run of Fri 15 Jan, 00:30 failed/);
+      expect(status).toMatch(/\(trigger\) +Succeeded .* Changed: arguments\./);
     },
   ));
 
