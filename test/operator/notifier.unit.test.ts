@@ -81,6 +81,7 @@ it("a LockedCronJob with a heartbeat pings for the start, the success, the failu
   started(aLockedCronJob());
   started();
   past({ seconds: 12 });
+  past({ seconds: 1, requested: { args: true } });
   past({ outcome: "Skipped", reason: "JobAlreadyActive" });
   past({ outcome: "Stopped", reason: "Replaced" });
   past({ ...missed, reason: "Superseded" });
