@@ -69,7 +69,8 @@ export interface Proof extends Range {
 }
 
 export const REPEATABLE = new Set(["Failed", "Stopped", "Missed", "Outdated"]);
-export const OPEN = new Set([...REPEATABLE, "InDoubt", "MayHaveRun"]);
+export const IN_DOUBT = new Set(["InDoubt", "MayHaveRun"]);
+export const OPEN = new Set([...REPEATABLE, ...IN_DOUBT]);
 
 export const timesWith = (rows: readonly Row[], states: ReadonlySet<string>): number[] =>
   rows.filter(({ state }) => states.has(state)).map(({ time }) => time);

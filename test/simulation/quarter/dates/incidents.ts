@@ -1,5 +1,6 @@
 /** What happens to a job that books its date. Its team never backfills, so only a manual run may book a date twice. */
 import type { LockedCronJob } from "../../../../src/api/types.ts";
+import { IN_DOUBT } from "../books/books.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOf } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
@@ -45,7 +46,7 @@ export async function repairOpenDates(scene: Scene): Promise<void> {
   const { books, jobs, operator, type } = scene;
   const job = jobs[0]!;
   for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
-    if (state !== "InDoubt" && state !== "MayHaveRun") continue;
+    if (!IN_DOUBT.has(state)) continue;
     const date = dateOfTime(books, job, Date.parse(first));
     const isBooked = bookedRuns(books, job).some((run) => run.date === date);
     const target = `${job.name} --run ${first}`;

@@ -1,6 +1,6 @@
 /** Each recommended command works, if need be after its question. `served.ts` then asks for its runs. */
 import type { Violation } from "../../judge/seen.ts";
-import type { Books, Command } from "../books/books.ts";
+import { IN_DOUBT, timesWith, type Books, type Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { isQuestion } from "../books/questions.ts";
 import { ofCommand } from "./violations.ts";
@@ -26,10 +26,15 @@ function isOvertaken(books: Books, command: Command, source: Command): boolean {
   );
 }
 
+/** `retry --all` has requested the failed times, and its exit code tells of one in doubt. `answers.ts` asks whether that doubt has a reason. */
+const leavesDoubt = ({ argv, wroteAt, rows = [] }: Command): boolean =>
+  argv[0] === "retry" && wroteAt !== undefined && timesWith(rows, IN_DOUBT).length > 0;
+
 export function* failedAdvice(books: Books): Iterable<Violation> {
   for (const command of books.commands) {
     const { advisedBy, code, argv } = command;
-    if (advisedBy === undefined || code === 0 || isQuestion(command)) continue;
+    if (advisedBy === undefined || code === 0 || isQuestion(command) || leavesDoubt(command))
+      continue;
     if (code === 2 || !isOvertaken(books, command, advisedBy))
       yield ofCommand(`a ${argv[0]} that ${advisedBy.argv[0]} recommends fails`, command);
   }

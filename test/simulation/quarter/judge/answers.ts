@@ -6,8 +6,10 @@ import {
   closingsOf,
   flagOf,
   hasLostLedger,
+  IN_DOUBT,
   jobOf,
   runsOf,
+  timesWith,
   type Books,
   type Command,
   type Run,
@@ -31,15 +33,13 @@ function mayBeRepaired(books: Books, runs: Run[], by: number): boolean {
   return hasManualWork(books, last, by) || hasLostLedger(jobOf(books, last.name), since, by);
 }
 
-function isValid(books: Books, command: Command): boolean {
+/** All Jobs of this time have failed, and nothing else may have done its work. */
+function isPlainFailure(books: Books, command: Command, time: number | undefined): boolean {
   const { argv, startedAt, endedAt } = command;
-  const [time] = firstPart(books, command).must;
-  if (argv[0] === "backfill") return time !== undefined;
   const runs = runsOf(books, argv[1]!, time).filter(
     ({ createdAt }) => createdAt < knownBy(books, endedAt) + RECORD_MS,
   );
   return (
-    argv.includes("--run") &&
     runs.length > 0 &&
     !isBookedElsewhere(books, jobOf(books, argv[1]!), time!, endedAt) &&
     (argv.includes("--unfinished") || !mayBeRepaired(books, runs, endedAt)) &&
@@ -48,6 +48,15 @@ function isValid(books: Books, command: Command): boolean {
       (run) => run.outcome === "failed" && knownBy(books, run.endedAt + RECORD_MS) < startedAt,
     )
   );
+}
+
+function isValid(books: Books, command: Command): boolean {
+  const { argv, rows = [] } = command;
+  const [time] = firstPart(books, command).must;
+  if (argv[0] === "backfill") return time !== undefined;
+  if (argv.includes("--all"))
+    return timesWith(rows, IN_DOUBT).some((one) => isPlainFailure(books, command, one));
+  return argv.includes("--run") && isPlainFailure(books, command, time);
 }
 
 function faultOfRequest(books: Books, command: Command): string | undefined {

@@ -1,13 +1,19 @@
 /** Exit code 0 of `retry --all` means that each open time gets its run. With `--wait`, it means that the books have them. */
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
-import { closingsOf, jobOf, OPEN, runsOf, type Books, type Command } from "../books/books.ts";
+import {
+  closingsOf,
+  IN_DOUBT,
+  jobOf,
+  OPEN,
+  runsOf,
+  type Books,
+  type Command,
+} from "../books/books.ts";
 import { entriesOf, isGap, piecesOf } from "../books/entries.ts";
 import { namesTime } from "../books/requests.ts";
 import { shownSpan } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
-
-const IN_DOUBT = new Set(["InDoubt", "MayHaveRun"]);
 
 export const isRetryOfAll = ({ argv }: Command): boolean =>
   argv[0] === "retry" && argv.includes("--all") && !argv.includes("--dry-run");
