@@ -1,8 +1,11 @@
 /** `retry --wait` for several times, and for the jobs after the first one. */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
+import { parseTime } from "../../base/text.ts";
+import { jobTime } from "../../client/time/local.ts";
+import { waitOf } from "../../client/view/waiting.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
-import { unknownIn, type RetriedAll } from "../../client/requests/retry-all.ts";
+import { unknownIn } from "../../client/requests/retry-all.ts";
 import { notKnownText } from "../../client/requests/retry-coverage.ts";
 import { actionsText } from "../../client/advice/actions.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
@@ -14,7 +17,10 @@ import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { countOf, openAt } from "../../domain/ledger/open-times.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
-import { selectedIn } from "../../domain/requests/open-times.ts";
+import { firstTimesOf } from "../../client/facts/blockers.ts";
+import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
+import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
 import { findRequest, isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import type { Cluster, Named } from "../cluster/cluster.ts";
@@ -22,6 +28,7 @@ import { readFollowers } from "../cluster/followers.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
 import { recordsOf } from "./history.ts";
+import { blockedText, readBlockers, waitingIn, type Asked } from "./retry-blockers.ts";
 
 const LOOK_MS = 1_000;
 /** After so many looks, it checks again whether an operator works. */
@@ -31,7 +38,7 @@ const LOOKS_PER_CHECK = 15;
 async function untilIdle(
   named: Cluster & Named,
   io: Io,
-  isBusy: (object: LockedCronJob, ledger: Ledger) => boolean,
+  isBusy: (object: LockedCronJob, ledger: Ledger) => boolean | Promise<boolean>,
 ): Promise<Records> {
   const told = new Set<string>();
   const tell = (reason: string, text: string): void => {
@@ -40,7 +47,7 @@ async function untilIdle(
   };
   for (let looks = 1; ; looks++) {
     const { object, ledger } = await readSeen(named.client, named);
-    if (ledger === undefined || !isBusy(object, ledger)) return recordsOf(named);
+    if (ledger === undefined || !(await isBusy(object, ledger))) return recordsOf(named);
     const wait = object.status?.waiting?.find(({ on }) => on.kind !== "Job");
     if (wait) tell(wait.reason, `Waiting for ${named.name}: ${wait.message}\n`);
     if (looks % LOOKS_PER_CHECK === 0) {
@@ -52,12 +59,37 @@ async function untilIdle(
   }
 }
 
-/** @returns 0 when none of the selected times is open any more */
+type WithLedger = Pick<Records, "object" | "ledger">;
+
+/**
+ * A person has just retried the failed load, and the report's time waits for that. It is not open, so no retry has it.
+ * @returns the times that wait for a repair now, and whether one of them has still to start or to end
+ */
+async function watchRepairs(
+  named: Named,
+  asked: Asked,
+  io: Io,
+): Promise<{ ticks: readonly number[]; isBusy(seen: WithLedger): Promise<boolean> }> {
+  const first = await readSeen(named.client, named);
+  const waiting = waitingIn(first, asked, io.now());
+  const { underRepair: ticks } = await readBlockers(named, first, waiting, io.now());
+  async function isBusy(seen: WithLedger): Promise<boolean> {
+    const { object, ledger } = seen;
+    if (workUnderWay(ledger).some(({ tick }) => ticks.includes(tick))) return true;
+    const left = ticks.filter((tick) => tick > ticksFrom(ledger));
+    if (left.length === 0 || isStopped(object, ledger, io.now())) return false;
+    return (await readBlockers(named, seen, left, io.now())).toRepair.length === 0;
+  }
+  return { ticks, isBusy };
+}
+
+/** @returns 0 when none of the selected times is open any more, and none waits for a job that needs a repair */
 export async function awaitOpenTimes(
   named: Cluster & Named,
-  { selection, span, notOpen }: Pick<RetriedAll, "selection" | "span" | "notOpen">,
+  { selection, asked, notOpen }: { selection: Selection; asked: Asked; notOpen: number },
   io: Io,
 ): Promise<ExitCode> {
+  const repairs = await watchRepairs(named, asked, io);
   const records = await untilIdle(named, io, (owner, newest) => {
     const open = { ranges: selectedIn(newest, selection) };
     const requested = (newest.requests ?? [])
@@ -65,30 +97,53 @@ export async function awaitOpenTimes(
       .flatMap((request) => periodsLeft(newest, request));
     return (
       unacceptedBackfills(owner, newest).some(({ onlyOpen }) => onlyOpen) ||
-      [...workUnderWay(newest), ...requested].some(({ tick }) => openAt(open, tick))
+      [...workUnderWay(newest), ...requested].some(({ tick }) => openAt(open, tick)) ||
+      repairs.isBusy({ object: owner, ledger: newest })
     );
   });
   const { ledger } = records;
-  const left = countOf(selectedIn(ledger, selection)) + (unknownIn(ledger, selection)?.count ?? 0);
-  return tellResult(records, span, left + notOpen, io);
+  const open = selectedIn(ledger, { ...selection, to: Math.max(selection.to, ...repairs.ticks) });
+  const count = countOf(open) + (unknownIn(ledger, selection)?.count ?? 0) + notOpen;
+  return tellResult(named, records, { asked, count, open: firstTimesOf(open) }, io);
 }
 
-async function tellResult(records: Records, span: Span, left: number, io: Io): Promise<ExitCode> {
+/** `count` times are not done, and `open` has the oldest of them. */
+async function tellResult(
+  named: Named,
+  records: Records,
+  { asked, count, open }: { asked: Asked; count: number; open: readonly number[] },
+  io: Io,
+): Promise<ExitCode> {
   const {
     object,
     ledger: { openTimes, decisions },
   } = records;
-  const { name } = object.metadata;
-  if (left > 0)
+  const { name } = named;
+  const ticks = [...open, ...waitingIn(records, asked, io.now())];
+  const blocked = await blockedText(named, records, ticks, io.now());
+  if (blocked !== undefined) io.error(`${blocked}\n`);
+  if (count > 0)
     io.error(
-      `${name}: ${openText(left)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(object, openTimes, decisions))}\n`,
+      `${name}: ${openText(count)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(object, openTimes, decisions))}\n`,
     );
-  else if (notKnownText(records, span) !== undefined)
-    await io.out(
-      `${name}: none of these times is open now, but the result of some is not known. ${toListPeriods(object)}\n`,
-    );
-  else await io.out(`${name}: done. None of these times is open now.\n`);
-  return left > 0 ? 1 : 0;
+  if (count > 0 || blocked !== undefined) return 1;
+  const rest = restText(records, asked, io.now());
+  await io.out(
+    rest === undefined
+      ? `${name}: done. None of these times is open now.\n`
+      : `${name}: none of these times is open now, but ${rest}. ${toListPeriods(object)}\n`,
+  );
+  return 0;
+}
+
+/** What speaks against "done", although no time is open and no job needs a repair. */
+function restText(records: Records, asked: Asked, now: number): string | undefined {
+  if (notKnownText(records, asked) !== undefined) return "the result of some is not known";
+  // Only the operator knows whether a time that is due by the written schedule is a holiday.
+  const tick = parseTime(waitOf(records.object)?.scheduledTime);
+  return waitingIn(records, asked, now).includes(tick)
+    ? `the run of ${jobTime(records.object, tick)} still waits for a job before it`
+    : undefined;
 }
 
 /** Follows the requests with `--downstream` that have times of the span. @returns 0 when each later job has done its part */
@@ -109,8 +164,9 @@ export async function awaitFollowers(
       return part !== undefined && part.total > 0 && part.from <= tick && tick <= part.to;
     });
   for (const { metadata } of await readFollowers(named, seen.object)) {
+    const follower = { ...named, name: metadata.name };
     const { object, ledger, past } = await untilIdle(
-      { ...named, name: metadata.name },
+      follower,
       io,
       (owner, newest) =>
         shared.some(
@@ -123,10 +179,9 @@ export async function awaitFollowers(
         (isOfRequest(ledger, tick, newestRequest) || (listed && from <= tick && tick <= to)),
     );
     const { remaining = 0 } = findRequest(ledger, shared.at(-1)?.id ?? "") ?? {};
-    if (
-      (await tellResult({ object, ledger, past }, { from, to }, left.length || remaining, io)) !== 0
-    )
-      return 1;
+    const open = left.map(([tick]) => tick);
+    const result = { asked: { from, to }, count: open.length || remaining, open };
+    if ((await tellResult(follower, { object, ledger, past }, result, io)) !== 0) return 1;
   }
   return 0;
 }

@@ -8,10 +8,15 @@ import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
 import { withUnrecordedJobs } from "../../client/cluster/records.ts";
-import type { Records } from "../../client/facts/records.ts";
+import { firstTimesOf, waitingTimes } from "../../client/facts/blockers.ts";
+import type { Records, Seen } from "../../client/facts/records.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+import { selectedIn } from "../../domain/requests/open-times.ts";
+import { parseInstant } from "../../domain/schedule/index.ts";
+import { ASKING_DETAILS } from "../cluster/consent.ts";
 import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
@@ -20,6 +25,7 @@ import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/text/reader.ts";
 import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
 import { recordsOf } from "./history.ts";
+import { blockedText, tellBlocked } from "./retry-blockers.ts";
 import { awaitFollowers, awaitOpenTimes } from "./retry-wait.ts";
 import { PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 import { SPAN_FLAGS, spanProblems, TIME_DETAILS } from "./span-flags.ts";
@@ -31,6 +37,10 @@ export const retry: CommandSpec = {
 It refuses a time that has succeeded, or whose run is still active. For a time that has succeeded, use backfill. It also refuses a triggered run, and a time from before a restore. A time in doubt needs --unfinished: its run may have finished, a manual run may have done its work, other runs have done a part of its period, or the repetition of its success has failed.
 
 With --all, --from, --to or several --run, it retries the open times of a job with Queue, catchUp.policy All or a template that names its date, one after the other, and nothing else. It requests no time that is under way, so you can repeat the command. If it leaves out any other time, such as one whose work may be done, it requests the rest and exits with 1, also with --dry-run. With --downstream, it takes up to 1,000 times, and --wait follows each job.
+
+If a chosen time lacks the success of a job before this one, and no repair of that job is under way, it names the job to repair, and exits with 1.
+
+It asks first if a manual run whose work is not known has succeeded since the time was due, or has not ended, because that run may be a repair. ${ASKING_DETAILS}
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -86,16 +96,31 @@ async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     io,
     () => readForRetry(named),
     (all) => retryRequested(all, wanted, io.now()),
-  );
-  if (!call.switches.has("wait")) return 0;
-  const code = await awaitResult(
-    named,
-    { job: retried.job, whyAbsent: (seen) => whyAbsent(seen, retried) },
-    io,
-  );
-  return code === 0 && wanted.hasDownstream
-    ? awaitFollowers(named, { from: retried.tick, to: retried.tick }, io)
-    : code;
+  ).catch(async (error: unknown) => {
+    const text =
+      error instanceof Refusal && (await whyWaiting(named, before, wanted.run, io.now()));
+    throw text ? new Refusal(text) : error;
+  });
+  const { id, job, tick } = retried;
+  const asked = { from: tick, to: tick };
+  const tellIfBlocked = async (): Promise<ExitCode> =>
+    before.object.spec.after ? tellBlocked(named, { asked, open: [tick], id }, io) : 0;
+  if (!call.switches.has("wait")) return tellIfBlocked();
+  const code = await awaitResult(named, { job, whyAbsent: (seen) => whyAbsent(seen, retried) }, io);
+  if (code !== 0) await tellIfBlocked();
+  return code === 0 && wanted.hasDownstream ? awaitFollowers(named, asked, io) : code;
+}
+
+/** A time that waits for a failed job is no run yet. The refusal would advise a trigger or a backfill, and neither repairs it. */
+function whyWaiting(
+  named: Named,
+  seen: Seen,
+  run: string | undefined,
+  now: number,
+): Promise<string | undefined> {
+  const isMeant = (tick: number): boolean =>
+    run === undefined ? !seen.object.status?.openTimes?.count : tick === parseInstant(run);
+  return blockedText(named, seen, waitingTimes(seen, now).filter(isMeant), now);
 }
 
 const readForRetry = async (named: Named): Promise<Records> =>
@@ -113,19 +138,25 @@ async function retryAll(
   io: Io,
   wanted: RetryAll,
 ): Promise<ExitCode> {
-  const { selection, span, object, leftOut, notOpen } = await requestRuns(
+  const retried = await requestRuns(
     named,
     call,
     io,
     () => readForRetry(named),
-    (records) => ({ ...retryAllRequested(records, wanted, io.now()), object: records.object }),
+    (records) => ({ ...retryAllRequested(records, wanted, io.now()), records }),
   );
+  const { selection, span, leftOut, notOpen } = retried;
+  const { object, ledger } = retried.records;
+  const asked = { ...selection, ...span };
   if (!call.switches.has("wait")) {
     await tellOpenFollowers(named, object, io);
-    return tellLeftOut(named, leftOut + notOpen, io);
+    const open = firstTimesOf(selectedIn(ledger, selection));
+    const blocked =
+      object.spec.after && (await tellBlocked(named, { asked, open, id: wanted.id }, io));
+    return tellLeftOut(named, leftOut + notOpen, io) || (blocked ?? 0);
   }
   // While the command waits, a person may close a time that it has left out.
-  if ((await awaitOpenTimes(named, { selection, span, notOpen }, io)) !== 0) return 1;
+  if ((await awaitOpenTimes(named, { selection, asked, notOpen }, io)) !== 0) return 1;
   if (wanted.hasDownstream) return awaitFollowers(named, wanted.runs ? selection : span, io);
   await tellOpenFollowers(named, object, io);
   return 0;

@@ -103,8 +103,7 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     `retry requested for ${timesText(periods.length, jobTime(object, first), jobTime(object, last))} (id ${id})`,
     ...repeatWarning(records, periods),
     ...notesOnRetry(records, periods),
-    earlier !== "" &&
-      `A time starts only if ${earlier} has succeeded for it. Otherwise retry it there, with --downstream.`,
+    earlier !== "" && `A time starts only if ${earlier} has succeeded for it.`,
     ...notes,
     waitsForTurn(object),
   ];

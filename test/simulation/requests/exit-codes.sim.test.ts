@@ -63,3 +63,87 @@ describe("retry --all", () => {
       }),
   );
 });
+
+describe("a pipeline whose first jobs have failed", () => {
+  const DAILY = { schedule: "1 12 * * *" };
+  const after = (waitSeconds: number, ...names: string[]) => ({
+    after: names.map((name) => ({ name, waitSeconds })),
+  });
+  const retryOf = (name: string) => `lockedcron retry ${name} -n team --run ${at(1)}`;
+  /** With a short wait, the later jobs have missed 12:01. With a long one, they wait. */
+  const withPipeline = (waitSeconds: number, play: (w: World) => Promise<unknown>) =>
+    withJobs(
+      {
+        load: DAILY,
+        rates: DAILY,
+        book: after(waitSeconds, "load"),
+        mail: after(waitSeconds, "book"),
+        report: after(waitSeconds, "mail", "rates"),
+        audit: { schedule: "2 12 * * *", ...after(waitSeconds, "book") },
+      },
+      async (w) => {
+        for (const name of ["load", "rates"]) w.pods(name, { fails: true });
+        await w.until("12:04:00");
+        for (const name of ["load", "rates"]) w.pods(name, { seconds: 20 });
+        await play(w);
+      },
+    );
+  const [WAITS, MISSED] = [3600, 20];
+
+  it.each([WAITS, MISSED])(
+    "fails each retry of a later job, and names the first ones (%i s)",
+    (wait) =>
+      withPipeline(wait, async (w) => {
+        for (const name of ["book", "mail", "audit", "report"])
+          for (const flags of ["", " --wait", " --all", " --all --wait", " --all --dry-run"]) {
+            const { code, out, error } = await w.run(`retry ${name}${flags}`);
+            expect({ name, flags, code }).toEqual({ name, flags, code: 1 });
+            expect(error).toContain(retryOf("load"));
+            expect(error.includes(retryOf("rates"))).toBe(name === "report");
+            expect(out + error).not.toMatch(/: done|trigger|To retry (book|mail)/);
+          }
+      }),
+  );
+
+  it.each([WAITS, MISSED])("is repaired by the commands that retry prints (%i s)", (wait) =>
+    withPipeline(wait, async (w) => {
+      const { error } = await w.run("retry report --all");
+      for (const [, line] of error.matchAll(/lockedcron (retry .*)/g)) await w.ask(line!);
+      await w.wait(60);
+      expect(await w.ask("retry report --all --wait")).toContain("report: done");
+      expect(w.times("report")).toEqual(["12:01"]);
+    }),
+  );
+
+  it("leaves a span alone that does not have the waiting time", () =>
+    withPipeline(WAITS, async (w) => {
+      expect(await w.ask(`retry mail --to ${at(0)} --wait`)).toContain("mail: done");
+    }));
+
+  it.each([
+    ["load", 1],
+    ["mail", 1],
+    ["none", 0],
+  ])("waits for a repair that has begun, in which %s fails", (name, code) =>
+    withPipeline(WAITS, async (w) => {
+      w.pods(name, { fails: true, seconds: 20 });
+      await w.ask("retry load");
+      await w.ask("retry mail --all");
+      expect((await w.run("retry mail --all --wait")).code).toBe(code);
+      expect((await w.outcomes("mail")).includes("Succeeded")).toBe(code === 0);
+    }),
+  );
+
+  it("names the next job once the first one is being repaired without --downstream", () =>
+    withPipeline(MISSED, async (w) => {
+      await w.ask("retry load");
+      expect((await w.run("retry mail --all")).error).toContain(retryOf("book"));
+    }));
+
+  it("says that a time gets no run if the job before it has given that up", () =>
+    withPipeline(MISSED, async (w) => {
+      await w.ask(`skip load --run ${at(1)}`);
+      expect(await w.ask("retry book --all")).toContain("1 of the requested times did not start");
+      expect(w.times("book")).toEqual([]);
+    }));
+});

@@ -1,0 +1,83 @@
+/** What `retry` says of the jobs before the named one, if they keep its times from running. */
+import { actionsText } from "../../client/advice/actions.ts";
+import { lackText, repairActions } from "../../client/advice/repairs.ts";
+import { readSeen } from "../../client/cluster/ask.ts";
+import { knownLedger } from "../../client/facts/requests.ts";
+import { findRequest } from "../../domain/ledger/request-queue.ts";
+import type { ExitCode, Io } from "../framework/command.ts";
+import {
+  blockersOf,
+  isLeftOpen,
+  waitingTimes,
+  type Blockers,
+} from "../../client/facts/blockers.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { jobTime } from "../../client/time/local.ts";
+import type { Selection } from "../../domain/requests/open-times.ts";
+import type { Named } from "../cluster/cluster.ts";
+import { readSurroundings } from "../cluster/surroundings.ts";
+import { refusalOfRetry } from "./retry-advice.ts";
+
+/** The times that a call is about. Unlike a selection, it does not end with the newest open time. */
+export type Asked = Pick<Selection, "from" | "to" | "times">;
+
+/** The asked times that wait for the schedule's run. No retry has them, because they are not open. */
+export const waitingIn = (seen: Seen, { from, to, times }: Asked, now: number): number[] =>
+  waitingTimes(seen, now).filter((tick) => times?.includes(tick) ?? (from <= tick && tick <= to));
+
+export async function readBlockers(
+  { client }: Named,
+  seen: Seen,
+  ticks: readonly number[],
+  now: number,
+): Promise<Blockers> {
+  const isFollower = seen.object.spec.after !== undefined && ticks.length > 0;
+  const { named } = isFollower ? await readSurroundings(client, seen.object) : {};
+  return blockersOf(
+    seen,
+    ticks.toSorted((a, b) => a - b),
+    named,
+    now,
+  );
+}
+
+/** Names the jobs to repair, with their commands; undefined if none holds up these times. */
+export async function blockedText(
+  named: Named,
+  seen: Seen,
+  ticks: readonly number[],
+  now: number,
+): Promise<string | undefined> {
+  const { toRepair } = await readBlockers(named, seen, ticks, now);
+  if (toRepair.length === 0) return undefined;
+  const actions = [];
+  for (const action of repairActions(toRepair, now))
+    if ((await refusalOfRetry(named, action, now)) === undefined) actions.push(action);
+  const [only] = ticks.length === 1 ? ticks : [];
+  const which = only === undefined ? "some of these times" : jobTime(seen.object, only);
+  return `${named.name} cannot run ${which}, because ${lackText(toRepair)} before it.${actionsText(seen.object, actions)}`;
+}
+
+/**
+ * For a call that does not wait. The operator misses a requested time at once if a job before it lacks that time.
+ * @param open the open times that the call is about
+ * @param id of its request, if it has made one
+ * @returns 1 if an asked time of a follower is not going to run
+ */
+export async function tellBlocked(
+  named: Named,
+  { asked, open, id }: { asked: Asked; open: readonly number[]; id: string | undefined },
+  io: Io,
+): Promise<ExitCode> {
+  const [seen, now] = [await readSeen(named.client, named), io.now()];
+  const { skipped = 0, message = "" } = findRequest(knownLedger(seen), id ?? "") ?? {};
+  const text = await blockedText(named, seen, [...open, ...waitingIn(seen, asked, now)], now);
+  if (text === undefined && skipped > 0) {
+    await io.out(`${skipped} of the requested times did not start: ${message}\n`);
+    // If the job before it has given a time up, the retry has closed it here too.
+    return open.some((tick) => isLeftOpen(seen, tick, now)) ? 1 : 0;
+  }
+  if (text === undefined) return 0;
+  io.error(`${text}\n`);
+  return 1;
+}
