@@ -1,6 +1,5 @@
 /** `lockedcron status`, and its wide form: next times, lock, conditions, runs, decisions. */
 import { decisionsOf } from "../../api/deprecated.ts";
-import type { WaitingStatus } from "../../api/status.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { readAllowed } from "../../client/cluster/records.ts";
 import { jobTime } from "../../client/time/local.ts";
@@ -27,7 +26,7 @@ import { waitingTriggers, whyWaiting } from "../../client/view/waiting.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
 import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
-import { stateOf, offered, type State } from "../../client/view/state.ts";
+import { stateOf, offered } from "../../client/view/state.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago, parseTime, rfc3339 } from "../../base/text.ts";
@@ -57,13 +56,12 @@ import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
 import { commandFor, kubectlIn, flagsNote } from "../../client/text/reader.ts";
-import { commandOf, upstreamChoices, type Action } from "../../client/advice/actions.ts";
+import { commandOf, type Action } from "../../client/advice/actions.ts";
 import { toldBy } from "../../client/view/problem.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
-import { undefinedIfForbidden } from "../../kube/errors.ts";
+import { withRepairs } from "../../client/view/held-up.ts";
 import { headlineOf } from "../../client/view/headline.ts";
 import { lastDueTime } from "../../client/facts/moved.ts";
-import { find } from "../../client/facts/find.ts";
 import { whyLogIsLost } from "./log-advice.ts";
 import { refusalOfRetry, whyStuck } from "./retry-advice.ts";
 import { describeShort } from "./status-short.ts";
@@ -117,15 +115,13 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(`${JSON.stringify(object.status ?? {}, null, 2)}\n`);
     return 0;
   }
-  const { on } = waitForFailed(object) ?? {};
-  const [ofJobs, ofPods, warnings, slots, upstream] = await Promise.all([
+  const [ofJobs, ofPods, warnings, slots] = await Promise.all([
     jobsOf(client, object),
     podsOf(client, object),
     warningsIn(client, namespace),
     readSlotRows(client, object),
-    on && undefinedIfForbidden(find({ ...cluster, name: on.name }, lockedCronJobs)),
   ]);
-  const found = { jobs: ofJobs, pods: ofPods, warnings, upstream };
+  const found = { jobs: ofJobs, pods: ofPods, warnings };
   const starts = mayLag(object, io.now()) ? startsOfJobs(object, found.jobs) : [];
   const current = withStarts(object, starts);
   const state = stateOf(current, found, io.now(), presence);
@@ -150,7 +146,7 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
   } else {
     const refusals = await refusalsOf(
-      actionsOf(current, state, upstreamChoices(upstream, io.now(), waitForFailed(object))),
+      actionsOf({ object: current, ledger, state, now: io.now(), named }),
     );
     await io.out(
       describe(current, { ...found, refusals, named, ledger }, io.now(), presence, slots) +
@@ -163,9 +159,6 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   return 0;
 }
 
-const waitForFailed = ({ status }: LockedCronJob): WaitingStatus | undefined =>
-  status?.waiting?.find(({ reason }) => reason === Reason.UpstreamFailed);
-
 /** The pod is gone, and only the ledger says why. */
 function evictionNote({ object, ledger }: Seen): string {
   if (object.status?.lastResult !== "Failed") return "";
@@ -175,7 +168,7 @@ function evictionNote({ object, ledger }: Seen): string {
 
 export function describe(
   object: LockedCronJob,
-  found: Found & Surroundings & { upstream?: LockedCronJob | undefined; refusals?: Refusals },
+  found: Found & Surroundings & { refusals?: Refusals },
   now: number,
   presence: Presence = "unknown",
   slots: readonly string[][] = [],
@@ -187,7 +180,7 @@ export function describe(
   const facts = table(factRows({ object, ledger, state, now, named }, presence));
   const actions = actionRows(
     object,
-    actionsOf(object, state, upstreamChoices(found.upstream, now, waitForFailed(object))),
+    actionsOf({ object, ledger, state, now, named }),
     found.refusals,
   );
   const flags = flagsNote([JSON.stringify(told)]);
@@ -221,12 +214,13 @@ export function describe(
 }
 
 /** For the problems, and for what the operator says of the job and of the runs that wait. */
-function actionsOf(object: LockedCronJob, state: State, doubt?: Action[]): Action[] {
+function actionsOf(facts: JobFacts): Action[] {
+  const { object, state } = facts;
   const { problems } = state;
   const told = [conditionOf(object, "Ready") ?? [], object.status?.waiting ?? []].flat();
   const isOld = problems[0]?.effect === "Unattended";
   const all = [...problems, ...(isOld ? [] : told.map((one) => toldBy(object, one)))].flatMap(
-    ({ reason, actions }) => (reason === Reason.UpstreamFailed && doubt ? doubt : actions),
+    (problem) => withRepairs(facts, problem, problem.actions),
   );
   return offered(all, state).filter(
     ({ purpose }, i, actions) => actions.findIndex((one) => one.purpose === purpose) === i,

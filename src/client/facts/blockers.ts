@@ -78,7 +78,7 @@ export function blockersOf(
     const state = tick === undefined ? undefined : stateAt(upstream, tick);
     if (tick !== undefined && state !== "done") {
       // With Queue, Sunday also waits for Saturday.
-      const [oldest] = waitingTimes(upstream, now).filter((time) => time <= tick);
+      const oldest = waitingTimes(upstream, now).find((time) => time <= tick);
       // A time that neither waits nor is open may have succeeded long ago.
       const lacking = new Set([oldest ?? [], (oldest ?? state) ? tick : []].flat());
       const earlier = [...lacking].flatMap((time) => trace(upstream, time));

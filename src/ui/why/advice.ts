@@ -2,6 +2,8 @@
 import { Reason } from "../../api/reasons.ts";
 import { actionsFor, type Action } from "../../client/advice/actions.ts";
 import { todoOf } from "../../client/text/meaning.ts";
+import type { Surroundings } from "../../client/forecast/forecast.ts";
+import { withRepairs } from "../../client/view/held-up.ts";
 import { waitOf } from "../../client/view/waiting.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -18,19 +20,19 @@ const HINTS: Readonly<Record<string, string>> = {
     "If the Job template is wrong, correct it. Then stop this run, and retry it.",
 };
 
-export function adviceFor(asked: Asked): { text?: string | undefined; actions: readonly Action[] } {
+export function adviceFor(asked: Asked & Surroundings): {
+  text?: string | undefined;
+  actions: readonly Action[];
+} {
   const obstacle = obstacleOf(asked);
-  if (obstacle !== undefined) return { actions: obstacle.actions };
+  if (obstacle !== undefined) return { actions: withRepairs(asked, obstacle, obstacle.actions) };
   const { object, run } = asked;
   const reason = reasonOf(asked);
   // The suspension of a run that was missed may be over.
   const isOld = run.state !== "Planned" && run.state !== "Waiting" && reason === Reason.Suspended;
   if (isOld) return { actions: [] };
-  const actions = actionsFor(object, {
-    ...run,
-    reason,
-    lacks: run.on && waitOf(object, run.job)?.lacks,
-  });
+  const cause = { ...run, reason, lacks: run.on && waitOf(object, run.job)?.lacks };
+  const actions = withRepairs(asked, cause, actionsFor(object, cause));
   const hasNoJob = ["Waiting", "Missed", "Skipped"].includes(run.state);
   return {
     text: HINTS[reason] ?? (hasNoJob && !actions[0] ? todoOf(reason) : undefined),

@@ -6,6 +6,7 @@ import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { isPending, podFacts } from "../run/pods.ts";
 import type { Run } from "../runs/runs.ts";
+import { surroundingsIn } from "../runs/surroundings.ts";
 import { adviceFor } from "./advice.ts";
 import { sentenceOf } from "./explain.ts";
 import { FactList } from "./fact-list.tsx";
@@ -23,7 +24,8 @@ interface WhyProps {
 }
 
 export function Why({ object, run, found, pod = found?.pods.at(-1), children }: WhyProps) {
-  const { now, presenceOf } = useCluster();
+  const cluster = useCluster();
+  const { now, presenceOf } = cluster;
   const facts = { object, run, now: now.value, presence: presenceOf(object, now.value) };
   const asked =
     found === undefined || run.job === undefined
@@ -34,7 +36,7 @@ export function Why({ object, run, found, pod = found?.pods.at(-1), children }: 
           isPending: run.state === "Running" && isPending(found, run.job, facts.now),
           isEnding: isEnding(found, run.job, facts.now),
         };
-  const { text, actions } = adviceFor(asked);
+  const { text, actions } = adviceFor({ ...asked, ...surroundingsIn(cluster, object) });
   return (
     <div class="why">
       <div>

@@ -140,7 +140,7 @@ const CASES: Record<string, Case> = {
   "a follower that has missed a time": {
     async play(w) {
       await failBeforeFollower(w, { waitSeconds: 10 });
-      await w.ask("retry mail --all");
+      expect((await w.run("retry mail --all")).code).toBe(1);
       await w.wait();
     },
     name: "mail",
@@ -176,7 +176,8 @@ it("one command gives up the times that a follower cannot repair, and none that 
     await failAt(w, "mail", [3], 3);
     await failAt(w, "load", [4], 4);
     await w.ask("suspend load");
-    for (const minute of [1, 2, 4]) await w.ask(`retry mail --run ${at(minute)}`);
+    for (const minute of [1, 2, 4])
+      expect((await w.run(`retry mail --run ${at(minute)}`)).code).toBe(1);
     await w.wait();
     await paste(w, /To give up 2 times[^:]*:\s+(.*)/.exec(await status(w, "mail"))![1]!);
     await w.wait();
@@ -193,7 +194,8 @@ it("the command that gives up several times leaves out one whose next try waits"
     await failAt(w, "mail", [2], 2);
     await failAt(w, "load", [3], 3);
     await w.ask("suspend load");
-    for (const minute of [1, 3]) await w.ask(`retry mail --run ${at(minute)}`);
+    for (const minute of [1, 3])
+      expect((await w.run(`retry mail --run ${at(minute)}`)).code).toBe(1);
     await w.wait();
     await paste(w, /To give [^:]*:\s+(.*)/.exec(await status(w, "mail"))![1]!);
     await w.until("12:08:00");

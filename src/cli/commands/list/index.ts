@@ -7,6 +7,9 @@ import { conditionOf, healthOf } from "../../../domain/objects/conditions.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
 import { scheduleSpecOf } from "../../../client/facts/schedule.ts";
+import { namesOf } from "../../../client/advice/repairs.ts";
+import type { Blocker } from "../../../client/facts/blockers.ts";
+import { allBlockers } from "../../../client/view/held-up.ts";
 import { problemOf, blockIn } from "../../../client/view/problem.ts";
 import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
 import { ago, messageOf, span } from "../../../base/text.ts";
@@ -90,10 +93,17 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     const item = withReference(current(stored));
     const presence = presenceFor(item, working, io.now());
     const block = blockIn(item, blocks);
-    const next = forecastOf({ object: item }, io.now(), (name) =>
-      seen.get(keyOf(item.metadata.namespace, name)),
-    );
-    return { stored, item, next, presence, problem: problemOf(item, io.now(), block, presence) };
+    const named = (name: string) => seen.get(keyOf(item.metadata.namespace, name));
+    const next = forecastOf({ object: item }, io.now(), named);
+    const blockers = allBlockers({ object: item, now: io.now(), named });
+    return {
+      stored,
+      item,
+      next,
+      blockers,
+      presence,
+      problem: problemOf(item, io.now(), block, presence),
+    };
   });
   const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
@@ -125,6 +135,7 @@ interface Listed {
   /** What the table shows. */
   item: LockedCronJob;
   next: Forecast | undefined;
+  blockers: readonly Blocker[];
   problem: string | undefined;
 }
 
@@ -180,13 +191,14 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
 const short = (schedule: string): string =>
   schedule.length > 40 ? `${schedule.slice(0, 39)}…` : schedule;
 
-function noteOf({ item, next }: Listed, now: number): string {
+function noteOf({ item, next, blockers }: Listed, now: number): string {
   const suspension = suspensionOf(item, now);
   const other = activeIn(item);
   const { kind, name } = next?.waitsFor ?? {};
   const isExplained = suspension
     ? next?.at !== undefined && !goesOnElsewhere(item)
     : kind === "Retry" || kind === "ClusterResume" || (kind === "Resume" && name !== undefined);
+  const isNamed = isExplained && kind === "Retry" && namesOf(blockers) === name;
   return [
     suspension && untilAndWhy(suspension, (ms) => jobTime(item, ms)).trim(),
     suspension && goesOnElsewhere(item) && withoutUs(item),
@@ -198,6 +210,7 @@ function noteOf({ item, next }: Listed, now: number): string {
         : undefined;
     }),
     isExplained && `next run ${forecastText(next, now)}`,
+    blockers.length > 0 && !isNamed && `repair ${namesOf(blockers)} first`,
   ]
     .filter(Boolean)
     .join("; ");
