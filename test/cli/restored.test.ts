@@ -173,6 +173,7 @@ describe("--start", () => {
   it("stops before a time that was started, and says what is left", () => {
     const change = start({ past: [backfilled(3)] });
     expect(asked(change)).toEqual([1, 2, false]);
+    expect(change.fallsShort).toBe(true);
     expect(change.text).toContain(`Not requested yet: 2 of the times from ${at(hour(4))}`);
   });
 

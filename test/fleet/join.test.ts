@@ -228,7 +228,12 @@ it("status shows the clusters that live, and a drained one", async () => {
   expect((await fleet("drain", "us-2")).error).toContain("It has eu-1, us-1");
   expect(await fleet("drain", "us-1")).toMatchObject({ code: 0, error: "" });
   expect((await fleet("status")).out).toMatch(/^us-1 +live, drained /m);
-  expect((await fleet("undrain", "us-1")).code).toBe(0);
+  expect((await fleet("drain", "us-1")).out).toBe("us-1 is drained already.\n");
+  expect(await fleet("undrain", "us-1")).toMatchObject({
+    code: 0,
+    out: "us-1 gets new runs again.\n",
+  });
+  expect(await fleet("undrain", "us-1")).toMatchObject({ code: 0, out: "us-1 is not drained.\n" });
   expect((await fleet("status")).out).toMatch(/^us-1 +live /m);
 });
 

@@ -101,14 +101,14 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
     (namespace) => values.namespace !== undefined && !namespaces.includes(namespace),
   );
   const { records, old } = await heldRecords(client, io, namespaces, shared);
-  let failed = 0;
+  const failures = new Set<KubeObject>();
   const one = async (object: KubeObject, kind: string, drop: () => Promise<unknown>) => {
     try {
       if (!dryRun) await drop();
       await io.out(`${kind} ${objectKey(object)}${dryRun ? " (unchanged: --dry-run)" : ""}\n`);
     } catch (error) {
       if (hasReason(error, "NotFound")) return;
-      failed++;
+      failures.add(object);
       io.error(`${kind} ${objectKey(object)}: ${messageOf(error)}\n`);
     }
   };
@@ -126,7 +126,10 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
   if (!dryRun && operatorNamespace !== undefined) {
     for (const lease of members) if (!isLive(lease, io.now())) await deleteLease(client, lease);
   }
-  const total = `${held.length} Jobs, ${records.length} Ledgers and Mutexes${old.length > 0 ? `, ${old.length} Leases` : ""}`;
+  const count = (all: readonly KubeObject[]): number =>
+    all.filter((it) => !failures.has(it)).length;
+  const total = `${count(held)} Jobs, ${count(records)} Ledgers and Mutexes${old.length > 0 ? `, ${count(old)} Leases` : ""}`;
+  const failed = failures.size;
   await io.out(
     `${dryRun ? "To be released" : "Released"}: ${total}${failed > 0 ? `; ${failed} failed` : ""}\n`,
   );

@@ -10,7 +10,7 @@ export const confirm: CommandSpec = {
   example: "lockedcron confirm report --namespace team",
   details: `Says that the work of a scheduled time is done: by hand, or by a run that failed as MayHaveFinished. The time is no longer open, its alerts end, and the jobs that name this one in spec.after go on. If it was the last failure, a pause after failures ends, too. The history keeps your name and the note.
 
-With --from and --to, it confirms the open times of that span, and what history --periods shows there as Unknown or Repeated, also before the job's first period. It leaves out what is active or has still to start.
+With --from and --to, it confirms the open times of that span, and what history --periods shows there as Unknown or Repeated, also before the job's first period. It leaves out what is active or has still to start. If that is an open time, or the whole span, it exits with 1.
 
 If the work is not done, use retry. To give it up, use skip.
 

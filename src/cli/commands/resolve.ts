@@ -61,7 +61,7 @@ export async function recordWord(
   };
   const read = (): Promise<Records> =>
     recordsOf({ ...cluster, name }, "The command finds the time in the history");
-  const { object, text, body, isRecorded } = await writeDecided(
+  const { object, text, body, isRecorded, fallsShort } = await writeDecided(
     cluster.client,
     io,
     read,
@@ -78,5 +78,5 @@ export async function recordWord(
   await io.out(`${objectKey(object)}: ${text}\n`);
   if (body && object.status?.openTimes?.count)
     await tellOpenFollowers({ ...cluster, name }, object, io);
-  return 0;
+  return fallsShort ? 1 : 0;
 }

@@ -5,6 +5,8 @@ import { comingTime, skipRequested, unskipRequested } from "../../client/request
 import { pastAndComingTimes } from "../../client/periods/named-run.ts";
 import type { Records } from "../../client/facts/records.ts";
 import { withCluster } from "../cluster/cluster.ts";
+import { read } from "../cluster/request.ts";
+import { readSurroundings } from "../cluster/surroundings.ts";
 import type { CommandSpec } from "../framework/command.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { NOTE, recordWord, wordProblems } from "./resolve.ts";
@@ -18,7 +20,7 @@ A time that failed, was stopped or was missed is given up. It is no longer open,
 
 In both cases, the jobs that have their times from this one skip it too. The history keeps your name and the note.
 
-With --from and --to, it also gives up the time before the job's first period, in this job only.
+With --from and --to, it also gives up the time before the job's first period, in this job only. It exits with 1 if it leaves out an open time, as one whose run is active, or if the whole span is still to come.
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -44,12 +46,16 @@ ${TIME_DETAILS}`,
         "--undo takes back one coming time. Use --run or --next.",
     ];
   },
-  run: withCluster((cluster, call, io) => {
-    const changeOf = call.switches.has("undo") ? unskipRequested : skipRequested;
+  run: withCluster(async (cluster, call, io) => {
+    const isUndo = call.switches.has("undo");
+    const { named } = isUndo
+      ? await readSurroundings(cluster.client, await read(cluster, call))
+      : {};
+    const changeOf = isUndo ? unskipRequested : skipRequested;
     let next: string | undefined;
     const withRun = (records: Records, word: Word, now: number): WordChange => {
       if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
-      return changeOf(records, { ...word, run: next ?? word.run }, now);
+      return changeOf(records, { ...word, run: next ?? word.run }, now, named);
     };
     return recordWord(cluster, call, io, withRun, pastAndComingTimes);
   }),

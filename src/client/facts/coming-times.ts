@@ -90,7 +90,7 @@ export function knownTimes(seen: Seen, now: number, named?: SeenNamed): KnownTim
 }
 
 /** The job, the one that it has its times from, and so on. */
-function chainOf(seen: Seen, named: SeenNamed | undefined): Seen[] {
+export function chainOf(seen: Seen, named: SeenNamed | undefined): Seen[] {
   const chain = [seen];
   for (const { object } of chain) {
     const name = timesFrom(object.spec);

@@ -11,7 +11,7 @@ import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { isResolved } from "../../domain/requests/taken.ts";
 import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { runsAtWork, workUnderWay } from "../../domain/ledger/retries.ts";
-import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { Refusal, type Change, type PartialChange } from "../../domain/requests/change.ts";
 import {
   MAX_CONFIRMED_SPANS,
   MAX_QUEUED_REQUESTS,
@@ -37,7 +37,7 @@ import { commandFor } from "../text/reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import { movedInNote } from "../periods/named-run.ts";
 import { activeIn } from "../advice/fleet.ts";
-import type { Records, Seen } from "../facts/records.ts";
+import type { Records, Seen, Span } from "../facts/records.ts";
 import { rangesText, requireList } from "../advice/open-times.ts";
 import {
   allRows,
@@ -48,7 +48,7 @@ import {
   timeNamed,
   toListPeriods,
 } from "../periods/rows.ts";
-import { coverageOf, isEarlyUnknown, MOST_ROWS } from "../periods/row.ts";
+import { coverageOf, isEarlyUnknown, MOST_ROWS, type PeriodRow } from "../periods/row.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spansToClose } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
@@ -66,7 +66,7 @@ export interface Word extends SpanTexts {
   isOnlyOpen?: true;
 }
 
-export interface WordChange extends Change {
+export interface WordChange extends PartialChange {
   /** They have all the times that the word closes. */
   closed?: RunPeriod[];
   /** Whether the records after the operator's answer have the word. Absent if the write alone settles it. */
@@ -189,24 +189,23 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const rows = allRows(records, { from, to }, now);
   // A job without a list has no open times, but it has a first period.
   if (!rows.some(isEarlyUnknown)) requireList(records);
-  const { ranges: all, since } = currentList(records.ledger) ?? {};
   const ranges = closableIn(records.ledger, from, to);
   if (action === "Confirm") refuseSharedHours(records, periodsOf(ranges).map(spanOf));
-  const active = countOf(between(all, from, to)) - countOf(ranges);
   const coming =
     writtenTimes(object)?.next(Math.max(from - 1, ticksFrom(records.ledger))) ?? Infinity;
   const unproven = word.isOnlyOpen ? [] : spansToClose(records, action, { from, to }, rows);
   const wait = unproven.length > 0 && whyNoSpans(object);
-  const rest = [
+  const leftOut = [
     wait,
     action === "Confirm" &&
       unproven.length > 0 &&
       rows.length >= MOST_ROWS &&
       `Only the newest ${MAX_LISTED_TIMES} times of this span were looked at. Confirm again for the older ones.`,
-    (all ?? since) === undefined &&
-      rows.some((row) => !isAccountedFor(row) && !isEarlyUnknown(row)) &&
-      "This job has no list of open times, so name each of its own times with --run.",
-    active > 0 && `Left out, because a run is active: ${active} of the open times.`,
+    ...timesLeftOut(records, { from, to }, rows),
+    from > now && "The whole span is still to come.",
+  ].filter(Boolean);
+  const rest = [
+    ...leftOut,
     action === "GiveUp" &&
       coming <= to &&
       "The coming runs of this span still start. Skip each with --run, or use spec.excludes.",
@@ -219,8 +218,9 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   if (unknown) spans.push(unknown);
   const beside =
     unproven.length > 0 && !wait ? spansClosed(records, action, unproven, word, now) : undefined;
-  if (spans.length === 0)
-    return { ...beside, text: (beside?.text ?? "this span has no open time to close") + rest };
+  const short = (leftOut.length > 0 || beside?.fallsShort) && { fallsShort: true };
+  const nothing = short ? "nothing is closed" : "this span has no open time to close";
+  if (spans.length === 0) return { ...beside, ...short, text: (beside?.text ?? nothing) + rest };
   // The request must not close a later time, which fails while it waits.
   const seen = {
     from: Math.min(...spans.map(({ first }) => first)),
@@ -248,6 +248,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       (action === "GiveUp" ? doubleNote(records, ranges.map(spanOfRange)) : "") +
       (beside ? `\nAlso ${beside.text}` : "") +
       rest,
+    ...short,
     closed: [{ tick: seen.to, previous: seen.from - 1 }, ...(beside?.closed ?? [])],
     body: resolutionBody(
       records,
@@ -260,6 +261,22 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       !closableUnknown(after.ledger, seen.from, seen.to) &&
       beside?.isRecorded?.(after) !== false,
   };
+}
+
+/** Why a word on this span does not close each of its times that is not done. */
+function timesLeftOut(
+  { ledger }: Records,
+  { from, to }: Span,
+  rows: readonly PeriodRow[],
+): string[] {
+  const { ranges, since } = currentList(ledger) ?? {};
+  const active = countOf(between(ranges, from, to)) - countOf(closableIn(ledger, from, to));
+  return [
+    (ranges ?? since) === undefined &&
+      rows.some((row) => !isAccountedFor(row) && !isEarlyUnknown(row)) &&
+      "This job has no list of open times, so name each of its own times with --run.",
+    active > 0 && `Left out, because a run is active: ${active} of the open times.`,
+  ].filter((text) => text !== false);
 }
 
 /** The period of a run that is active in another cluster is unknown here. */
@@ -303,6 +320,7 @@ export function spansClosed(
   const noTimes = { from: begin + 1, to: begin };
   return {
     text: text.filter(Boolean).join("\n"),
+    ...(all.length > spans.length && { fallsShort: true }),
     closed: spans.map(({ from, to }) => ({ tick: to, previous: from })),
     body: resolutionBody(records, word, { action, ...noTimes, spans }, now),
     isRecorded: (after) =>

@@ -14,7 +14,7 @@ import { timesText } from "../../domain/ledger/missed-text.ts";
 import { toListPeriods } from "../periods/rows.ts";
 import { outcomeText } from "../advice/requests.ts";
 import { hasCalendar, beginFor, scheduleOf } from "../facts/schedule.ts";
-import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { Refusal, type Change, type PartialChange } from "../../domain/requests/change.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { isInFleet } from "../advice/fleet.ts";
 import { commandFor } from "../text/reader.ts";
@@ -30,7 +30,7 @@ export function startRequested(
   records: Records,
   choice: Choice,
   now: number,
-): Change & { first?: number } {
+): PartialChange & { first?: number } {
   const { object, ledger } = records;
   refuseStuck(object);
   const schedule = scheduleOf(object);
@@ -68,7 +68,15 @@ export function startRequested(
       ? "Nothing is left to review, so the condition Restored and its alert end."
       : toDismiss(object),
   ].join("\n");
-  return { text, first: next.first, body: { annotations, isExact: true } };
+  const fallsShort =
+    rest.some(isLeft) ||
+    chosen.some(({ state }) => state !== "Open" && AWAITS_PERSON.includes(state));
+  return {
+    text,
+    ...(fallsShort && { fallsShort }),
+    first: next.first,
+    body: { annotations, isExact: true },
+  };
 }
 
 export const AWAITS_PERSON: readonly TimeState[] = ["Open", "Unknown", "ScheduleChanged"];

@@ -10,6 +10,7 @@ import { isUndecided, MAX_SKIPS } from "../../domain/requests/resolve.ts";
 import { skipAt, voidSkips } from "../../domain/periods/open-times/skips.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime } from "../time/local.ts";
+import { chainOf, skipsOf, type SeenNamed } from "../facts/coming-times.ts";
 import type { Records } from "../facts/records.ts";
 import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../facts/moved.ts";
 import { outcomeIn, periodRowAt, timeNamed } from "../periods/rows.ts";
@@ -49,8 +50,29 @@ export function skipRequested(records: Records, word: Word, now: number): WordCh
   };
 }
 
-/** @throws Refusal if the time has passed */
-export function unskipRequested(records: Records, word: Word, now: number): WordChange {
+/**
+ * @param named the jobs before it
+ * @throws Refusal if the time has passed
+ */
+export function unskipRequested(
+  records: Records,
+  word: Word,
+  now: number,
+  named?: SeenNamed,
+): WordChange {
+  const change = ownSkipRemoved(records, word, now);
+  const tick = timeNamed(records, word.run ?? "");
+  const earlier = chainOf(records, named)
+    .slice(1)
+    .find((job) => skipsOf(job).includes(tick));
+  if (earlier === undefined) return change;
+  const [{ metadata }, time] = [earlier.object, jobTime(records.object, tick)];
+  const own = change.body ? "its own skip is removed, but " : "";
+  const text = `${own}the run of ${time} stays skipped, because ${metadata.name} skips it. To take that back: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
+  return { ...change, text, fallsShort: true };
+}
+
+function ownSkipRemoved(records: Records, word: Word, now: number): WordChange {
   const { object, ledger } = records;
   const tick = timeNamed(records, word.run ?? "");
   const time = jobTime(object, tick);
@@ -68,8 +90,13 @@ export function unskipRequested(records: Records, word: Word, now: number): Word
     refuseOtherTime(records, tick);
     return { text: `the run of ${time} is not skipped` };
   }
-  const { reason } = periodRowAt(records, tick, now).line ?? {};
-  if (!isSkippedByPerson(reason)) return { text: `the run of ${time} was not skipped in this job` };
+  const { line, state } = periodRowAt(records, tick, now);
+  const reason = line?.reason;
+  if (!isSkippedByPerson(reason))
+    return {
+      text: `the run of ${time} was not skipped in this job`,
+      ...(state === "Skipped" && { fallsShort: true }),
+    };
   const wayOut =
     reason === Reason.GivenUp
       ? `To run it after all: ${commandFor(object.metadata, "retry", "--run", time, "--downstream")}`

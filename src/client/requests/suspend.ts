@@ -18,7 +18,7 @@ import {
   type Suspension,
 } from "../../domain/suspend/suspension.ts";
 import { quote, rfc3339 } from "../../base/text.ts";
-import { Refusal, type Change } from "../../domain/requests/change.ts";
+import { Refusal, type Change, type PartialChange } from "../../domain/requests/change.ts";
 import { shownJobTime } from "../time/local.ts";
 import { endOfTyped, looksLikeTime, readTypedTime, type ZonedNow } from "../time/read.ts";
 import { actionsText, resumeCronJob } from "../advice/actions.ts";
@@ -131,7 +131,7 @@ export function resumed(
   { note, id }: Resumption,
   now: number,
   around: Surroundings = {},
-): Change {
+): PartialChange {
   const { metadata, spec } = object;
   const before = suspensionOf(asWritten(object), now);
   if (isUnderWay(object)) throw new Refusal(`${metadata.name}: ${underWay(object)}`);
@@ -147,7 +147,10 @@ export function resumed(
     cronJob === undefined
       ? heldBack
       : `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
-  if (before === undefined && !hasFailed) return { text: stays ?? parts("not suspended", off) };
+  // A note asks only for the end of the suspension that has it.
+  const short = stays !== undefined && note === undefined && { fallsShort: true };
+  if (before === undefined && !hasFailed)
+    return { text: stays ?? parts("not suspended", off), ...short };
   if (note !== undefined && note !== before?.note) {
     return {
       text: `still suspended${before ? untilAndWhy(before, (ms) => shownJobTime(object, ms)) : ""}: it has another note`,
@@ -161,7 +164,7 @@ export function resumed(
     [SUSPEND_NOTE_ANNOTATION]: null,
     ...(hasFailed ? { [RESUME_ANNOTATION]: id } : {}),
   };
-  return { text, body: { spec: { suspend: false, suspendUntil: null }, annotations } };
+  return { text, ...short, body: { spec: { suspend: false, suspendUntil: null }, annotations } };
 }
 
 /** A fleet has one pause after failures. A suspension is that of one cluster. */

@@ -13,6 +13,12 @@ export interface Change {
   };
 }
 
+/** A change that may reach only a part of what was asked. */
+export interface PartialChange extends Change {
+  /** It leaves out some or all of what was asked, and the text says what. A command then exits with 1. */
+  readonly fallsShort?: boolean;
+}
+
 /** Its message says why a change cannot be made, and what to do instead. */
 export class Refusal extends Error {}
 

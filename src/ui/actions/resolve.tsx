@@ -12,6 +12,7 @@ import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
 import { useKept } from "../periods/use-kept.ts";
+import { namedIn } from "../runs/surroundings.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./batches.ts";
 import { NoteField } from "./fields.tsx";
@@ -66,7 +67,8 @@ export const resolveButton = (
   ticks.length > 0 && askButton(KINDS[kind].verb, <Resolve {...{ object, kind, ticks }} />);
 
 export function Resolve({ object, kind, ticks, job }: Props) {
-  const { client, now } = useCluster();
+  const cluster = useCluster();
+  const { client, now } = cluster;
   const { ledger } = useRecords(object);
   const kept = useKept(object);
   const { past = [] } = kept ?? {};
@@ -79,7 +81,8 @@ export function Resolve({ object, kind, ticks, job }: Props) {
     return recording(client, object, (records) => {
       const times = job === undefined ? batchFlags(records.ledger, batch) : { run: job };
       const word = { id, note: note.trim() || undefined, isOnlyOpen: true, ...times } as const;
-      const change = request(records, word, now.peek());
+      const change = request(records, word, now.peek(), namedIn(cluster, object));
+      if (change.fallsShort && change.body === undefined) throw new Refusal(change.text);
       if (change.body === undefined)
         return { text: "nothing to do, because that is settled already." };
       // The same request gives up a time that has failed since the dialog was opened.
@@ -89,6 +92,7 @@ export function Resolve({ object, kind, ticks, job }: Props) {
         );
       if (runsAtWork(records.ledger).some(({ tick }) => batch.includes(tick)))
         throw new Refusal("A run of these times is active now. Wait for its result, or stop it.");
+      if (change.fallsShort) return change;
       return { ...change, text: `${done} ${job ?? batchText(object, batch)}.` };
     });
   };

@@ -1,7 +1,11 @@
 /** Exit code 0 says that what was asked is done, or is going to be. */
 import { describe, expect, it } from "vitest";
+import { ownLedger } from "../../../src/client/cluster/ask.ts";
+import { retryAllRequested } from "../../../src/client/requests/retry-all.ts";
+import { MAX_LISTED_TIMES } from "../../../src/domain/formats/open-times.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import { at, failAt, LEAVES_DOUBT, MINUTELY, openOf } from "./open-times.ts";
-import { withJobs, type World } from "./world.ts";
+import { jobTemplate, withJobs, type World } from "./world.ts";
 
 describe("retry --all", () => {
   /** 12:01 has failed, and a trigger may have done the work of 12:02. */
@@ -30,6 +34,27 @@ describe("retry --all", () => {
       await w.wait();
       expect(openOf(w, "load")).toEqual(["12:02 InDoubt"]);
       expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);
+    }),
+  );
+
+  const minutes = (count: number) => ({
+    first: Date.parse(at(0)) - count * 60_000,
+    ms: 60_000,
+    count,
+  });
+  it.each([
+    [{ ranges: [], unknown: { ...minutes(7), last: Date.parse(at(0)) } }, 7, "does not say which"],
+    [{ ranges: [{ ...minutes(MAX_LISTED_TIMES + 3), state: "Missed" }] }, 3, "no room"],
+  ])("counts the times that it cannot name, or has no room for (%#)", (list, count, text) =>
+    withJobs({ load: MINUTELY }, async (w) => {
+      await failAt(w, "load", [], 1);
+      const ledger = ownLedger(w.get("load"), w.api.find("ledgers", w.keyOf("load")) as never)!;
+      const openTimes = { ...ledger.openTimes, ...list } as never;
+      const records = { object: w.get("load"), ledger: { ...ledger, openTimes }, past: [] };
+      expect(retryAllRequested(records, { id: "all" }, w.stage.time.now)).toMatchObject({
+        leftOut: count,
+        text: expect.stringContaining(text),
+      });
     }),
   );
 
@@ -146,4 +171,116 @@ describe("a pipeline whose first jobs have failed", () => {
       expect(await w.ask("retry book --all")).toContain("1 of the requested times did not start");
       expect(w.times("book")).toEqual([]);
     }));
+});
+
+describe("a command that changes nothing", () => {
+  const LATER = { schedule: "0 18 * * *" };
+  const TONIGHT = "2027-01-14T18:00:00Z";
+  const CLUSTER = "--cluster --operator-namespace lockedcron-system";
+  const answer = async (w: World, line: string) => {
+    const { code, out, error } = await w.run(line);
+    return { code, text: out + error };
+  };
+  const says = (code: number, text: string) => ({ code, text: expect.stringContaining(text) });
+
+  it.each([
+    ["suspend load", "already suspended"],
+    ["suspend --all", "Each is suspended already"],
+    ["resume load", "not suspended"],
+    ["resume --all", "None is suspended"],
+    [`suspend ${CLUSTER}`, "Already paused"],
+    [`resume ${CLUSTER}`, "Nothing to resume"],
+    ["skip load --next", "skipped already"],
+    ["skip load --next --undo", "is not skipped"],
+    ["cancel load", "nothing to cancel"],
+    ["restored load --dismiss", "nothing to dismiss"],
+  ])("says so if all is as asked: %s, typed twice", (line, text) =>
+    withJobs({ load: LATER }, async (w) => {
+      await w.ask(line);
+      expect(await answer(w, line)).toEqual(says(0, text));
+    }),
+  );
+
+  it.each([
+    ["suspend --all", "No LockedCronJobs found"],
+    ["resume --all", "No LockedCronJobs found"],
+  ])("fails without a job: %s", (line, text) =>
+    withJobs({}, async (w) => {
+      expect(await answer(w, line)).toEqual(says(1, text));
+    }),
+  );
+
+  it("fails if the job stays suspended by its CronJob, unless only a note was to end", () =>
+    withJobs({}, async (w) => {
+      const metadata = w.keyOf("load");
+      w.api.create(resources.cronJobs, {
+        metadata,
+        spec: { ...LATER, suspend: true, jobTemplate },
+      } as never);
+      w.create("load", { cronJobRef: { name: "load" }, jobTemplate: undefined });
+      await w.wait();
+      for (const line of ["resume load", "resume --all"])
+        expect(await answer(w, line)).toEqual(says(1, "still suspended, because CronJob load is"));
+      await w.ask("suspend load --note upgrade");
+      expect(await answer(w, "resume --all --note upgrade")).toEqual(says(0, "still suspended"));
+    }));
+
+  it("does not claim a move back for a CronJob that was never moved", () =>
+    withJobs({}, async (w) => {
+      const cronJob = { metadata: w.keyOf("load"), spec: { ...LATER, jobTemplate } };
+      w.api.create(resources.cronJobs, cronJob as never);
+      expect(await answer(w, "migrate load --back")).toEqual(says(0, "Nothing to move"));
+    }));
+
+  it("does not claim a pause or its end for the wrong namespace", () =>
+    withJobs({ load: LATER }, async (w) => {
+      const wrong = "--cluster --operator-namespace team";
+      expect(await answer(w, `suspend ${wrong}`)).toEqual(
+        says(1, "The pause is stored in namespace team"),
+      );
+      await w.ask(`suspend ${CLUSTER}`);
+      expect(await answer(w, `resume ${wrong}`)).toEqual(
+        says(1, "lockedcron-system is still paused"),
+      );
+      expect(await answer(w, `resume ${CLUSTER}`)).toEqual(says(0, "Runs start again"));
+    }));
+
+  it("does not claim the end of a pause that has run out", () =>
+    withJobs({ load: LATER }, async (w) => {
+      await w.ask(`suspend ${CLUSTER} --until 1m`);
+      await w.wait(70);
+      expect(await answer(w, `resume ${CLUSTER}`)).toEqual(says(0, "Nothing to resume"));
+    }));
+
+  it("fails to take back a skip that a job before it has", () =>
+    withJobs({ load: LATER, mail: { after: [{ name: "load" }] } }, async (w) => {
+      await w.ask(`skip load --run ${TONIGHT}`);
+      expect(await answer(w, `skip mail --run ${TONIGHT} --undo`)).toEqual(
+        says(1, "stays skipped, because load"),
+      );
+      await w.ask(`skip load --run ${TONIGHT} --undo`);
+      expect(await answer(w, `skip mail --run ${TONIGHT} --undo`)).toEqual(
+        says(0, "is not skipped"),
+      );
+    }));
+
+  it.each(["confirm", "skip"])(
+    "%s fails for a span whose open time is active, or that is to come",
+    (verb) =>
+      withJobs({ load: MINUTELY }, async (w) => {
+        await failAt(w, "load", [1, 2], 2);
+        await w.ask("suspend load");
+        w.pods("load", { seconds: 60 });
+        await w.ask(`retry load --run ${at(2)}`);
+        await w.wait(5);
+        const span = `${verb} load --from ${at(1)} --to ${at(2)}`;
+        expect(await answer(w, span)).toEqual(says(1, "Left out, because a run is active"));
+        expect(await answer(w, span)).toEqual(says(1, "nothing is closed"));
+        await w.wait(90);
+        expect(await answer(w, span)).toEqual(says(0, "no open time to close"));
+        expect(await answer(w, `${verb} load --from 2027-01-15 --to 2027-01-15`)).toEqual(
+          says(1, "still to come"),
+        );
+      }),
+  );
 });

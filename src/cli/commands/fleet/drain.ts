@@ -4,13 +4,14 @@ import { resources } from "../../../kube/kinds.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
 import { explain, quote, type Call, type ExitCode, type Io } from "../../framework/command.ts";
 import { openFleet } from "./config.ts";
-import { answeredMembers, type Vote } from "./votes.ts";
+import { answeredMembers } from "./votes.ts";
 
 export async function writeOrder(call: Call, io: Io, order: Order | null): Promise<ExitCode> {
   const [cluster = ""] = call.operands;
   await using fleet = await openFleet(call);
   const { votes } = fleet;
-  const known = await clustersOf(votes);
+  const members = await answeredMembers(votes);
+  const known = clustersOf(members);
   if (!known.includes(cluster)) {
     const list = known.length === 0 ? "No cluster has joined yet" : `It has ${known.join(", ")}`;
     throw new Error(`${quote(cluster)} is not a cluster of the fleet. ${list}`);
@@ -25,7 +26,8 @@ export async function writeOrder(call: Call, io: Io, order: Order | null): Promi
     result.status === "rejected" ? [`${votes[i]?.name} (${explain(result.reason)})`] : [],
   );
   const isDone = silent.length < votes.length / 2;
-  if (isDone) await io.out(`${cluster} ${DONE[order ?? "none"]}\n`);
+  const wasSo = members.every((data) => (data[orderField(cluster)] ?? null) === order);
+  if (isDone) await io.out(`${cluster} ${(wasSo ? ALREADY : DONE)[order ?? "none"]}\n`);
   if (silent.length === 0) return 0;
   const effect = isDone ? "Most voters know it, so it works." : "Too few voters know it.";
   io.error(
@@ -41,9 +43,15 @@ const DONE = {
   none: "gets new runs again.",
 };
 
+const ALREADY = {
+  drained: "is drained already.",
+  lost: "is drained as lost already.",
+  none: "is not drained.",
+};
+
 /** All that gave a sign of life, or have an order. */
-async function clustersOf(votes: readonly Vote[]): Promise<string[]> {
-  const fields = (await answeredMembers(votes)).flatMap((data) => Object.keys(data));
+function clustersOf(members: readonly Readonly<Record<string, string>>[]): string[] {
+  const fields = members.flatMap((data) => Object.keys(data));
   const names = fields.flatMap((field) => clusterNameIn(field) ?? []);
   return [...new Set(names)].toSorted();
 }

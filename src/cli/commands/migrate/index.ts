@@ -9,7 +9,7 @@ import { printManifests } from "./manifests.ts";
 import { moveMany, showMany } from "./many.ts";
 import { checkAll, planOf, type Way } from "./plan.ts";
 import { risksOf } from "./risks.ts";
-import { select } from "./select.ts";
+import { select, type Subject } from "./select.ts";
 import type { Move, Step } from "./state.ts";
 import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
 
@@ -80,11 +80,11 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
     if (name === undefined) return (isTrial ? showMany : moveMany)(cluster, found, wish, io);
     const move = { ...cluster, name, io };
     const steps = await planOf(move, first, wish);
-    if (!isTrial) return moveOne(move, steps);
+    if (!isTrial) return moveOne(move, steps, nothingText(first));
     const risks = risksOf(first, io.now());
     if (risks.length > 0) await io.out(`At risk today: ${risks.join(", ")}.\n`);
     for (const [i, step] of steps.entries()) await io.out(textOf(step, i));
-    if (steps.length === 0) await io.out(`${name} has been moved already.\n`);
+    if (steps.length === 0) await io.out(nothingText(first));
     if (found.isInstalled) {
       await checkAll(steps).catch((error: unknown) => {
         // People who may only read can still see what a move to a LockedCronJob would do.
@@ -98,13 +98,19 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
   }),
 };
 
-async function moveOne({ name, io }: Move, steps: readonly Step[]): Promise<ExitCode> {
+/** Without a LockedCronJob, nothing tells whether there has ever been a move. */
+const nothingText = ({ name, locked }: Subject): string =>
+  locked === undefined
+    ? `Nothing to move: ${name} is a CronJob already, and has no LockedCronJob.\n`
+    : `${name} has been moved already.\n`;
+
+async function moveOne({ io }: Move, steps: readonly Step[], ifNone: string): Promise<ExitCode> {
   await checkAll(steps);
   for (const [i, step] of steps.entries()) {
     await io.out(textOf(step, i));
     await step.act();
   }
-  await io.out(steps.length === 0 ? `${name} has been moved already.\n` : "Done.\n");
+  await io.out(steps.length === 0 ? ifNone : "Done.\n");
   return 0;
 }
 

@@ -45,7 +45,7 @@ export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
   details: `After a restore from a backup, some times may have run without a record. They do not start by themselves. This command lists them, and what the backup lacked.
 
---start starts listed times by a backfill. It leaves out each time that was started since the restore, so you can repeat it. After the last open time, the alert ends, unless the backup had a problem.
+--start starts listed times by a backfill. It leaves out each time that was started since the restore, so you can repeat it. One call requests times in a row, and exits with 1 if it leaves a chosen time that has not started. After the last open time, the alert ends, unless the backup had a problem.
 
 --declare is for administrators. Use it when the API server is back, and before the operator starts.
 
@@ -99,14 +99,14 @@ const change = <T extends Change>(named: Named, io: Io, changeOf: (records: Reco
 async function start(cluster: Cluster, { operands, values }: Call, io: Io): Promise<ExitCode> {
   const [now, policy] = [io.now(), (values.policy ?? "Forbid") as Choice["policy"]];
   const named = { ...cluster, name: operands[0] ?? "" };
-  const { object, body, first } = await change(named, io, (all) => {
+  const { object, body, first, fallsShort } = await change(named, io, (all) => {
     const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
     const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
     return startRequested(all, { ...span, policy }, now);
   });
   await lateStartWarner(cluster, io)(object, first);
   await warnIfUnheard(cluster, body === undefined ? [] : [object], io);
-  return 0;
+  return fallsShort ? 1 : 0;
 }
 
 /** A failure of one does not stop the others. */

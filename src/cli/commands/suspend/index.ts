@@ -2,7 +2,7 @@
 import { randomUUID } from "node:crypto";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { timeZoneOf } from "../../../client/time/local.ts";
-import { Refusal, refusalOf, type Change } from "../../../domain/requests/change.ts";
+import { Refusal, refusalOf, type PartialChange } from "../../../domain/requests/change.ts";
 import {
   isNote,
   NOTE_FORM,
@@ -100,7 +100,7 @@ ${TIME_DETAILS}`,
 
 export const resume: CommandSpec = {
   example: "lockedcron resume report nightly --namespace team",
-  details: `Starts runs again after a suspension, or after the failures of spec.pauseAfterFailures. spec.onResume decides what happens to the runs in between.
+  details: `Starts runs again after a suspension, or after the failures of spec.pauseAfterFailures. spec.onResume decides what happens to the runs in between. Without --note, the exit code is 1 if a job stays suspended, because its CronJob is or because it was moved back.
 
 With --cluster, the whole cluster continues. LockedCronJobs that are suspended stay so.`,
   operand: { ...NAME, many: true, optional: true },
@@ -174,7 +174,7 @@ async function changeEach(
   { operands, switches, values: { selector, note } }: Call,
   io: Io,
   command: "suspend" | "resume",
-  changeOf: (object: LockedCronJob) => Change | Promise<Change>,
+  changeOf: (object: LockedCronJob) => PartialChange | Promise<PartialChange>,
 ): Promise<ExitCode> {
   const { client, namespace } = cluster;
   const isNamed = operands.length > 0;
@@ -189,11 +189,13 @@ async function changeEach(
   for (const read of found) {
     try {
       const object = await read();
-      const { text, body } = await changeOf(object);
+      const { text, body, fallsShort = false } = await changeOf(object);
       if (isNamed || body !== undefined) await writeAsked(client, object, body, io);
-      if (body !== undefined) written.push(object);
+      if (fallsShort) failed++;
+      else if (body !== undefined) written.push(object);
       done.push(object);
-      if (isNamed || body !== undefined) await io.out(`${objectKey(object)}: ${text}\n`);
+      if (isNamed || body !== undefined || fallsShort)
+        await io.out(`${objectKey(object)}: ${text}\n`);
     } catch (error) {
       const isAnswer = isKubeError(error) && error.status >= 400;
       if (!(error instanceof Refusal) && !isAnswer) throw error;
@@ -216,8 +218,12 @@ async function changeEach(
   }
   if (!isNamed) {
     const rest = failed === 0 ? "" : `; ${failed} failed`;
-    const what = command === "suspend" ? "Suspended" : "Resumed";
-    await io.out(`${what}: ${changed} of ${found.length}${rest}\n`);
+    const [what, before] =
+      command === "suspend"
+        ? ["Suspended", "Each is suspended already."]
+        : ["Resumed", "None is suspended."];
+    const why = changed + failed === 0 ? `. ${before}` : "";
+    await io.out(`${what}: ${changed} of ${found.length}${rest}${why}\n`);
   }
   const elsewhere = command === "suspend" ? stillRunning(done) : undefined;
   if (elsewhere !== undefined) io.error(`${elsewhere} ${EVERYWHERE}\n`);

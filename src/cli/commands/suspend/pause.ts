@@ -17,8 +17,13 @@ import {
 } from "../../../domain/suspend/suspension.ts";
 import { rfc3339 } from "../../../base/text.ts";
 import { stillRunning } from "../../../client/advice/fleet.ts";
-import { hasReason, isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
-import { retryConflicts } from "../../../client/cluster/ask.ts";
+import {
+  hasReason,
+  isKubeError,
+  undefinedIfForbidden,
+  undefinedIfGone,
+} from "../../../kube/errors.ts";
+import { readReplicas, retryConflicts } from "../../../client/cluster/ask.ts";
 import { leases, listIn, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 
@@ -53,19 +58,25 @@ export async function pauseCluster(
     if (!hasReason(error, "NotFound")) throw error;
     throw new Error(`namespace ${key.namespace} does not exist`, { cause: error });
   });
+  const replicas = await listIn(client, leases, [key.namespace], REPLICAS);
+  if (!replicas.some((lease) => isLive(lease, io.now()))) {
+    await io.out(
+      `The pause is stored in namespace ${key.namespace}${untilAndWhy(before ?? wanted)}.\n`,
+    );
+    await warnOfFleet(client, io);
+    io.error(
+      `lockedcron suspend: no replica of the operator runs in namespace ${key.namespace}. ` +
+        "If it runs in another one, repeat the command with that namespace.\n",
+    );
+    return 1;
+  }
   await io.out(
     before === undefined
       ? `No run of the cluster starts${untilAndWhy(wanted)}. Active runs continue.\n`
       : `Already paused${untilAndWhy(before)}.\n`,
   );
   await warnOfFleet(client, io);
-  const replicas = await listIn(client, leases, [key.namespace], REPLICAS);
-  if (replicas.some((lease) => isLive(lease, io.now()))) return 0;
-  io.error(
-    `lockedcron suspend: no replica of the operator runs in namespace ${key.namespace}. ` +
-      "If it runs in another one, repeat the command with that namespace.\n",
-  );
-  return 1;
+  return 0;
 }
 
 async function warnOfFleet(client: Cluster["client"], io: Io): Promise<void> {
@@ -81,11 +92,36 @@ async function warnOfFleet(client: Cluster["client"], io: Io): Promise<void> {
 
 export async function resumeCluster({ client }: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const key = keyIn(call);
-  const gone = await undefinedIfGone(client.delete(leases, key).then(() => true));
+  const lease = await undefinedIfForbidden(undefinedIfGone(client.get(leases, key)));
+  const hasEnded = lease !== undefined && pauseOf(lease, io.now()) === undefined;
+  const isDeleted = await undefinedIfGone(client.delete(leases, key).then(() => true));
+  const other = await otherPause(client, key.namespace, io.now());
+  if (other !== undefined) {
+    io.error(
+      `lockedcron resume: namespace ${key.namespace} has no sign of an operator, and the one in ${other} is still paused. ` +
+        `If you mean that one, repeat the command with --operator-namespace ${other}.\n`,
+    );
+    return 1;
+  }
   await io.out(
-    gone === undefined
+    isDeleted === undefined || hasEnded
       ? `Nothing to resume: there is no pause in namespace ${key.namespace}.\n`
       : "Runs start again. For missed runs, spec.catchUp decides.\n",
   );
   return 0;
+}
+
+/** The namespace of a paused operator, if the given one has no replica. undefined also for a person who may not look. */
+async function otherPause(
+  client: Cluster["client"],
+  given: string,
+  now: number,
+): Promise<string | undefined> {
+  const replicas = (await readReplicas(client)) ?? [];
+  const namespaces = new Set(replicas.map(({ metadata }) => metadata.namespace));
+  for (const namespace of namespaces.has(given) ? [] : namespaces) {
+    const read = client.get(leases, { namespace, name: PAUSE_LEASE });
+    if (pauseOf(await undefinedIfForbidden(undefinedIfGone(read)), now)) return namespace;
+  }
+  return undefined;
 }
