@@ -143,7 +143,9 @@ export const WELL: Rows = {
     "There is nothing to do before the next run. A trigger of a `@manual` job waits for the next second, so that each run has its own time.",
   ],
   "NotSuspended Scheduled": ["Runs start as scheduled."],
-  OnRequest: ["The schedule is `@manual`, so only a trigger starts a run."],
+  OnRequest: [
+    "Only manual runs start: the schedule is `@manual`, or the CronJob of a reference is only a template for them.",
+  ],
   OtherCluster: [
     "Another cluster of the fleet goes first, or this cluster acquires or releases ownership of the job.",
   ],

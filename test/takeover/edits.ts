@@ -119,13 +119,13 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
   },
 
   async "Skip in the LockedCronJob counts, though the CronJob says Allow"(site) {
-    await behindJobByHand(site, "skip", {}, { concurrencyPolicy: "Skip" });
+    await taken(site, "skip", LASTING, { concurrencyPolicy: "Skip" });
     await until("a run is skipped", async () =>
-      (await site.get("skip")).status?.decisions?.some(({ message }) =>
-        message.includes("by-hand"),
+      (await site.get("skip")).status?.decisions?.some(
+        ({ decision, reason }) => decision === "Missed" && reason === "JobAlreadyActive",
       ),
     );
-    expect(ours(site, "skip")).toEqual([]);
+    expect(ours(site, "skip")).toHaveLength(1);
   },
 
   async "the history has a Job of kubectl as unchanged, and stop ends it"(site) {
@@ -155,10 +155,12 @@ export const EDITS: Record<string, (site: Site) => Promise<void>> = {
     expect((await site.follow("waiter", "see who holds it")).out).toMatch(/advised .*holder/);
   },
 
-  async "with Replace, the Job by hand goes first"(site) {
+  async "with Replace, a run waits for a Job by hand"(site) {
     await behindJobByHand(site, "replace", { concurrencyPolicy: "Replace" });
+    expect(await site.says("replace", "Ready", "JobAlreadyActive")).toContain("replace-by-hand");
+    expect(ours(site, "replace")).toEqual([]);
+    await site.kubectl("delete job replace-by-hand");
     await until("a run starts", () => ours(site, "replace").length > 0);
-    expect(await site.kubectl("get jobs -o name")).not.toContain("replace-by-hand");
   },
 
   async "a replaced CronJob loses the annotation, and no time"(site) {

@@ -7,9 +7,9 @@ import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
 import { withExternalJob } from "../../domain/ledger/external-jobs.ts";
 import { unrecordedJobs } from "../../domain/takeover/external.ts";
-import { externalJobsIn } from "../../domain/takeover/foreign-job.ts";
+import { externalJobsIn, isMadeFrom } from "../../domain/takeover/foreign-job.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
-import { hasReason, undefinedIfForbidden } from "../../kube/errors.ts";
+import { hasReason, undefinedIfForbidden, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { ownLedger, readLedger, withPresentSchedule } from "./ask.ts";
@@ -94,7 +94,12 @@ export async function withUnrecordedJobs<Read extends Seen>(
   if (cronJobRef === undefined || ledger === undefined) return seen;
   const selection = { namespace: object.metadata.namespace, labelSelector: `!${NAME_LABEL}` };
   const { items = [] } = (await undefinedIfForbidden(client.list(resources.jobs, selection))) ?? {};
-  const jobs = unrecordedJobs(object, ledger, externalJobsIn(items, cronJobRef.name));
+  const named = unrecordedJobs(object, ledger, externalJobsIn(items, cronJobRef.name));
+  const key = { namespace: selection.namespace, name: cronJobRef.name };
+  const cronJob =
+    named[0] && (await undefinedIfForbidden(undefinedIfGone(client.get(resources.cronJobs, key))));
+  // Without the CronJob, the name of the owner has to do. A needless warning is better than a repetition.
+  const jobs = named.filter((job) => cronJob === undefined || isMadeFrom(cronJob, job));
   const added = jobs.reduce(
     (next, { name, uid, createdAt }) => withExternalJob(next, { name, uid, tick: createdAt }),
     ledger,

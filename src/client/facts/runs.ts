@@ -2,9 +2,8 @@
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
-import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
+import { activeOf } from "../../domain/job/active.ts";
 import { jobBeforeTry, manualOfTry } from "../../domain/ledger/retries.ts";
-import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { aliasOf, manualJobName } from "../../domain/ledger/run-kind.ts";
 import { parseTime } from "../../base/text.ts";
 import { externalJobsOf } from "./external.ts";
@@ -34,18 +33,15 @@ export function openRuns({ object, ledger, unrecorded = [] }: Seen): OpenRun[] {
       names.includes(name) ? external(name, uid) : { job: name },
     );
   }
-  return [
-    ...activeRuns(ledger)
-      .filter(({ ended }) => ended !== true)
-      .map(({ jobName, tick, stop }) => ({ job: jobName, tick, isEnding: stop !== undefined })),
-    ...activeExternalJobs(ledger)
-      .filter(({ name }) => !unrecorded.includes(name))
-      .map(({ name, uid, tick, isStopped }) => ({
-        ...external(name, uid),
-        tick,
-        isEnding: isStopped === true,
-      })),
-  ];
+  return activeOf({ owner: object, ledger }).flatMap((one): OpenRun | [] => {
+    if (one.by === "operator") {
+      const { tick, ended, stop } = one.run;
+      return ended === true ? [] : { job: one.name, tick, isEnding: stop !== undefined };
+    }
+    if (one.by !== "person" || one.entry === undefined || unrecorded.includes(one.name)) return [];
+    const { name, uid, tick, isStopped } = one.entry;
+    return { ...external(name, uid), tick, isEnding: isStopped === true };
+  });
 }
 
 /** What the stop annotation calls it. */

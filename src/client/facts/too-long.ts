@@ -3,6 +3,7 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, parseTime } from "../../base/text.ts";
+import { isTemplate } from "../../domain/ledger/scheduled-runs.ts";
 import { statusSince } from "../../domain/objects/conditions.ts";
 import { slowAfterMs } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -52,7 +53,7 @@ export function wasStoppedLate(object: LockedCronJob, now: number): boolean {
 
 export function longSuspensionText(object: LockedCronJob, now: number): string | undefined {
   const ms = now - (statusSince(object, ConditionType.Suspended, "True") ?? now);
-  return ms > LONG_SUSPENSION_MS && suspensionOf(object, now) !== undefined
+  return ms > LONG_SUSPENSION_MS && !isTemplate(object) && suspensionOf(object, now) !== undefined
     ? `the suspension has lasted ${duration(ms)}`
     : undefined;
 }

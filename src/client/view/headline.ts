@@ -167,12 +167,13 @@ function running(facts: JobFacts): Headline {
 function suspended({ object, now }: JobFacts): Headline {
   const [reason, suspension] = [Reason.Suspended, suspensionOf(withReference(object), now)];
   const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
-  if (suspension === undefined || isHeldBack(object))
+  const ready = conditionOf(object, "Ready");
+  // To resume a template would start its work, such as a restore.
+  if (suspension === undefined || isHeldBack(object) || ready?.reason === Reason.OnRequest)
     return { tone: "Idle", title, statements: [] };
   const cronJob = suspendedCronJob(object);
   const subject = cronJob === undefined ? "The job" : `Its CronJob ${cronJob}`;
   const sentence = `${subject} is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
-  const ready = conditionOf(object, "Ready");
   const details = ready?.reason === reason ? ready.message : undefined;
   return {
     tone: "Idle",

@@ -3,12 +3,9 @@ import { keyOf, type Key } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { LEAD_MS } from "../../domain/takeover/hold.ts";
-import { viewOf, type JobView } from "../../domain/job/job.ts";
-import {
-  asJobOfCronJob,
-  cronJobOwning,
-  isCreatedByOthers,
-} from "../../domain/takeover/foreign-job.ts";
+import type { JobView } from "../../domain/job/job.ts";
+import { isCreatedByOthers } from "../../domain/job/provider.ts";
+import { asJobOfCronJob, cronJobOwning, viewOfForeign } from "../../domain/takeover/foreign-job.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { parseTime } from "../../base/text.ts";
 import { keptOfJob, keptOfPod } from "../caches/kept.ts";
@@ -65,7 +62,7 @@ export function createJobIndex(changed: (cronJob: Key) => void): JobIndex {
     const key = cronJobOf(job);
     if (owners.get(uid) !== key) remove(job);
     if (key === undefined) return;
-    const view = viewOf(job);
+    const view = viewOfForeign(job);
     const { tick = 0 } = view;
     // People create Jobs as well, and may put any time there.
     if (!owners.has(uid) && tick <= parseTime(job.metadata.creationTimestamp) + LEAD_MS) {
@@ -80,7 +77,7 @@ export function createJobIndex(changed: (cronJob: Key) => void): JobIndex {
     put,
     remove(job) {
       const key = owners.get(job.metadata.uid);
-      const view = viewOf(job);
+      const view = viewOfForeign(job);
       // After a gap in the watch, this is the version from before it, and the Job may have succeeded since.
       const isOld =
         key !== undefined &&

@@ -4,7 +4,7 @@ import { MAX_NEEDED_RUNS } from "../history/history.ts";
 import { kindOfMiss } from "../ledger/misses.ts";
 import { endOf, hasStarted, isLostInRestore } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
-import { activeJobsOfProvider } from "../job/provider.ts";
+import { activeOf } from "../job/active.ts";
 import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, manualOfTry } from "../ledger/retries.ts";
@@ -88,12 +88,12 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
   if (ledger === undefined) return "has records that are not known yet";
   if (upstream.times.isIncomplete) return "has times that were just edited, or are not known yet";
   const run = `run ${rfc3339(time)}`;
-  const isActive = ledger.runs.some(
-    ({ tick, ended, manual }) =>
-      tick === time && ended !== true && countsForFollowers(owner, isOfTrigger(manual)),
-  );
-  if (isActive || activeJobsOfProvider(owner).some(({ tick }) => tick === time))
-    return `has not finished ${run}`;
+  const isActive = activeOf({ owner, ledger }).some((one) => {
+    if (one.by !== "operator") return one.job?.tick === time;
+    const { tick, ended, manual } = one.run;
+    return tick === time && ended !== true && countsForFollowers(owner, isOfTrigger(manual));
+  });
+  if (isActive) return `has not finished ${run}`;
   const retry = ledger.retries?.find(
     (one) => one.tick === time && countsForFollowers(owner, isOfTrigger(manualOfTry(one))),
   );

@@ -1,12 +1,12 @@
 /** concurrencyPolicy and maxActiveRuns: what a run does about the runs of its LockedCronJob that are active. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { activeExternalJobs } from "../ledger/external-jobs.ts";
-import type { ExternalJob, Run } from "../formats/run.ts";
-import { activeRuns as activeIn, isUnlimited, MAX_RUNS } from "../ledger/ledger.ts";
+import type { Run } from "../formats/run.ts";
+import { isUnlimited, MAX_RUNS } from "../ledger/ledger.ts";
 import { hasYielded, wentFirst } from "../requests/order.ts";
+import { activeOf, type Active } from "../job/active.ts";
 import type { JobView } from "../job/job.ts";
-import { activeJobsOfProvider, providerOf } from "../job/provider.ts";
+import { providerOf } from "../job/provider.ts";
 import { dueAtOf, holdsBack } from "./lateness.ts";
 import { outdatedClaims } from "./outdated.ts";
 import { itself, OPEN, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
@@ -26,28 +26,41 @@ export function activeRuns(run: Candidate, input: GateInput): Answer {
   const [oldest] = active;
   if (oldest === undefined || active.length < run.limit) return beside(run, active, input);
   if (run.policy === "Allow" && active.length >= MAX_RUNS) return tooMany(active, input);
-  const waitBehind = (blocker: Run): Wait => withLimit(waitFor(blocker, input), run);
-  const waits: Answer = { is: "wait", ...waitBehind(oldest) };
-  if (run.policy === "Replace") return replace(run, active, input) ?? waits;
+  const waitBehind = (blocker: Active): Wait => withLimit(waitOnActive(blocker, input), run);
+  if (run.policy === "Replace") {
+    const blocker = active.find(({ by }) => by === "person") ?? oldest;
+    return replace(run, active, input) ?? { is: "wait", ...waitBehind(blocker) };
+  }
   // A manual run costs no scheduled time, so Skip waits for it.
-  const scheduled = active.filter(({ manual }) => manual === undefined).slice(0, run.limit);
+  const scheduled = active.filter(isScheduled).slice(0, run.limit);
   const [blocker] = scheduled;
-  if (run.policy !== "Skip" || blocker === undefined || scheduled.length < run.limit) return waits;
-  const unsure = scheduled.find((one) => !isSure(one, input));
+  if (run.policy !== "Skip" || blocker === undefined || scheduled.length < run.limit)
+    return { is: "wait", ...waitBehind(oldest) };
+  const unsure = scheduled.find((one) => one.by === "operator" && !isSure(one.run, input));
   if (unsure !== undefined) return { is: "wait", ...waitBehind(unsure) };
-  const behind = blocker.ended
-    ? undefined
-    : input.jobs.find(({ name, outcome }) => name === blocker.jobName && !outcome);
   const { message } = waitBehind(blocker);
-  return { is: "skip", reason: Reason.JobAlreadyActive, message, behind };
+  return { is: "skip", reason: Reason.JobAlreadyActive, message, behind: goingJob(blocker, input) };
+}
+
+const isScheduled = (one: Active): boolean =>
+  one.by === "operator" ? one.run.manual === undefined : one.by === "provider";
+
+function goingJob(one: Active, { jobs }: GateInput): JobView | undefined {
+  if (one.by !== "operator") return one.job;
+  return one.run.ended
+    ? undefined
+    : jobs.find(({ name, outcome }) => name === one.name && !outcome);
 }
 
 /** With Allow, runs may overlap for ever. So a backfill that was passed waits only for other backfills, and for a run of its time. */
-function countedFor({ source, tick }: Candidate, { owner: { spec }, ledger }: GateInput): Run[] {
-  const active = activeIn(ledger);
-  const isItsTurn = source === "Backfill" && hasYielded(ledger, "backfill");
-  return isItsTurn && isUnlimited(spec) && active.length < MAX_RUNS
-    ? active.filter((run) => run.manual?.kind === "backfill" || run.tick === tick)
+function countedFor({ source, tick }: Candidate, input: GateInput): Active[] {
+  const active = activeOf(input);
+  const isItsTurn = source === "Backfill" && hasYielded(input.ledger, "backfill");
+  // Nothing tells which time the Job of another one does.
+  const counts = (one: Active): boolean =>
+    one.by !== "operator" || one.run.manual?.kind === "backfill" || one.run.tick === tick;
+  return isItsTurn && isUnlimited(input.owner.spec) && active.length < MAX_RUNS
+    ? active.filter(counts)
     : active;
 }
 
@@ -62,9 +75,21 @@ const withLimit = (wait: Wait, { limit }: Candidate): Wait =>
 
 /** Why the first active run is in the way of this one; undefined when none is. */
 export function activeText({ limit }: Candidate, input: GateInput): string | undefined {
-  const active = activeIn(input.ledger);
+  const active = activeOf(input);
   const [first] = active.length < limit ? [] : active;
-  return first && waitFor(first, input).message;
+  return first && waitOnActive(first, input).message;
+}
+
+function waitOnActive(one: Active, input: GateInput): Wait {
+  if (one.by === "operator") return waitFor(one.run, input);
+  const { owner } = input;
+  const wait = (state: string): Wait => onJob(one.name, Reason.JobAlreadyActive, state);
+  if (one.job === undefined) return wait("still has an active pod");
+  if (one.job.outcome !== undefined)
+    return onJob(one.name, Reason.LaunchInProgress, "is over, and its end is being recorded");
+  const isSpared = one.by === "person" && owner.spec.concurrencyPolicy === "Replace";
+  const why = isSpared ? ", and Replace stops no Job that a person has created" : "";
+  return wait(`of the ${providerOf(owner)?.kind} is still active${why}`);
 }
 
 /** What an active run is doing, for the runs behind it. */
@@ -89,21 +114,28 @@ export function waitFor(run: Run, { jobs, lingering }: GateInput): Wait {
     : wait(Reason.LaunchInProgress, `${end}, and its end is being recorded`);
 }
 
-/** The oldest runs are stopped one by one, until there will be room. The new run starts when their pods are gone. */
+/**
+ * The oldest runs are stopped one by one, until there will be room. The new run starts when their pods are gone.
+ *
+ * The Job of a person may be a restore, so the run waits for it. While such Jobs alone fill the limit, no stop would make room.
+ */
 function replace(
   { source, tick, limit }: Candidate,
-  active: readonly Run[],
+  active: readonly Active[],
   input: GateInput,
 ): Answer | undefined {
-  const { jobs } = input;
-  const jobOf = (run: Run): JobView | undefined => jobs.find(({ uid }) => uid === run.jobUID);
-  const staying = active.filter(
-    (run) => (run.stop ?? run.ended ?? jobOf(run)?.outcome) === undefined,
+  const jobOf = (run: Run): JobView | undefined => input.jobs.find(({ uid }) => uid === run.jobUID);
+  const staying = active.filter((one) =>
+    one.by === "operator"
+      ? (one.run.stop ?? one.run.ended ?? jobOf(one.run)?.outcome) === undefined
+      : one.job?.deleting === false && one.job.outcome === undefined,
   );
-  for (const run of staying.length < limit ? [] : staying) {
-    const job = jobOf(run);
+  const spared = staying.filter(({ by }) => by === "person");
+  for (const one of staying.length < limit || spared.length >= limit ? [] : staying) {
+    if (one.by === "person") continue;
+    const [run, job] = one.by === "operator" ? [one.run, jobOf(one.run)] : [undefined, one.job];
     if (job === undefined) continue;
-    if (source === "Schedule" && wentFirst(run, job, dueAtOf(input, tick))) continue;
+    if (run && source === "Schedule" && wentFirst(run, job, dueAtOf(input, tick))) continue;
     const wait = onJob(job.name, Reason.Replaced, "is being stopped");
     return { is: "wait", ...wait, replaces: { job, run } };
   }
@@ -111,46 +143,17 @@ function replace(
 }
 
 /** The limit leaves room for the run. */
-function beside(run: Candidate, active: readonly Run[], input: GateInput): Answer {
+function beside({ source }: Candidate, active: readonly Active[], input: GateInput): Answer {
   const refused =
-    run.source === "Schedule" ? active.find((one) => holdsBack(input, one)) : undefined;
-  if (refused !== undefined) {
-    const state = "of an earlier run is refused by Kubernetes";
-    return { is: "wait", ...onJob(refused.jobName, Reason.LaunchInProgress, state) };
-  }
-  const others = activeJobsOfProvider(input.owner).length + deletedExternalJobs(input).length;
-  return active.length + others < run.limit ? OPEN : behindProvider(run, input);
+    source === "Schedule" &&
+    active.find((one) => one.by === "operator" && holdsBack(input, one.run));
+  if (!refused) return OPEN;
+  const state = "of an earlier run is refused by Kubernetes";
+  return { is: "wait", ...onJob(refused.name, Reason.LaunchInProgress, state) };
 }
 
-function tooMany(active: readonly Run[], { owner }: GateInput): Answer {
+function tooMany(active: readonly Active[], { owner }: GateInput): Answer {
   const message = `${active.length} Jobs are active, and one LockedCronJob may not have more`;
   const on = itself(owner);
   return { is: "wait", reason: Reason.TooManyRuns, message, on, endsWhen: "JobEnds" };
-}
-
-/** `kubectl delete job` removes the Job at once, and its pod works on for the grace period. The ledger has the Job until that is over. */
-const deletedExternalJobs = ({ owner, ledger }: GateInput): ExternalJob[] =>
-  activeExternalJobs(ledger).filter(({ uid }) => providerOf(owner)?.hasExternalJob(uid) === false);
-
-/** A Job of the provider is active like a run. */
-function behindProvider({ policy }: Candidate, input: GateInput): Answer {
-  const { owner } = input;
-  const [job] = activeJobsOfProvider(owner);
-  if (job === undefined) {
-    const [deleted] = deletedExternalJobs(input);
-    if (deleted === undefined) return OPEN;
-    return {
-      is: "wait",
-      ...onJob(deleted.name, Reason.JobAlreadyActive, "still has an active pod"),
-    };
-  }
-  const state = `of the ${providerOf(owner)?.kind} is still active`;
-  const wait = onJob(job.name, Reason.JobAlreadyActive, state);
-  if (policy === "Skip")
-    return { is: "skip", reason: wait.reason, message: wait.message, behind: job };
-  return {
-    is: "wait",
-    ...wait,
-    ...(policy === "Replace" && !job.deleting && { replaces: { job } }),
-  };
 }

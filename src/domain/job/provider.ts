@@ -14,10 +14,10 @@ export interface Provider {
   isNewerThanStatus: boolean;
   /** The object has started a scheduled run itself. */
   hasStartedRuns: boolean;
-  /** The object's own Jobs that have not ended. They count as active runs. */
-  activeJobs: readonly JobView[];
-  /** Whether the object still has this Job, which a person or a tool has created from it. */
-  hasExternalJob(uid: string): boolean;
+  /** The Jobs that name it as an owner, except the runs of this LockedCronJob. active.ts tells which of them count. */
+  jobs: readonly JobView[];
+  /** Whether that owner is this very object, and no earlier one of its name. */
+  isMadeFrom: (job: JobView) => boolean;
   /** The last moment at which a run may start, which is later if it had to wait for the provider, ms. */
   deadlineOf(tick: number, deadline: number): number;
   /**
@@ -32,8 +32,12 @@ export type Provided = LockedCronJob & { provider?: Provider; written?: LockedCr
 
 export const providerOf = (owner: Provided | undefined): Provider | undefined => owner?.provider;
 
+/** Whether a person or a tool has created this one of the provider's Jobs. */
+export const isCreatedByOthers = ({ tick, runId }: JobView): boolean =>
+  tick === undefined && runId === undefined;
+
 export const activeJobsOfProvider = ({ provider }: Provided): readonly JobView[] =>
-  provider?.activeJobs ?? [];
+  provider?.jobs.filter(({ outcome }) => outcome === undefined) ?? [];
 
 /** Changes with each edit of the LockedCronJob, and of its provider. */
 export function versionOf(owner: Provided | undefined): string {

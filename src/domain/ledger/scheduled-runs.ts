@@ -34,12 +34,14 @@ export function hasScheduledRuns({ owner, ledger, schedule }: ScheduleFacts): bo
   if (hasStarted || hasInheritedTimes(spec)) return true;
   if (schedule !== undefined && neverComes(owner, schedule)) return false;
   // A command does not read the CronJob, so it takes the operator's word.
-  if (provider === undefined) return spec.cronJobRef === undefined || !isSaidOnRequest(owner);
+  if (provider === undefined) return !isTemplate(owner);
   // In a fleet, a suspended CronJob leaves its times to other clusters.
   return spec.fleet !== undefined || !wasAlwaysSuspended(owner, provider);
 }
 
-const isSaidOnRequest = (owner: LockedCronJob): boolean =>
+/** By the status: its CronJob has no scheduled runs, and only serves as a template for manual ones. */
+export const isTemplate = (owner: LockedCronJob): boolean =>
+  owner.spec.cronJobRef !== undefined &&
   conditionOf(owner, ConditionType.ScheduleValid)?.reason === Reason.OnRequest;
 
 /** Its cron fields match no day. A schedule that has ended, or whose times are all excluded, was meant to run. */
@@ -54,7 +56,7 @@ function neverComes({ metadata, spec }: LockedCronJob, schedule: Schedule): bool
  */
 function wasAlwaysSuspended(owner: LockedCronJob, { object, hasStartedRuns }: Source): boolean {
   if (object?.spec.suspend !== true) return false;
-  if (object.metadata.generation === 1 || isSaidOnRequest(owner)) return true;
+  if (object.metadata.generation === 1 || isTemplate(owner)) return true;
   const firstSeen = statusSince(owner, ConditionType.ScheduleValid, "True") ?? Infinity;
   const suspended = statusSince(owner, ConditionType.Suspended, "True") ?? Infinity;
   return !hasStartedRuns && suspended <= firstSeen + MARKED_WITHIN_MS;

@@ -15,7 +15,7 @@ import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
-import { lacksOrigin, withoutNextTime } from "./no-next-time.ts";
+import { asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { nodeLost } from "./lost-node.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
@@ -82,7 +82,7 @@ export function conditions(
   additions: StatusAdditions,
 ): Condition[] {
   const schedule: Verdict = facts.schedule.ok
-    ? valid(facts.schedule.schedule, facts)
+    ? (asTemplate(facts, facts.schedule.schedule) ?? valid(facts.schedule.schedule, facts))
     : no(facts.schedule.reason, facts.schedule.message);
   const lock = facts.lock.quorum
     ? yes(Reason.QuorumReachable, facts.lock.message)
@@ -345,6 +345,8 @@ function asScheduled(
   const { owner, ledger, now, clusterPause } = facts;
   const suspension = suspensionOf(owner, now);
   if (suspension !== undefined) {
+    if (schedule.reason === Reason.OnRequest && providerOf(owner)?.object?.spec.suspend === true)
+      return schedule;
     return yes(Reason.Suspended, `suspended${untilAndWhy(suspension)}: no scheduled run starts`);
   }
   if (isPaused(owner.spec, ledger)) return yes(Reason.PausedAfterFailures, pausedText(owner));

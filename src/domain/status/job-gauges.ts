@@ -1,7 +1,9 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
-import { activeExternalJobs } from "../ledger/external-jobs.ts";
+import { activeOf } from "../job/active.ts";
+import { isTemplate } from "../ledger/scheduled-runs.ts";
 import { openCount } from "../requests/open-times-status.ts";
+import { startOfActive } from "./active-start.ts";
 import { firstToEnd } from "./calendar-health.ts";
 import { healthOf, statusSince } from "../objects/conditions.ts";
 import {
@@ -13,12 +15,11 @@ import {
   pastRunsOf,
   resumedAt,
   runInDoubt,
-  startOf,
   usualRunSecondsOf,
 } from "./last-runs.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { dueAfter } from "../ledger/backlog.ts";
-import { activeLimit, activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import { activeLimit, ticksFrom } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { awaitedRun, OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { oldestWaiting } from "./oldest-waiting.ts";
@@ -149,8 +150,9 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "suspended_timestamp_seconds",
-    help: "Since when the job is suspended.",
-    of: ({ owner }) => seconds(statusSince(owner, ConditionType.Suspended, "True")),
+    help: "Since when the job is suspended. Absent for a CronJob that only serves as a template for manual runs.",
+    of: ({ owner }) =>
+      isTemplate(owner) ? undefined : seconds(statusSince(owner, ConditionType.Suspended, "True")),
   },
   {
     name: "unreviewed_restore_timestamp_seconds",
@@ -201,8 +203,10 @@ function nextRun({
   if (sharing?.left !== undefined) return schedule.schedule.dueAt(sharing.left.tick);
   const created = schedule.schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
-  const active = ledger === undefined ? [] : activeRuns(ledger);
-  const isClaimed = active.some((run) => !run.jobUID && !run.manual && !run.waiting);
+  const active = activeOf({ owner, ledger });
+  const isClaimed = active.some(
+    (one) => one.by === "operator" && !one.uid && !one.run.manual && !one.run.waiting,
+  );
   const next = dueAfter(schedule.schedule, ledger === undefined ? created : ticksFrom(ledger));
   if (!isClaimed && (next === undefined || next > now)) return next;
   // It starts when other jobs have succeeded. If it does not, the job is Degraded.
@@ -224,12 +228,11 @@ function neverSucceeded(job: JobFacts): number | undefined {
 }
 
 function activeSince(job: JobFacts): number | undefined {
-  if (job.ledger === undefined) return undefined;
-  // lock.atLeastSeconds keeps a run active that has ended.
-  const starts = activeRuns(job.ledger)
-    .filter(({ ended }) => ended !== true)
-    .flatMap((run) => startOf(job, run) ?? run.waiting?.since ?? [])
-    .concat(activeExternalJobs(job.ledger).map(({ tick }) => tick));
+  const starts = activeOf(job).flatMap((one) => {
+    const { ended, waiting } = one.by === "operator" ? one.run : {};
+    // lock.atLeastSeconds keeps a run active that has ended.
+    return ended === true ? [] : (startOfActive(job, one) ?? waiting?.since ?? []);
+  });
   return starts.length === 0 ? undefined : Math.min(...starts);
 }
 

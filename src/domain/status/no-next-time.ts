@@ -1,9 +1,11 @@
-/** What the conditions say of `@manual`, and of `@at` after its time. People want no next run there. Pure. */
+/** What the conditions say of `@manual`, of a CronJob that is only a template, and of `@at` after its time. People want no next run there. Pure. */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import { upstreamNames } from "../after/graph.ts";
+import { providerOf } from "../job/provider.ts";
+import { hasScheduledRuns } from "../ledger/scheduled-runs.ts";
 import type { Schedule } from "../schedule/index.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";
@@ -13,6 +15,20 @@ export const lacksOrigin = (
   { spec }: RunFacts["owner"],
   { origin, isIncomplete }: Schedule,
 ): boolean => timesFrom(spec) !== undefined && origin === undefined && isIncomplete !== true;
+
+/** A CronJob has no `@manual`, so people suspend it or give it 30 February. undefined for any other job. */
+export function asTemplate({ owner, ledger }: RunFacts, schedule: Schedule): Verdict | undefined {
+  const { kind, object } = providerOf(owner) ?? {};
+  if (object === undefined || hasScheduledRuns({ owner, ledger, schedule })) return undefined;
+  const why =
+    object.spec.suspend === true
+      ? "is suspended, and has had no scheduled run"
+      : "has a schedule that never comes";
+  return yes(
+    Reason.OnRequest,
+    `runs only on request, because ${kind} ${object.metadata.name} ${why}: ${commandFor(owner.metadata, "trigger")}`,
+  );
+}
 
 /** undefined for any other schedule. */
 export function withoutNextTime(

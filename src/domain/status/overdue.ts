@@ -19,7 +19,7 @@ import { nextTrigger } from "../requests/taken.ts";
 import { pendingBackfills, repeatOf, waitingRequest } from "../requests/open.ts";
 import { awaitedWork } from "../requests/served.ts";
 import { isStopped } from "../suspend/pause.ts";
-import { activeJobsOfProvider } from "../job/provider.ts";
+import { activeOf, type Active } from "../job/active.ts";
 import { specText, type ParseScheduleResult, type Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Sharing } from "./sharing.ts";
@@ -71,8 +71,8 @@ export function awaitedRequest(facts: RunFacts): string | undefined {
   if (ledger === undefined || !schedule.ok || facts.clusterPause !== undefined) return undefined;
   if (sharing?.isDrained === true) return undefined;
   if (sharing?.elsewhere !== undefined) return requestBehindOwner(facts, ledger, schedule.schedule);
-  const active = activeRuns(ledger);
-  const unblocked = active.find(
+  const [runs, active] = [activeRuns(ledger), activeOf(facts)];
+  const unblocked = runs.find(
     (run) => waitsForNothing(facts, run) || (isJobless(facts, run) && !isTimed(facts, run)),
   );
   if (unblocked !== undefined) return `the run of Job ${unblocked.jobName}`;
@@ -88,7 +88,7 @@ export function awaitedRequest(facts: RunFacts): string | undefined {
   const backfill = pendingBackfills(owner, ledger, schedule.schedule).find(
     ({ next, policy: itsPolicy, request }) => {
       if (isHeldBack(facts, active, itsPolicy) || awaitedWork(ledger, request, next)) return false;
-      const isClaimed = active.some(
+      const isClaimed = runs.some(
         (run) => run.tick === next && (run.manual ?? run.jobUID) === undefined,
       );
       const isFree =
@@ -128,7 +128,7 @@ export function requestOverdueAt({ request, sharing }: RunFacts): number {
 function awaitedByOwnRule(facts: RunFacts, ledger: Ledger, own: Schedule): string | undefined {
   const { owner, upstream, now } = facts;
   const { concurrencyPolicy: policy, catchUp } = owner.spec;
-  const active = activeRuns(ledger);
+  const active = activeOf(facts);
   const retry = ledger.retries?.find(({ at, tick }) => at <= now && !repeatOf(owner, ledger, tick));
   if (retry !== undefined && !isHeldBack(facts, active, policy === "Allow" ? policy : "Forbid"))
     return `the next try of run ${rfc3339(retry.tick)}`;
@@ -158,8 +158,8 @@ function waitsForNothing({ mutexQueues }: RunFacts, { waiting, lock, lockValue }
 /** @param isOff the job is suspended or paused */
 function awaitedHere(facts: RunFacts, schedule: Schedule, isOff: boolean): Awaited | undefined {
   const { owner, ledger } = facts;
-  const active = ledger === undefined ? [] : activeRuns(ledger);
-  const claimed = active.find(
+  const active = activeOf(facts);
+  const claimed = (ledger === undefined ? [] : activeRuns(ledger)).find(
     (run) => isJobless(facts, run) && isTimed(facts, run) && (!isOff || isAwaitedInSuspension(run)),
   );
   const policy = policyHere(facts);
@@ -195,7 +195,7 @@ function wantedSince(ledger: Ledger | undefined, schedule: Schedule, tick: numbe
  * Since when it is the run's turn, ms: from the end of the run before it, or from its start if runs may overlap. A backfill has old times
  * and its own policy, so both count for it, and so does its request.
  */
-function freeSince(facts: RunFacts, active: readonly Run[], claimed: Run | undefined): number {
+function freeSince(facts: RunFacts, active: readonly Active[], claimed: Run | undefined): number {
   const { owner, ledger, jobs } = facts;
   const mayOverlap = isUnlimited(owner.spec, policyHere(facts));
   const isBeside = mayOverlap && claimed !== undefined && claimed.manual === undefined;
@@ -204,7 +204,11 @@ function freeSince(facts: RunFacts, active: readonly Run[], claimed: Run | undef
   const kinds = backfill ? ["Launched", "Finished"] : [mayOverlap ? "Launched" : "Finished"];
   const before = ledger?.decisions.findLast(({ decision }) => kinds.includes(decision));
   // The ledger has the end of a Job a moment later.
-  const ends = mayOverlap ? [] : active.map((run) => jobOf(jobs, run.runId)?.finishedAt);
+  const ends = mayOverlap
+    ? []
+    : active.map(
+        (one) => (one.by === "operator" ? jobOf(jobs, one.run.runId) : one.job)?.finishedAt,
+      );
   const askedAt = backfill && findRequest(ledger, backfill.id)?.at;
   return Math.max(...[before?.at, askedAt, ...ends].map((at) => at ?? 0));
 }
@@ -249,37 +253,39 @@ function firstOpen(facts: RunFacts, schedule: Schedule): number | null {
 }
 
 /** Replace does not stop the requests that have started since the newest time is due. */
-function isBehindRequest(facts: RunFacts, active: readonly Run[], own: Schedule): boolean {
+function isBehindRequest(facts: RunFacts, active: readonly Active[], own: Schedule): boolean {
   const { owner, ledger, jobs, upstream, now } = facts;
   if (ledger === undefined || owner.spec.concurrencyPolicy !== "Replace") return false;
   const due = dueIn(ledger, own, now);
   if (due === undefined) return false;
   const dueAt = due.schedule.dueAt(newestReady(upstream, due) ?? due.latest);
-  const spared = active.filter((run) => {
-    const job = jobOf(jobs, run.runId);
-    return job !== undefined && wentFirst(run, job, dueAt);
+  const spared = active.filter((one) => {
+    if (one.by !== "operator") return one.by === "person";
+    const job = jobOf(jobs, one.run.runId);
+    return job !== undefined && wentFirst(one.run, job, dueAt);
   });
-  // A Job of the provider excuses the wait only while it is being stopped.
-  const isStopping = activeJobsOfProvider(owner).some(({ deleting }) => deleting);
-  return (spared.length > 0 || isStopping) && isHeldBack(facts, spared, "Forbid");
+  return isHeldBack(facts, spared, "Forbid");
 }
 
 /** By what Kubernetes says. A run that is over, and only stands in the ledger, is no reason. */
 function isHeldBack(
   { owner, jobs, hasPods, now }: RunFacts,
-  active: readonly Run[],
+  active: readonly Active[],
   policy: ConcurrencyPolicy | undefined,
 ): boolean {
   const limit = activeLimit(owner.spec, policy);
   if (isUnlimited(owner.spec, policy)) return active.length >= limit;
-  const counting = active.filter(({ runId, waiting, keptUntil }) => {
+  const counting = active.filter((one) => {
+    // No watch has the pods of a deleted one. If they never end, the run is slow.
+    if (one.by === "person") return one.job?.outcome === undefined;
+    if (one.by === "provider") return policy !== "Replace" || one.job.deleting;
+    const { runId, waiting, keptUntil } = one.run;
     if (keptUntil !== undefined) return now < keptUntil + OVERDUE_MS;
     if (waiting !== undefined) return true;
     const job = jobOf(jobs, runId);
     return job !== undefined && goesOn(job) ? policy !== "Replace" : hasPods === true;
   });
-  const ofProvider = policy === "Replace" ? 0 : activeJobsOfProvider(owner).length;
   // With Replace, one run that is being stopped makes the room.
-  const needed = policy === "Replace" && active.length >= limit ? 1 : limit;
-  return counting.length + ofProvider >= needed;
+  const makesRoom = policy === "Replace" && counting.some(({ by }) => by !== "person");
+  return (makesRoom ? active : counting).length >= limit;
 }

@@ -1,6 +1,6 @@
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/types.ts";
-import { activeExternalJobs } from "../ledger/external-jobs.ts";
+import { activeOf, isRecorded } from "../job/active.ts";
 import { storedMovedTime } from "../periods/moved-periods.ts";
 import { openTimesStatus, skipsStatus } from "../requests/open-times-status.ts";
 import { requestsStatus } from "../requests/status.ts";
@@ -142,10 +142,9 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
   const { namespace } = owner.metadata;
-  const active = [
-    ...runs.map((run) => activeReference(namespace, run.jobName, run.jobUID)),
-    ...activeExternalJobs(ledger).map(({ name, uid }) => activeReference(namespace, name, uid)),
-  ];
+  const active = activeOf(facts)
+    .filter(isRecorded)
+    .map(({ name, uid }) => activeReference(namespace, name, uid));
   return {
     active,
     activeCount: active.length,

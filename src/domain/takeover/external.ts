@@ -14,6 +14,7 @@ import { lastResult } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { aliasOf } from "../ledger/run-kind.ts";
 import { jobsToStop } from "../requests/annotations.ts";
+import { isMadeFrom } from "./foreign-job.ts";
 import { referenceOf } from "./reference.ts";
 
 /** A failure that ended so long before the newest result is no news, ms. */
@@ -30,13 +31,14 @@ export function decideExternal(
   const { owner } = input;
   if (!isAlive(owner) || ledger?.owner !== owner.metadata.uid || isClockWrong(input))
     return undefined;
-  const { external = [], deletedExternal = [], holder } = referenceOf(owner) ?? {};
+  const { external = [], deletedExternal = [], holder, cronJob } = referenceOf(owner) ?? {};
   for (const job of activeExternalJobs(ledger)) {
     const step = decideActive(input, owner, ledger, job);
     if (step !== undefined) return step;
   }
   if (holder !== owner.metadata.name) return undefined;
-  const [job] = unrecordedJobs(owner, ledger, [...external, ...deletedExternal]);
+  const own = [...external, ...deletedExternal].filter((one) => isMadeFrom(cronJob, one));
+  const [job] = unrecordedJobs(owner, ledger, own);
   if (job === undefined) return undefined;
   const message = `Job ${job.name} was created from the CronJob, and counts as a manual run`;
   return { do: "addExternal", job, reason: Reason.Triggered, message };

@@ -1,6 +1,7 @@
 /** The CronJob of a reference, as the provider of its LockedCronJob. Pure. */
 import type { Provided } from "../job/provider.ts";
 import { deadlineAfterSettling } from "./guard.ts";
+import { isMadeFrom } from "./foreign-job.ts";
 import { ranUntil } from "./hold.ts";
 import { asJobOfCronJob } from "./jobs.ts";
 import { referenceTrouble, type Reference, type Resolved } from "./reference.ts";
@@ -8,18 +9,14 @@ import { referenceTrouble, type Reference, type Resolved } from "./reference.ts"
 export function resolved(unresolved: Provided, reference: Reference): Resolved {
   const owner: Resolved = { ...unresolved, reference };
   const { cronJob, jobs, external = [] } = reference;
-  // Replace would delete them, which the CronJob controller never does.
-  const uncontrolled =
-    owner.spec.concurrencyPolicy === "Replace" ? [] : external.filter((job) => !jobs.includes(job));
   owner.provider = {
     kind: "CronJob",
     object: cronJob,
     trouble: referenceTrouble(owner),
     isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
     hasStartedRuns: cronJob !== undefined && ranUntil(owner, cronJob) > 0,
-    // One by hand, or the last one of the CronJob controller.
-    activeJobs: [...jobs, ...uncontrolled].filter(({ outcome }) => outcome === undefined),
-    hasExternalJob: (uid) => external.some((job) => job.uid === uid),
+    jobs: [...new Set([...jobs, ...external])],
+    isMadeFrom: (job) => isMadeFrom(cronJob, job),
     deadlineOf: (tick, deadline) => deadlineAfterSettling(owner, tick, deadline),
     adopt: (job, now) => asJobOfCronJob(job, owner, now),
   };

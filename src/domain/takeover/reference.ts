@@ -32,7 +32,7 @@ export interface Reference {
   jobs: readonly JobView[];
   /** The newest scheduled time of such a Job, also of one that is gone, ms. */
   lastStarted?: number | undefined;
-  /** The Jobs that people and tools have created from it. Those that it controls are in `jobs` too. */
+  /** The Jobs that people and tools have created from a CronJob of its name. Those that it controls are in `jobs` too. */
   external?: readonly JobView[];
   /** The last versions of the newest such Jobs that are gone. */
   deletedExternal?: readonly JobView[];

@@ -4,14 +4,13 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
-import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
+import { activeOf } from "../../domain/job/active.ts";
 import type { ExternalJob, Run as LedgerRun } from "../../domain/formats/run.ts";
 import { outcomesOf } from "../../domain/history/outcome.ts";
 import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { History } from "../../domain/formats/history.ts";
-import { activeRuns } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { isExternal, kindOfRun, triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { isResolution } from "../../domain/ledger/lines.ts";
@@ -68,10 +67,10 @@ export function runsOf({ object, ledger, history, named }: Known, now: number): 
   const past = pastRuns(object, ledger, runsOfLines(lines));
   const known = ledger === undefined ? [...past, ...runsOfStatus(object, past)] : past;
   // The locks of a run that is over may be kept. The history has such a run already.
-  const active = (ledger === undefined ? [] : activeRuns(ledger))
-    .filter(({ ended }) => ended !== true)
-    .map((run) => activeRun(object, run))
-    .concat(activeExternalJobs(ledger).map(externalRun));
+  const active = activeOf({ owner: object, ledger }).flatMap((one) => {
+    if (one.by === "operator") return one.run.ended === true ? [] : activeRun(object, one.run);
+    return one.by === "person" && one.entry !== undefined ? externalRun(one.entry) : [];
+  });
   const requested = [
     ...requestedRuns(object, ledger, now),
     ...repeatedRuns(object, ledger, now),

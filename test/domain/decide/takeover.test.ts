@@ -417,7 +417,7 @@ describe("a Job of the CronJob that still runs", () => {
     [
       "is deleted under Replace",
       taken({ its: [job], stored: followed, spec: { concurrencyPolicy: "Replace" } }),
-      { do: "replaceJob", job, reason: "JobAlreadyActive", message: saying("is replaced by") },
+      { do: "replaceJob", job, reason: "Replaced", message: saying("is replaced by") },
     ],
   ]);
 });

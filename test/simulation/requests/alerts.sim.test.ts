@@ -1,11 +1,8 @@
 /** What alerts for a job is a listed problem. test/chart/alerts.test.ts shows when each alert fires. */
 import { expect, it } from "vitest";
-import { parseWritten } from "../../../src/client/facts/schedule.ts";
-import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { aCondition } from "../../builders/in-fleet.ts";
 import { alertsIn, PLAIN_RULES } from "../../telemetry/queries.ts";
-import { seenIn } from "../forecast/world.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import {
   FAILS,
@@ -18,6 +15,7 @@ import {
   withBackup,
   type Backup,
 } from "./everyday.ts";
+import { gaugeOf } from "./gauges.ts";
 import { MINUTELY, skipTo } from "./open-times.ts";
 import type { World } from "./world.ts";
 
@@ -221,18 +219,12 @@ it.each(Object.entries(CASES))("list --problems shows %s", (_, one) =>
   }),
 );
 
-function gaugeOf(w: World, gauge: string): number | undefined {
-  const { object: owner, ledger } = seenIn(w, "backup");
-  const facts = { owner, ledger, jobs: [], schedule: parseWritten(owner) };
-  return JOB_GAUGES.find(({ name }) => name === gauge)!.of(facts as never);
-}
-
 it("a run that has ended and keeps its lock is not slow", () =>
   withBackup("a LockedCronJob", { own: { lock: { atLeastSeconds: 7200 } } }, async (w) => {
     await night(w, 15);
     await skipTo(w, "2027-01-15T03:30Z");
     expect([w.get("backup").status!.activeCount, await listedProblem(w)]).toEqual([1, undefined]);
-    expect(gaugeOf(w, "active_timestamp_seconds")).toBeUndefined();
+    expect(gaugeOf(w, "backup", "active_timestamp_seconds")).toBeUndefined();
   }));
 
 it("a job whose first time is skipped needs its first success at the second", () =>
@@ -240,7 +232,7 @@ it("a job whose first time is skipped needs its first success at the second", ()
     await w.ask("skip backup --run 2027-01-15");
     await skipTo(w, "2027-01-16T03:00Z");
     expect(await listedProblem(w)).toBeUndefined();
-    expect(gaugeOf(w, "never_succeeded_timestamp_seconds")).toBe(
+    expect(gaugeOf(w, "backup", "never_succeeded_timestamp_seconds")).toBe(
       Date.parse("2027-01-22T02:00Z") / 1000,
     );
   }));

@@ -82,6 +82,15 @@ describe("the checker of takeovers", () => {
     expect(verdictsOn(runs, restore, { fallsBack: true })).toContain("unguardedRestore");
   });
 
+  it("finds that Replace has stopped the Job of a person, or has not waited for it", () => {
+    const cronJob = { ...PLAN.cronJob, concurrencyPolicy: "Replace" } as const;
+    const [hand, next] = [aRun("hand", 70, 70, 109), aRun("operator", 180)];
+    const verdictsWith = (one: Run) => verdictsOn([one, next], outage, { cronJob });
+    expect(verdictsWith(hand)).toEqual([]);
+    expect(verdictsWith({ ...hand, isCut: true })).toEqual(["a run is cut short"]);
+    expect(verdictsWith({ ...hand, overAt: 200 * S })).toEqual(["overlap: hand, then operator"]);
+  });
+
   it("finds two runs of the operator that overlap after a fault", () => {
     const runs = [aRun("operator", 120, 120, 90), aRun("operator", 180)];
     expect(verdictsOn(runs, outage)).toEqual(["overlap: operator, then operator"]);

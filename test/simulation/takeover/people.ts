@@ -9,6 +9,13 @@ import { stamp } from "../world/time.ts";
 import { jobOf, NAMESPACE as namespace, SCHEDULED } from "./cron-controller.ts";
 import type { Act, TakeoverPlan } from "./plan.ts";
 
+/** As kubectl, an older k9s and an older Dashboard name the CronJob. */
+const OWNER_FORMS = [
+  {},
+  { controller: false },
+  { controller: false, apiVersion: "v1", kind: "cronjob" },
+];
+
 /** Between two steps of a move. */
 const STEP_MS = 4_000;
 
@@ -87,8 +94,12 @@ export function createPeople({ time, api }: Stage, plan: TakeoverPlan): (act: Ac
     if (act.do === "editSchedule") return edit({ schedule: act.schedule });
     if (act.do === "deleteCronJob") return api.delete("cronjobs", metadata);
     if (act.do === "copy") return copy(cronJob);
-    if (act.do === "byHand")
-      return api.create(resources.jobs, jobOf(cronJob, `by-hand-${++versions}`, {}));
+    if (act.do === "byHand") {
+      const job = jobOf(cronJob, `by-hand-${++versions}`, {});
+      const form = OWNER_FORMS[Math.floor(act.at) % OWNER_FORMS.length];
+      const ownerReferences = job.metadata.ownerReferences!.map((one) => ({ ...one, ...form }));
+      return api.create(resources.jobs, { ...job, metadata: { ...job.metadata, ownerReferences } });
+    }
     if (act.do === "applyExport") {
       const { annotations } =
         exports.findLast(({ at, name }) => name === metadata.name && at < time.now - 60_000) ?? {};

@@ -390,6 +390,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o") },
     { work: lasting(10) },
   ),
+  "ref-by-hand-with-replace": plan(
+    2,
+    [REFER, { do: "byHand", ...at(1, 55) }],
+    { runs: runs("1c 2o") },
+    { cronJob: { schedule: "* * * * *", concurrencyPolicy: "Replace" }, work: lasting(20) },
+  ),
   "ref-uninstall": plan(
     4,
     [REFER, { do: "uninstall", ...at(2, 50) }],

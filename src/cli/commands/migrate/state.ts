@@ -116,10 +116,11 @@ export async function activeJobsOf(
 ): Promise<string[]> {
   const { items } = await client.list(jobs, { namespace });
   return items
-    .map(viewOf)
-    .filter(
-      ({ cronJobUid, outcome }) => cronJobUid === cronJob.metadata.uid && outcome === undefined,
+    .filter(({ metadata }) =>
+      metadata.ownerReferences?.some(({ uid }) => uid === cronJob.metadata.uid),
     )
+    .map(viewOf)
+    .filter(({ outcome }) => outcome === undefined)
     .map(({ name }) => name);
 }
 

@@ -50,9 +50,9 @@ export function* lost(c: Case): Found {
       c.plan.own.concurrencyPolicy !== undefined ||
       did(c, 0, c.end, "giveBack");
     // A run of another CronJob may be in the way, after a reference was pointed elsewhere.
-    const busy = waits
-      ? c.runs.map(({ createdAt, overAt }) => ({ from: createdAt, to: overAt + 2_000 }))
-      : [];
+    const busy = c.runs
+      .filter(({ by }) => waits || (by === "hand" && concurrencyPolicy === "Replace"))
+      .map(({ createdAt, overAt }) => ({ from: createdAt, to: overAt + 2_000 }));
     const spans = [
       ...c.excuses,
       ...pausesOf(c, name),

@@ -169,12 +169,14 @@ function isUnlisted(c: Case, ours: Run, theirs: Run): boolean {
 
 export function* overlap(c: Case): Found {
   const { plan } = c;
-  if (plan.cronJob.concurrencyPolicy !== "Forbid" && plan.own.concurrencyPolicy === undefined)
-    return;
+  const policy = plan.own.concurrencyPolicy ?? plan.cronJob.concurrencyPolicy ?? "Allow";
+  if (policy === "Allow") return;
   for (const run of c.runs.filter(({ by, hadPod }) => by !== "hand" && hadPod)) {
     const { sentAt, createdAt: at } = run;
     const other = c.runs.find((one) => {
       if (one.of !== run.of || one.createdAt > sentAt - NOTICE_MS || one.overAt <= at) return false;
+      // The CronJob controller's Replace does not wait, and ours waits for the Job of a person.
+      if (policy === "Replace" && (one.by !== "hand" || run.by !== "operator")) return false;
       if (one.site !== run.site)
         return (one.by === "operator" && run.by === "operator") || !allows("cronJobOutsideFleet");
       if (run.by === "operator")
@@ -196,8 +198,8 @@ export function* overlap(c: Case): Found {
 }
 
 export function* cutShort(c: Case): Found {
-  if (c.plan.cronJob.concurrencyPolicy === "Replace") return;
   for (const run of c.runs.filter(({ isCut, hadPod }) => isCut === true && hadPod)) {
+    if (c.plan.cronJob.concurrencyPolicy === "Replace" && run.by !== "hand") continue;
     if (did(c, 0, run.overAt, "delete", "deleteCronJob") && allows("deletedWithOwner")) continue;
     // The CronJob controller has repeated its own time, and prunes by name.
     const isRepeat = c.runs.some(
