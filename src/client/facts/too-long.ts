@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { isTemplate } from "../../domain/ledger/scheduled-runs.ts";
 import { statusSince } from "../../domain/objects/conditions.ts";
-import { slowAfterMs } from "../../domain/status/last-runs.ts";
+import { isCountedEnd, slowAfterMs } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { launchOf } from "./recent.ts";
 
@@ -44,7 +44,7 @@ export function wasStoppedLate(object: LockedCronJob, now: number): boolean {
   const { status } = object;
   if (status?.lastResult !== "Stopped" || suspensionOf(object, now) !== undefined) return false;
   const limit = Math.min(NOT_READY_MS, slowAfterMs(status.usualRunSeconds));
-  const ends = decisionsOf(status).filter(({ outcome }) => outcome !== undefined);
+  const ends = decisionsOf(status).filter(isCountedEnd);
   // A launch that later decisions have pushed out counts as long ago.
   return ends
     .slice(ends.findLastIndex(({ outcome }) => outcome !== "Stopped") + 1)

@@ -7,6 +7,9 @@ import { Refusal } from "../../domain/requests/change.ts";
 import { isDone, isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { openCount } from "../../domain/requests/open-times-status.ts";
 import { ALL_TIME } from "../../domain/formats/span.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import { countsForHealth } from "../../domain/ledger/health.ts";
+import { writtenTimes } from "../facts/schedule.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { endsElsewhere } from "../../domain/status/last-runs.ts";
@@ -226,9 +229,12 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
   const past = lastIn(object) === undefined ? recentRuns(facts) : [];
   const times = outcomesOf({ owner: object, ledger, past }, { most: 1 });
   const tick = Math.max(...times.keys());
+  const isCounted = (run: PastRun): boolean =>
+    run.reason !== Reason.UnknownWork &&
+    countsForHealth({ owner: object, ledger, schedule: writtenTimes(object) }, run);
   const [newest, last] = [
     times.get(tick),
-    past.findLast((run) => hasStarted(run) && !isResolution(run)),
+    past.findLast((run) => hasStarted(run) && !isResolution(run) && isCounted(run)),
   ];
   const isCurrent = isDone(newest) && tick >= parseTime(lastScheduleTime);
   const isStopped = last !== undefined && times.get(last.tick)?.state === "Stopped";

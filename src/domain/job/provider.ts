@@ -36,9 +36,6 @@ export const providerOf = (owner: Provided | undefined): Provider | undefined =>
 export const isCreatedByOthers = ({ tick, runId }: JobView): boolean =>
   tick === undefined && runId === undefined;
 
-export const activeJobsOfProvider = ({ provider }: Provided): readonly JobView[] =>
-  provider?.jobs.filter(({ outcome }) => outcome === undefined) ?? [];
-
 /** Changes with each edit of the LockedCronJob, and of its provider. */
 export function versionOf(owner: Provided | undefined): string {
   const objects = [owner, owner?.provider?.object];

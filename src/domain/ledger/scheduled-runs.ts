@@ -33,8 +33,8 @@ export function hasScheduledRuns({ owner, ledger, schedule }: ScheduleFacts): bo
   const hasStarted = (ledger?.lastLaunched ?? status?.lastScheduleTime) !== undefined;
   if (hasStarted || hasInheritedTimes(spec)) return true;
   if (schedule !== undefined && neverComes(owner, schedule)) return false;
-  // A command does not read the CronJob, so it takes the operator's word.
-  if (provider === undefined) return !isTemplate(owner);
+  // A command does not read the CronJob, and a notification has no schedule. They take the word of the status.
+  if (provider === undefined || schedule === undefined) return !isTemplate(owner);
   // In a fleet, a suspended CronJob leaves its times to other clusters.
   return spec.fleet !== undefined || !wasAlwaysSuspended(owner, provider);
 }

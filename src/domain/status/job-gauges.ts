@@ -3,16 +3,17 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import { activeOf } from "../job/active.ts";
 import { isTemplate } from "../ledger/scheduled-runs.ts";
 import { openCount } from "../requests/open-times-status.ts";
-import { startOfActive } from "./active-start.ts";
+import { isCountedActive, startOfActive } from "./active-start.ts";
 import { firstToEnd } from "./calendar-health.ts";
 import { healthOf, statusSince } from "../objects/conditions.ts";
 import {
+  countedRunsOf,
   DEFAULT_RUN_SECONDS,
   endsElsewhere,
+  isCounted,
   lastResultOf,
   lastSuccessOf,
   missedAt,
-  pastRunsOf,
   resumedAt,
   runInDoubt,
   usualRunSecondsOf,
@@ -86,7 +87,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "active_timestamp_seconds",
-    help: "When the oldest active run started, or began to wait for a mutex.",
+    help: "When the oldest active run started, or began to wait for a mutex. A manual run of unknown work counts only while another run waits behind it.",
     of: (job) => seconds(activeSince(job)),
   },
   {
@@ -170,9 +171,10 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
 ];
 
-function lastFailureOf({ owner, ledger }: JobFacts): PastRun | undefined {
+function lastFailureOf(facts: JobFacts): PastRun | undefined {
+  const { owner, ledger } = facts;
   if (endsElsewhere(owner) || (ledger?.consecutiveFailures ?? 0) === 0) return undefined;
-  return pastRunsOf(ledger).findLast(
+  return countedRunsOf(facts).findLast(
     ({ outcome, job }) => outcome === "Failed" && job !== undefined,
   );
 }
@@ -227,8 +229,11 @@ function neverSucceeded(job: JobFacts): number | undefined {
   return first === null ? undefined : movedAt(first);
 }
 
+/** A shell that a person has started from the CronJob at 16:00 is no slow run, until the run of 02:00 waits behind it. */
 function activeSince(job: JobFacts): number | undefined {
-  const starts = activeOf(job).flatMap((one) => {
+  const isInTheWay = job.owner.status?.waiting?.some(({ on }) => on.kind === "Job") === true;
+  const counted = activeOf(job).filter((one) => isInTheWay || isCountedActive(job, one));
+  const starts = counted.flatMap((one) => {
     const { ended, waiting } = one.by === "operator" ? one.run : {};
     // lock.atLeastSeconds keeps a run active that has ended.
     return ended === true ? [] : (startOfActive(job, one) ?? waiting?.since ?? []);
@@ -240,7 +245,8 @@ function activeSince(job: JobFacts): number | undefined {
 function isLastRunStopped(job: JobFacts): boolean {
   const { owner, ledger, jobs, hasPods, now } = job;
   if (suspensionOf(owner, now) !== undefined) return false;
-  const isJobDeleted = ({ jobUID, ended }: Run): boolean =>
+  const isJobDeleted = ({ jobUID, ended, manual }: Run): boolean =>
+    isCounted(job, manual) &&
     jobUID !== undefined &&
     ended !== true &&
     !jobs.some(({ uid, deleting }) => uid === jobUID && !deleting);

@@ -10,7 +10,8 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import { endOf, isSkippedByPerson, ROUNDING_MS } from "../ledger/lines.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import { activeOf } from "../job/active.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { namesPeriod } from "../ledger/each-time.ts";
@@ -20,15 +21,14 @@ import { suspensionOf } from "../suspend/suspension.ts";
 import { conditionOf, statusSince } from "../objects/conditions.ts";
 import {
   countedRunsOf,
-  isCounted,
   isNewerThan,
   lastSuccessOf,
   pastRunsOf,
   resumedAt,
   slowAfterMs,
-  startOf,
   usualRunSecondsOf,
 } from "./last-runs.ts";
+import { isCountedActive, startOfActive } from "./active-start.ts";
 import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
@@ -173,9 +173,9 @@ function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
     (run) => (run.outcome === "Failed" || run.outcome === "Stopped") && endOf(run) > from,
   );
   if (unsuccessful.length >= UNSUCCESSFUL_RUNS) return 0;
-  const starts = activeRuns(facts.ledger)
-    .filter(({ manual }) => isCounted(facts, manual))
-    .flatMap((run) => startOf(facts, run) ?? []);
+  const starts = activeOf(facts)
+    .filter((one) => isCountedActive(facts, one))
+    .flatMap((one) => startOfActive(facts, one) ?? []);
   if (starts.length > 0) return Math.min(...starts) + slowAfterMs(usualRunSecondsOf(facts));
   // Whoever started the run judges until its result is known.
   return facts.sharing?.mayRunElsewhere(facts.ledger) === true ? Infinity : 0;

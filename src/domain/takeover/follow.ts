@@ -9,7 +9,7 @@ import { backlogOf } from "../ledger/backlog.ts";
 import { continuesPredecessor, startedByController } from "./guard.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
-import { activeJobsOfProvider } from "../job/provider.ts";
+import { activeOf } from "../job/active.ts";
 import { isMovedBack } from "./move.ts";
 import { decideKeepUp } from "./moved-back.ts";
 import { referenceOf } from "./reference.ts";
@@ -132,7 +132,7 @@ function decideRecord({ input, owner, ledger }: PolicyInput): Decision | undefin
 /** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */
 function hasStoodBy({ owner, ledger, schedule }: PolicyInput, last: number): boolean {
   if (owner.spec.fleet === undefined || last > ticksFrom(ledger)) return false;
-  if (activeJobsOfProvider(owner).length > 0) return false;
+  if (activeOf({ owner, ledger }).some(({ by }) => by !== "operator")) return false;
   const open = schedule.next(last) ?? Infinity;
   return open < parseTime(owner.metadata.creationTimestamp) - SETTLE_MS;
 }

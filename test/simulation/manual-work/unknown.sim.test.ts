@@ -1,6 +1,7 @@
 /** A manual run of unknown work says nothing of the job's health. */
 import { describe, expect, it } from "vitest";
-import { naming, withBill, type Hands } from "./world.ts";
+import { gaugeOf } from "../requests/gauges.ts";
+import { at, naming, withBill, type Hands } from "./world.ts";
 
 const WATCHED = { manualRuns: { args: true }, pauseAfterFailures: 1, successDeadlineSeconds: 10 };
 
@@ -43,7 +44,8 @@ describe.each([
   ])("leaves a healthy job as it is, with the outcome %s", (outcome, pods) =>
     withBill({ container, spec: WATCHED }, async (w) => {
       await w.night(14);
-      const before = healthOf(w);
+      const titleOf = async () => (await w.ask("status bill -o short")).split("\n")[0];
+      const [before, title] = [healthOf(w), await titleOf()];
       w.pods("bill", pods);
       start(w);
       await w.wait();
@@ -51,10 +53,21 @@ describe.each([
       await w.wait();
       expect(await w.outcomes("bill")).toEqual(["Succeeded", outcome]);
       expect(healthOf(w)).toEqual(before);
+      expect(await titleOf()).toBe(title);
       expect((await w.run("list --problems")).out).not.toContain("bill");
     }),
   );
 });
+
+it("is slow only while a scheduled run waits behind it", () =>
+  withBill({}, async (w) => {
+    w.pods("bill", { seconds: 1e7 });
+    w.start({ command: ["sleep", "infinity"] });
+    await w.until("12:00:50");
+    expect(gaugeOf(w, "bill", "active_timestamp_seconds")).toBeUndefined();
+    await w.until("12:01:20");
+    expect(gaugeOf(w, "bill", "active_timestamp_seconds")).toBeLessThan(Date.parse(at(14)) / 1000);
+  }));
 
 it("counts in a job without scheduled runs", () =>
   withBill({ schedule: "0 0 30 2 *" }, async (w) => {

@@ -56,10 +56,10 @@ describe.each([
 });
 
 describe("a CronJob is no template", () => {
-  async function expectReminder(w: World): Promise<void> {
+  const REMINDED = ["LongSuspension", expect.any(Number)];
+  async function nextWeek(w: World) {
     await skipTo(w, NEXT_WEEK);
-    expect(await listedProblem(w)).toBe("LongSuspension");
-    expect(gaugeOf(w, "backup", "suspended_timestamp_seconds")).toBeDefined();
+    return [await listedProblem(w), gaugeOf(w, "backup", "suspended_timestamp_seconds")];
   }
 
   it.each([
@@ -69,12 +69,14 @@ describe("a CronJob is no template", () => {
     withBackup("a reference", {}, async (w) => {
       await before(w);
       await editCronJob(w, SUSPENDED);
-      await expectReminder(w);
+      expect(await nextWeek(w)).toEqual(REMINDED);
     }),
   );
 
   it("if only its reference is suspended", () =>
-    withBackup("a reference", { own: SUSPENDED }, expectReminder));
+    withBackup("a reference", { own: SUSPENDED }, async (w) => {
+      expect(await nextWeek(w)).toEqual(REMINDED);
+    }));
 
   it("if it has run, and was suspended before its takeover", () =>
     withBackup("a reference", {}, async (w) => {
@@ -84,14 +86,14 @@ describe("a CronJob is no template", () => {
       w.api.patch("cronjobs", w.keyOf("backup"), { spec: SUSPENDED, status });
       w.create("backup", { cronJobRef: { name: "backup" }, jobTemplate: undefined });
       await w.wait();
-      await expectReminder(w);
+      expect(await nextWeek(w)).toEqual(REMINDED);
     }));
 
   it("if it has been resumed once", () =>
     withBackup("a reference", { native: SUSPENDED }, async (w) => {
       await editCronJob(w, { suspend: false });
       await editCronJob(w, SUSPENDED);
-      await expectReminder(w);
+      expect(await nextWeek(w)).toEqual(REMINDED);
     }));
 
   it("if an edit takes the times from a schedule that has run", () =>
