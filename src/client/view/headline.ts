@@ -272,7 +272,7 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
     isStopped && isDone(newest)
       ? "Stopped"
       : (runs.find((run) => hasStarted(run) || isSkippedByPerson(run.reason))?.outcome ?? told);
-  // A trigger with changes, or the retry of an older time, does not do the newest one.
+  // A manual run without its period, or the retry of an older time, does not do the newest one.
   if (outcome === "Succeeded" && newest && isOpenState(newest.state) && !newest.manualJob)
     return isLeftByChoice(object, newest)
       ? headline("Idle", `Scheduled run ${newest.line.outcome.toLowerCase()}`, unknown)

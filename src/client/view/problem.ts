@@ -12,7 +12,12 @@ import { namedBackfill } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
-import { endsElsewhere, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
+import {
+  endsElsewhere,
+  isCountedEnd,
+  missedAt,
+  runInDoubt,
+} from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
@@ -189,7 +194,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
   const left = restored?.reason === Reason.MayHaveRun ? "times that may have run" : "a problem";
   const isFailing = failures > 0 && ready.reason !== Reason.PausedAfterFailures;
   const told = (condition: Condition | undefined) => condition && toldBy(object, condition);
-  const [failure, open] = [lastFailure(object), object.status?.openTimes?.count ?? 0];
+  const [failure, open] = [lastEnd(object, "Failed"), object.status?.openTimes?.count ?? 0];
   const miss = decisionsOf(object.status).findLast(
     ({ decision, time }) => decision === "Missed" && Date.parse(time) === missed,
   );
@@ -227,7 +232,7 @@ function slow(object: LockedCronJob, now: number): Problem[] {
 
 function stopped(object: LockedCronJob, now: number): Problem[] {
   if (!wasStoppedLate(object, now)) return [];
-  const run = decisionsOf(object.status).findLast(({ outcome }) => outcome === "Stopped");
+  const run = lastEnd(object, "Stopped");
   const problem = ofRun(object, ProblemReason.Stopped, "the last run was stopped", run);
   // The next run may be doing its work.
   return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
@@ -253,7 +258,7 @@ function reminders(object: LockedCronJob, now: number): Problem[] {
 }
 
 /**
- * The success of a trigger with changes or of an older time ends the problems Failed and Missed, but does not do the newest time.
+ * The success of a manual run without its period, or of an older time, ends the problems Failed and Missed, but does not do the newest time.
  * A list of open times has that time itself.
  */
 function lastTimeNotDone(object: LockedCronJob): Problem[] {
@@ -293,13 +298,13 @@ export function toldBy(
 ): Problem {
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
   const cause = { reason, job, ...(wait && causeOfWait(wait)) };
-  const failed = reason === Reason.PausedAfterFailures ? lastFailure(object)?.job : undefined;
+  const failed = reason === Reason.PausedAfterFailures ? lastEnd(object, "Failed")?.job : undefined;
   const log = failed ? [{ purpose: "read the last log", verb: "logs", job: failed }] : [];
   return { ...cause, text: message, message, actions: [...log, ...actionsFor(object, cause)] };
 }
 
-const lastFailure = ({ status }: LockedCronJob): Decided | undefined =>
-  decisionsOf(status).findLast(({ outcome }) => outcome === "Failed");
+const lastEnd = ({ status }: LockedCronJob, outcome: "Failed" | "Stopped"): Decided | undefined =>
+  decisionsOf(status).findLast((one) => one.outcome === outcome && isCountedEnd(one));
 
 /** The Job belongs to a backfill of a whole pipeline. */
 export function isInDownstream(

@@ -1,5 +1,6 @@
 /** A manual run of unknown work says nothing of the job's health. */
 import { describe, expect, it } from "vitest";
+import { jobTemplate, withJobs } from "../requests/world.ts";
 import { gaugeOf } from "../requests/gauges.ts";
 import { at, naming, withBill, type Hands } from "./world.ts";
 
@@ -99,3 +100,26 @@ it.each([
     expect(w.status().lastResult).toBe("Failed");
   }),
 );
+
+it("a probe that fails does not take the place of the failed night", () =>
+  withBill({}, async (w) => {
+    await w.night(14, true);
+    w.pods("bill", { fails: true });
+    const probe = w.start({ command: ["dump", "--version"] });
+    await w.wait();
+    const [top] = (await w.ask("status bill -o short")).split("Last runs:");
+    expect(top).toContain("lockedcron retry bill");
+    expect(top).not.toContain(probe);
+    const wide = await w.ask("status bill -o wide");
+    expect(wide).not.toContain(`--run ${probe}`);
+  }));
+
+it("the Job of a dry run is no last success, also if its status alone proves a success", () => {
+  const trusted = { spec: { ...jobTemplate.spec, podReplacementPolicy: "Failed" } };
+  const spec = { schedule: "0 2 * * *", jobTemplate: trusted, manualRuns: { args: true } };
+  return withJobs({ bill: spec }, async (w) => {
+    await w.ask("trigger bill --args=--dry-run --wait");
+    await w.wait();
+    expect(w.get("bill").status!.lastSuccessfulTime).toBeUndefined();
+  });
+});
