@@ -321,6 +321,6 @@ it("a repair that has failed too can be repeated while a later job still waits",
       id: `e${failures}`,
     };
     const plan = await planRerun(site.admin, wanted, Date.now());
-    expect(await requestRerun(site.admin, plan, Date.now())).toContain("are requested");
+    expect(await requestRerun(site.admin, plan, Date.now)()).toContain("are requested");
   }
 });

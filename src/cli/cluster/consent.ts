@@ -28,7 +28,7 @@ export async function requireConsent(call: Call, io: Io, question: Question): Pr
   if (io.ask === undefined) {
     if (question.repeats.length === 0) return false;
     throw new Refusal(
-      `${textOf(question)}\nNothing is requested, because there is no terminal to ask on. If this work may run twice, add --yes.`,
+      `${textOf(question)}\nNothing is requested, because there is no terminal to ask on. If you accept that work is done twice, add --yes.`,
     );
   }
   const answer = await io.ask(`${textOf(question)}\nGo on? [y/N] `);
@@ -45,7 +45,7 @@ export function carryOutIfAgreed<Read extends Seen, Result extends AskingChange>
   call: Call,
   io: Io,
   read: () => Promise<Read>,
-  changeOf: (seen: Read) => Promise<Result>,
+  changeOf: (seen: Read) => Result | Promise<Result>,
 ): Promise<Read & Result> {
   let agreed: string | undefined;
   async function readAgreed(): Promise<Read & { change: Result }> {

@@ -60,9 +60,13 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
     if (asked) await warnIfLate(seen.object, repeats?.first ?? tick ?? asked.from);
     for (const { records, periods } of stages.slice(1))
       await warnIfLate(records.object, periods[0]?.tick);
+    const question = questionOfRuns(seen, change, stages.slice(1));
+    // With --yes, only the answer can say it. The text of a backfill has its own repetitions already.
+    const untold = repeats === undefined ? (question?.repeats ?? []) : [];
     return {
       ...change,
-      question: questionOfRuns(seen, change, stages.slice(1)),
+      question,
+      text: [change.text, ...untold].join("\n"),
       plan: stages.length === 0 ? "" : `${planText(stages, io.now())}\n`,
     };
   }

@@ -2,8 +2,10 @@
 import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { readCurrent, readLedger } from "../../client/cluster/ask.ts";
-import type { Seen } from "../../client/facts/records.ts";
+import { readCurrent } from "../../client/cluster/ask.ts";
+import { readForTrigger } from "../../client/cluster/trigger-facts.ts";
+import { historyIn } from "../../kube/history.ts";
+import type { Readable } from "../../client/facts/records.ts";
 import { waitingTriggers } from "../../client/view/waiting.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
@@ -11,7 +13,7 @@ import { runRequested, triggerAnnotations } from "../../client/requests/manual-r
 import { noFleet, passedTo } from "../../client/advice/fleet.ts";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { carryOut } from "../cluster/write.ts";
+import { ASKING_DETAILS, carryOutIfAgreed, YES } from "../cluster/consent.ts";
 import {
   quote,
   type Call,
@@ -39,22 +41,17 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   if (known[0] === undefined) return 0;
   const [name = ""] = call.operands;
   const job = triggeredJob(name, id);
-  const readNewest = async (): Promise<Seen> => ({
-    object: known.pop() ?? (await read(cluster, call)),
-  });
-  const { object: before } = await carryOut(
+  const readNewest = async (): Promise<Readable> => {
+    const object = known.pop() ?? (await read(cluster, call));
+    const current = await readCurrent(cluster.client, object, io.now());
+    return readForTrigger(cluster.client, current, { changes, now: io.now() }, historyIn);
+  };
+  const { object: before } = await carryOutIfAgreed(
     { ...cluster, name },
+    call,
     io,
     readNewest,
-    async ({ object }) => {
-      const ledger = object.spec.retry && (await readLedger(cluster.client, object));
-      return runRequested(
-        await readCurrent(cluster.client, object, io.now()),
-        wanted,
-        io.now(),
-        ledger,
-      );
-    },
+    (seen) => runRequested(seen.object, wanted, io.now(), seen),
   );
   if (!(await warnIfUnheard(cluster, [before], io)))
     await tellWait(cluster, before, io, (seen) =>
@@ -72,8 +69,7 @@ const VARIABLE = /^([^=]+)=([^]*)$/;
 
 export const trigger: CommandSpec = {
   example: "lockedcron trigger report --namespace team",
-  details:
-    "Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run. With Allow, both run. Each request gets its own run, and a scheduled run that is due goes first. Up to 100 triggers can wait.\n\nIn a CI step, use --wait, with the build's number as --id. A repeated step gets the same result while the history has it, if it may list Ledgers and Histories. While the job is suspended, a try waits, and so does the command.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead, unless it has variables or arguments. Then --wait names the cluster, and ends with exit code 1.",
+  details: `Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run, unless a person has created that Job from the CronJob. With Allow, both run. Each request gets its own run, and a scheduled run that is due goes first. Up to 100 triggers can wait.\n\nIf the template names LOCKEDCRON_SCHEDULED_DATE and the job runs daily or less often, the run gets today's date. The command asks first if that date has had its run, may have, or is still to get it. ${ASKING_DETAILS} It does not ask with --env or --args, or with an --id that was used before.\n\nIn a CI step, use --wait, with the build's number as --id. A repeated step gets the same result while the history has it, if it may list Ledgers and Histories. While the job is suspended, a try waits, and so does the command.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead, unless it has variables or arguments. Then --wait names the cluster, and ends with exit code 1.`,
   operand: NAME,
   flags: [
     {
@@ -93,6 +89,7 @@ export const trigger: CommandSpec = {
       many: true,
     },
     WAIT,
+    YES,
     ID,
     ...CLUSTER,
   ],

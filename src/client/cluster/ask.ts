@@ -6,6 +6,7 @@ import { systemClock, systemTimers } from "../../base/clock.ts";
 import { present } from "../../base/present.ts";
 import { parseLedger } from "../../domain/formats/ledger-json.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
+import { VARIABLES, variablesOf } from "../../domain/objects/variables.ts";
 import { queuedRequests } from "../../domain/requests/queued-request.ts";
 import { REPLICAS } from "../../domain/replicas/replica.ts";
 import { userAnnotations } from "../../domain/requests/requested.ts";
@@ -141,7 +142,10 @@ const readCronJob = (
 ): Promise<CronJob | undefined> =>
   undefinedIfForbidden(undefinedIfGone(client.get(resources.cronJobs, place)));
 
-/** The status of a reference lags behind an edit of its CronJob. A backfill right after it would warn of the old times, and run the new ones. */
+/**
+ * The status of a reference lags behind an edit of its CronJob. A backfill right after it would warn of the old times, and run the new ones.
+ * The status also lacks the variables that the template names, by which a manual run is judged.
+ */
 export async function withPresentSchedule(
   client: KubeClient,
   object: LockedCronJob,
@@ -153,7 +157,9 @@ export async function withPresentSchedule(
   if (live === undefined) return object;
   const { schedule, timeZone } = live.spec;
   const cronJob = { ...told, ...present({ schedule, timeZone }) };
-  return withReference({ ...asWritten(object), status: { ...status, cronJob } });
+  const current = withReference({ ...asWritten(object), status: { ...status, cronJob } });
+  const spec = { ...current.spec, [VARIABLES]: variablesOf(live.spec) };
+  return { ...current, spec };
 }
 
 /** Whether the person may see the LockedCronJobs of all namespaces. */

@@ -17,6 +17,7 @@ import { cursorOfPeriods, endOfLastPeriod } from "../../domain/periods/cursor-re
 import { skipAt } from "../../domain/periods/open-times/skips.ts";
 import { withFirstPeriodKept } from "../../domain/periods/first.ts";
 import type { PeriodRecords } from "../../domain/history/records.ts";
+import type { UnknownRun } from "../../domain/periods/manual-runs.ts";
 import { countRepeats, type RepeatCounts } from "../../domain/periods/repeats.ts";
 import { timesOfAsked, type AskedBackfill } from "../../domain/requests/open.ts";
 import type { Schedule } from "../../domain/schedule/schedule.ts";
@@ -29,6 +30,8 @@ import {
   writtenTimes,
 } from "../facts/schedule.ts";
 import { requestsSharingHours } from "./shared-hours.ts";
+import { waitingTriggersOf } from "./manual-runs.ts";
+import { unknownRunsOf } from "./unknown-work.ts";
 
 /** The repeats that the coverage of the periods does not show. */
 export interface RepeatRisks {
@@ -42,6 +45,8 @@ export interface RepeatRisks {
   aboutToStart?: number;
   /** The requests that wait, and have hours of these periods under other times. */
   otherRequests?: string[];
+  /** Manual runs whose work is not known, and that may be repairs of these periods. */
+  unknownRuns?: UnknownRun[];
 }
 
 export interface Repeats extends RepeatCounts, RepeatRisks {
@@ -61,9 +66,12 @@ export function repeatsOf(records: Records, asked: AskedBackfill, now: number): 
   const { facts, periods, first, begin, coming } =
     source === undefined ? ownRuns(records, asked, now) : inheritedRuns(records, source, asked);
   const { ledger, past } = facts;
+  const counts = countRepeats(facts, periods);
   const repeats = {
-    ...countRepeats(facts, periods),
+    ...counts,
+    manualJobs: [...counts.manualJobs, ...waitingTriggersOf(records, periods, now)],
     otherRequests: requestsSharingHours(records, periods),
+    unknownRuns: unknownRunsOf(records, periods),
     mayBeginEarlier:
       hasCalendar(object) &&
       first <= ledger.anchor &&

@@ -37,7 +37,7 @@ export const LARGE_BACKFILL = 100;
  * @throws Refusal when it has no run to start
  */
 export function backfillRequested(seen: Readable, wanted: WantedRuns, now: number): RunsChange {
-  const { object, past, source } = seen;
+  const { object, past, source, unrecorded } = seen;
   const { id, from, to } = wanted;
   const outcome = outcomeText(seen, id);
   if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
@@ -55,7 +55,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     now,
   );
   const counted = repeatsOf(
-    { object, ledger: knownLedger(seen), past: past ?? [], source },
+    { object, ledger: knownLedger(seen), past: past ?? [], source, unrecorded },
     change.asked,
     now,
   );

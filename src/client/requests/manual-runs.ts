@@ -20,7 +20,8 @@ import { runsAtWork, tryOf } from "../../domain/ledger/retries.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualJobAt, manualWorkText } from "../advice/actions.ts";
 import { openText, openTimesCommand } from "../advice/open-times.ts";
-import type { Records } from "../facts/records.ts";
+import type { Readable, Records, Seen } from "../facts/records.ts";
+import { knownLedger } from "../facts/requests.ts";
 import { openRuns, waitingTries } from "../facts/runs.ts";
 import { hash32 } from "../../base/hash.ts";
 import { waitingTriggers, wasTaken } from "../view/waiting.ts";
@@ -28,6 +29,10 @@ import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { activeIn, askThere, isDrained, noFleet, silence, waitsForTurn } from "../advice/fleet.ts";
 import { commandFor } from "../text/reader.ts";
 import { underWay } from "../advice/move.ts";
+import type { ManualWork } from "../../domain/periods/manual-work.ts";
+import { isTaken } from "../../domain/requests/taken.ts";
+import type { AskingChange } from "./question.ts";
+import { questionOfTrigger, workOfTrigger } from "./trigger-question.ts";
 
 export interface RunNow {
   id: string;
@@ -37,15 +42,16 @@ export interface RunNow {
 }
 
 /**
- * @param ledger it has a waiting try some seconds before the status
+ * @param records as `readForTrigger` gives them. The ledger has a waiting try some seconds before the status
  * @throws Refusal when the operator would not start it
  */
 export function runRequested(
   object: LockedCronJob,
   wanted: RunNow,
   now: number,
-  ledger?: Ledger,
-): Required<Change> {
+  records: Omit<Readable, "object"> = {},
+): Required<Change> & AskingChange & { warnings: string[] } {
+  const seen = { ...records, object };
   const { metadata, spec } = object;
   const { id, changes } = wanted;
   refuseStuck(object);
@@ -61,11 +67,18 @@ export function runRequested(
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const notes = wasTaken(object, id)
-    ? [usedIdText(object)]
-    : [...triggerWarnings(object, wanted, ledger), ...otherCommands(object, wanted, ledger)];
-  const text = [`run requested. Its Job is ${job} (id ${id})`, ...notes];
-  return { text: text.join("\n"), body: { annotations } };
+  const requested = `run requested. Its Job is ${job} (id ${id})`;
+  if (wasTaken(object, id) || isTaken(object, knownLedger(seen), { kind: "trigger", id }))
+    return { text: `${requested}\n${usedIdText(object)}`, body: { annotations }, warnings: [] };
+  const work = workOfTrigger(seen, changes, now);
+  // A CI step is repeated while its trigger still waits.
+  const isAsked = waitingTriggers(seen).some((one) => one.id === id);
+  const question = isAsked ? undefined : questionOfTrigger(seen, work, now);
+  const { about = [], repeats = [], instead = [] } = question ?? {};
+  const warnings = [...triggerWarnings(seen, wanted, work), ...about];
+  const commands = [...instead, ...otherCommands(object, wanted, seen.ledger)];
+  const text = [requested, ...warnings, ...repeats, ...commands].join("\n");
+  return { text, body: { annotations }, question, warnings };
 }
 
 export const usedIdText = ({ metadata }: LockedCronJob): string =>
@@ -94,16 +107,20 @@ export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
 }
 
 /** What a new run means for others. */
-export function triggerWarnings(object: LockedCronJob, wanted: RunNow, ledger?: Ledger): string[] {
+function triggerWarnings({ object, ledger }: Seen, wanted: RunNow, work: ManualWork): string[] {
   const { concurrencyPolicy: policy, after } = object.spec;
   const { active: all = [] } = object.status ?? {};
-  const [active] = all;
+  // Replace leaves the Jobs that people have created, so the run waits for them.
+  const own = openRuns({ object, ledger }).filter(({ alias }) => alias === undefined);
+  const stopsRun = policy === "Replace" && all.length - own.length < activeLimit(object.spec);
   const isAlone = wanted.override || all.length < activeLimit(object.spec);
-  const first = policy === "Replace" ? `It stops Job ${active?.name} first.` : AFTER_OTHERS;
+  const first = stopsRun && own[0] ? `It stops Job ${own[0].job} first.` : AFTER_OTHERS;
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
   const repair = `${openText(count)}, and a trigger closes none.`;
   const tick = parseTime(object.status?.lastScheduleTime);
+  // A run with a date has its question, and one without a period does no scheduled work.
+  const mayDoLastTime = work.is === "usual" || work.is === "unknown";
   const doubt = manualWorkText(object, { tick, manualJob: manualJobAt(object, tick) });
   return [
     ...(isAlone ? [] : [first]),
@@ -115,7 +132,7 @@ export function triggerWarnings(object: LockedCronJob, wanted: RunNow, ledger?: 
     ...jobsWithTriesLeft(object, ledger).map(
       (job) => `If Job ${job} fails, an automatic try may start even if this run succeeds.`,
     ),
-    ...(doubt === undefined ? [] : [`${doubt} This run may do it again.`]),
+    ...(doubt === undefined || !mayDoLastTime ? [] : [`${doubt} This run may do it again.`]),
     ...(count > 0 ? [repair] : []),
     ...inFleet(object, wanted),
   ];

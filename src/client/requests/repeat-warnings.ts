@@ -1,6 +1,8 @@
 /** The warnings before past periods run again. */
+import type { UnknownRun } from "../../domain/periods/manual-runs.ts";
 import { MANY_TIMES } from "../facts/schedule.ts";
 import type { Repeats } from "../periods/repeats.ts";
+import { changesText } from "../text/requested.ts";
 
 /** One warning, in three lengths. */
 export interface RepeatWarning {
@@ -74,6 +76,9 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
       brief: `The work of Job ${job}, a manual run, may be repeated.`,
       full: `Job ${job}, a manual run, has no recorded result yet, and its work may be repeated even if it succeeds.`,
     })),
+    ...unknownWorkWarnings(
+      (repeats.unknownRuns ?? []).filter(({ job }) => !repeats.manualJobs.includes(job)),
+    ),
     ...(repeats.otherRequests ?? []).map((name) => ({
       note: `hours of ${name} may be repeated`,
       brief: `Hours of the waiting ${name} may be repeated.`,
@@ -92,9 +97,40 @@ export function repeatWarnings(repeats: Repeats): RepeatWarning[] {
   ].filter((warning) => warning !== false);
 }
 
-export function repeatText(repeats: Repeats): string {
+/** A job may have had a smoke test after each deploy since its oldest open time. */
+const MOST_NAMED_RUNS = 5;
+
+/** @param runs oldest first */
+export function unknownWorkWarnings(runs: readonly UnknownRun[]): RepeatWarning[] {
+  const named = runs.slice(-MOST_NAMED_RUNS).map(({ job, requested, isActive }) => {
+    const changes = changesText(requested);
+    const state = isActive
+      ? "has no recorded result yet. If it is"
+      : "has run since this work was due. If it was";
+    return {
+      note: `work of manual Job ${job} may be repeated`,
+      brief: `The work of Job ${job}, a manual run, may be repeated.`,
+      full: `Job ${job}, a manual run of unknown work${changes && ` (${changes})`}, ${state} a repair, the work runs twice.`,
+    };
+  });
+  const rest = runs.length - named.length;
+  if (rest === 0) return named;
+  const further = `The history has ${rest} more of these manual runs.`;
+  return [...named, { note: `${rest} more manual runs`, brief: further, full: further }];
+}
+
+export const repeatText = (repeats: Repeats): string => textWith(repeats, repeatWarnings(repeats));
+
+/** What is left of `repeatText` beside the question. */
+export const harmlessText = (repeats: Repeats): string =>
+  textWith(
+    repeats,
+    repeatWarnings(repeats).filter((one) => !mayRepeat(one)),
+  );
+
+function textWith(repeats: Repeats, warnings: readonly RepeatWarning[]): string {
   const none = repeats.succeeded + repeats.unknown === 0 ? [successText(repeats)] : [];
-  return [...none, ...repeatWarnings(repeats).map(({ full }) => full)].join(" ");
+  return [...none, ...warnings.map(({ full }) => full)].join(" ");
 }
 
 const FURTHER_TIMES = "After a holiday, further times may be repeated.";

@@ -4,6 +4,7 @@ import type { Stage } from "./downstream.ts";
 import { hasHiddenMoves } from "../facts/moved.ts";
 import { periodRecordsOf } from "../periods/row.ts";
 import { requestsSharingHours } from "../periods/shared-hours.ts";
+import { unknownRunsOf } from "../periods/unknown-work.ts";
 import { repeatWarnings, type RepeatWarning } from "./repeat-warnings.ts";
 
 export const nameOf = ({ records }: Stage): string => records.object.metadata.name;
@@ -12,7 +13,14 @@ export const nameOf = ({ records }: Stage): string => records.object.metadata.na
 export function repeatsIn({ records, periods, ...risks }: Stage): RepeatWarning[] {
   const counts = countRepeats(periodRecordsOf(records), periods);
   const otherRequests = requestsSharingHours(records, periods);
-  return repeatWarnings({ ...risks, ...counts, otherRequests, periods: periods.length });
+  const unknownRuns = unknownRunsOf(records, periods);
+  return repeatWarnings({
+    ...risks,
+    ...counts,
+    otherRequests,
+    unknownRuns,
+    periods: periods.length,
+  });
 }
 
 /** Such as `2 succeeded before`. */

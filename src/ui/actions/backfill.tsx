@@ -4,8 +4,8 @@ import { messageOf } from "../../base/text.ts";
 import { backfillRequested, backfillSpan } from "../../client/requests/backfill.ts";
 import { MANY_TIMES, timesIn, type Times } from "../../client/facts/schedule.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import { repeatText } from "../../client/requests/repeat-warnings.ts";
-import { Refusal } from "../../domain/requests/change.ts";
+import { harmlessText } from "../../client/requests/repeat-warnings.ts";
+import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check, TimeField, TimeHint } from "./fields.tsx";
 import { LateStart } from "./late-start.tsx";
@@ -28,9 +28,6 @@ interface Props {
 }
 
 const LABELS = { from: "First time", to: "Last time" };
-
-const WITHOUT_HISTORY =
-  "You may not read the history, so the page cannot tell what has succeeded before.";
 
 export function Backfill({ object, ...given }: Props) {
   const { client, now } = useCluster();
@@ -60,23 +57,23 @@ export function Backfill({ object, ...given }: Props) {
       last: range.from,
       count: 1,
     };
-    return { ...change, repeats, tick: times.first, text: whichText(object, times, isAtOnce) };
+    const question = questionOfRuns(seen, change);
+    return {
+      ...change,
+      repeats,
+      question,
+      tick: times.first,
+      text: whichText(object, times, isAtOnce),
+    };
   };
   const {
     text,
     tick,
     repeats: shown,
+    question,
     refusal,
   } = records && isComplete ? tryOut(() => changeOf(records)) : {};
-  const request = changing(client, object, async (newest) => {
-    const { repeats, ...change } = changeOf(await read(newest));
-    if (repeats && shown && repeats.succeeded > shown.succeeded) {
-      throw new Refusal(
-        "A run of these times has succeeded since this dialog was opened, so nothing is requested. Close it, and look at the runs again.",
-      );
-    }
-    return change;
-  });
+  const request = changing(client, object, async (newest) => changeOf(await read(newest)));
   return (
     <Question
       title={`Backfill ${objectKey(object)}`}
@@ -85,11 +82,12 @@ export function Backfill({ object, ...given }: Props) {
       request={id}
       steps={records === undefined ? [] : [request]}
       refusal={failure ?? refusal}
+      repeats={question?.repeats}
     >
       {(records ?? failure) === undefined && <p class="quiet">Reading its runs…</p>}
       {text !== undefined && (
         <p>
-          {text} <strong>{shown ? repeatText(shown) : WITHOUT_HISTORY}</strong>
+          {text} {shown && <strong>{harmlessText(shown)}</strong>}
         </p>
       )}
       {shown && (

@@ -6,6 +6,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { Absence } from "../cluster/connection.tsx";
 import { Refused } from "../requests/notes.tsx";
 import { tree } from "../tree.ts";
+import { Repeats, useConsent } from "./consent.tsx";
 import { reportFinished } from "./finished.ts";
 import { carryOut, type Progress, type Step } from "./steps.ts";
 import { toJob } from "../address.ts";
@@ -53,6 +54,8 @@ interface QuestionProps {
   job?: string | undefined;
   /** The id of the backfill or retry that it asks for. The result shows if the operator refuses it. */
   request?: string;
+  /** What it may do twice, as far as the page knows. The person has to agree to that. A step may find more. */
+  repeats?: readonly string[] | undefined;
   children: ComponentChildren;
 }
 
@@ -60,6 +63,7 @@ export function Question(props: QuestionProps) {
   const { title, verb, steps, refusal, object, job, request, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
+  const consent = useConsent(props.repeats);
   const [id, option] = [useId(), useContext(QuestionOption)];
   const run = object && job && toJob(object.metadata, job);
   useLayoutEffect(() => dialog.current?.showModal(), []);
@@ -75,16 +79,22 @@ export function Question(props: QuestionProps) {
       setProgress(next);
       if (next.done.length > 0) reportFinished();
     };
-    void carryOut(steps, tell, () => dialog.current?.open === true);
+    const isWanted = (): boolean => dialog.current?.open === true;
+    void carryOut(steps, tell, isWanted, consent.agreed).then((repeats) => {
+      if (repeats === undefined) return;
+      consent.askAbout(repeats);
+      setProgress(undefined);
+    });
   };
   return (
     <dialog ref={dialog} class="question" aria-labelledby={id} onKeyDown={keepInside} onClose={end}>
       <h2 id={id}>{title}</h2>
       {object !== undefined && <Absence objects={[object]} />}
       {progress === undefined ? (
-        <form onSubmit={start}>
+        <form onSubmit={start} onInput={consent.forget}>
           {option}
           {children}
+          {refusal === undefined && <Repeats consent={consent} />}
           {refusal !== undefined && (
             <p class="wrong" role="alert">
               {refusal}
@@ -94,7 +104,7 @@ export function Question(props: QuestionProps) {
             <button
               type="submit"
               class="main"
-              disabled={refusal !== undefined || steps.length === 0}
+              disabled={refusal !== undefined || steps.length === 0 || !consent.isGiven}
             >
               {verb}
             </button>

@@ -4,6 +4,7 @@ import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { withCheckedOpenTimes } from "../../client/requests/retry-coverage.ts";
+import { questionOfRuns, retryQuestion } from "../../client/requests/runs-question.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { ALL_TIME } from "../../domain/formats/span.ts";
@@ -75,7 +76,8 @@ export function WithLaterJobs({ alone, ...wanted }: Props & { alone: VNode; isRe
 
 function RetryOpen({ object, ticks: chosen }: Props) {
   const { client, now, jobs } = useCluster();
-  const { ledger, past = [] } = useKept(object) ?? {};
+  const kept = useKept(object);
+  const { ledger, past = [] } = kept ?? {};
   const [id] = useState(newId);
   const outcomes = outcomesOf({ owner: object, ledger, past });
   // Another person may close a time while the dialog is open.
@@ -83,14 +85,12 @@ function RetryOpen({ object, ticks: chosen }: Props) {
   const batches = ticks.length === 0 ? [] : retryBatches(ledger, ticks);
   const steps = batches.map((batch, i) =>
     changing(client, object, async (newest) => {
-      const change = retryOfBatch(
-        await withUnrecordedJobs(client, await readRecords(client, newest)),
-        batch,
-        { id: i === 0 ? id : `${id}-${i}` },
-        now.peek(),
-      );
+      const records = await withUnrecordedJobs(client, await readRecords(client, newest));
+      const change = retryOfBatch(records, batch, { id: i === 0 ? id : `${id}-${i}` }, now.peek());
       const text = `retry requested for ${batchText(object, batch)}.`;
-      return change.body === undefined ? change : { ...change, text };
+      return change.body === undefined
+        ? change
+        : { ...change, text, question: questionOfRuns(records, change) };
     }),
   );
   const succeeded = ticks.filter((tick) => outcomes.get(tick)?.successes).length;
@@ -106,6 +106,13 @@ function RetryOpen({ object, ticks: chosen }: Props) {
       request={id}
       steps={steps}
       refusal={tooManyText(batches)}
+      repeats={
+        kept &&
+        retryQuestion(
+          kept,
+          ticks.map((tick) => ({ tick })),
+        )?.repeats
+      }
     >
       <TimeList object={object} ticks={ticks} />
       {ticks.length < chosen.length && (

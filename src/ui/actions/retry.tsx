@@ -7,6 +7,7 @@ import { addRuns } from "../../domain/history/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { retryRequested } from "../../client/requests/retry.ts";
+import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster/ask.ts";
 import { withUnrecordedJobs } from "../../client/cluster/records.ts";
@@ -63,7 +64,8 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
     const { runs } = addRuns(seen, itsLedger.past?.lines ?? []);
     const past = runsOfLines(runs);
     const records = { object: newest, ledger: itsLedger, past, unrecorded };
-    return retryRequested(records, request, now.peek());
+    const change = retryRequested(records, request, now.peek());
+    return { ...change, question: questionOfRuns(records, change) };
   };
   const retry = changing(client, object, async (newest) => {
     const seen = { object: newest, ledger: await readLedger(client, newest) };
@@ -71,7 +73,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
     setJob(change.job);
     return change;
   });
-  const { notes, refusal } = tryOut(() => changeOf({ object, ledger }));
+  const { notes, question, refusal } = tryOut(() => changeOf({ object, ledger }));
   return (
     <Question
       title={`Retry ${objectKey(object)}`}
@@ -80,6 +82,7 @@ export function Retry({ object, tick }: { object: LockedCronJob; tick: number })
       job={job}
       request={id}
       steps={[retry]}
+      repeats={question?.repeats}
       refusal={
         inDoubt !== undefined && checked !== inDoubt
           ? `${manualWork ?? "The old run may have done its work."} Check its results first.`

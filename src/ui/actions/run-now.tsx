@@ -3,9 +3,14 @@ import { isUnlimited } from "../../domain/ledger/ledger.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
-import { triggerWarnings, runRequested } from "../../client/requests/manual-runs.ts";
+import { runRequested } from "../../client/requests/manual-runs.ts";
 import { activeIn } from "../../client/advice/fleet.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { readForTrigger } from "../../client/cluster/trigger-facts.ts";
+import type { Readable } from "../../client/facts/records.ts";
+import { historyIn } from "../cluster/histories.ts";
+import { useTemplate } from "../cluster/use-template.ts";
+import { useKept } from "../periods/use-kept.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Check } from "./fields.tsx";
 import { Question } from "./question.tsx";
@@ -15,6 +20,8 @@ import { objectKey } from "../../kube/resources.ts";
 export function RunNow({ object }: { object: LockedCronJob }) {
   const { client } = useCluster();
   const { ledger } = useRecords(object);
+  const past = useKept(object)?.past;
+  const jobTemplate = useTemplate(object);
   const [id] = useState(newId);
   const [override, setOverride] = useState(false);
   const [env, setEnv] = useState<Record<string, string>>({});
@@ -26,12 +33,17 @@ export function RunNow({ object }: { object: LockedCronJob }) {
     env: given.length === 0 ? undefined : Object.fromEntries(given),
     args: lines.length === 0 ? undefined : lines,
   });
-  const changeOf = (newest: LockedCronJob) => {
-    const { body } = runRequested(newest, { id, override, changes }, Date.now());
-    const others = triggerWarnings(newest, { id, override, changes }, ledger);
+  const changeOf = (seen: Readable) => {
+    const change = runRequested(seen.object, { id, override, changes }, Date.now(), seen);
     const text = `run requested: Job ${triggeredJob(metadata.name, id)}.`;
-    return { body, text: [text, ...others].join(" ") };
+    return { ...change, text: [text, ...change.warnings].join(" ") };
   };
+  const request = changing(client, object, async (newest) =>
+    changeOf(await readForTrigger(client, newest, { changes, now: Date.now() }, historyIn)),
+  );
+  const { warnings, question, refusal } = tryOut(() =>
+    changeOf({ object: { ...object, spec: { ...spec, jobTemplate } }, ledger, past }),
+  );
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};
   return (
@@ -40,11 +52,12 @@ export function RunNow({ object }: { object: LockedCronJob }) {
       verb="Run now"
       object={object}
       job={triggeredJob(metadata.name, id)}
-      steps={[changing(client, object, changeOf)]}
-      refusal={tryOut(() => changeOf(object)).refusal}
+      steps={[request]}
+      refusal={refusal}
+      repeats={question?.repeats}
     >
       <p>One run starts now. The scheduled times do not change.</p>
-      {triggerWarnings(object, { id, override, changes }, ledger).map((text) => (
+      {warnings?.map((text) => (
         <p key={text}>{text}</p>
       ))}
       {hasActive && !isUnlimited(spec) && (

@@ -29,8 +29,9 @@ export function FromHere(wanted: Omit<Wanted, "id">) {
       verb={verb}
       object={wanted.object}
       request={id}
-      steps={plan === undefined ? [] : [() => requestRerun(client, plan, now.peek())]}
+      steps={plan === undefined ? [] : [requestRerun(client, plan, () => now.peek())]}
       refusal={refusal}
+      repeats={plan?.change.question?.repeats}
     >
       {plan === undefined ? (
         refusal === undefined && <p class="quiet">Reading the runs of the pipeline…</p>

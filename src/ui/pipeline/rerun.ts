@@ -10,14 +10,16 @@ import { openRuns } from "../../client/facts/runs.ts";
 import { nameOf } from "../../client/requests/stage.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { Refusal, type Change } from "../../domain/requests/change.ts";
+import type { AskingChange } from "../../client/requests/question.ts";
+import { questionOfRuns } from "../../client/requests/runs-question.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { retryOfBatch, type Batch } from "../actions/batches.ts";
-import { changing } from "../actions/steps.ts";
+import { changing, type Step } from "../actions/steps.ts";
 import { withBackfillFacts, withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { historyIn } from "../cluster/histories.ts";
 import { readRecords } from "./records.ts";
@@ -33,7 +35,7 @@ export interface Wanted {
 
 export interface Rerun extends Wanted {
   /** Of the first job. The others adopt the request from it. */
-  readonly change: Change;
+  readonly change: AskingChange;
   /** The jobs that have times to run, each behind those that it waits for. */
   readonly stages: readonly Stage[];
   /** Jobs outside the plan that a stage waits for, and whose run of this time has not succeeded. */
@@ -60,7 +62,8 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     return readRecords(client, withReference(object));
   }
   const first = await withBackfillFacts(client, await recordsOf(name), historyIn);
-  const { asked, repeats, ...change } = changeOf(first, wanted, now);
+  const change = changeOf(first, wanted, now);
+  const { asked, repeats } = change;
   if (asked === undefined) throw new Refusal(change.text);
   const pipeline = {
     objects,
@@ -76,7 +79,8 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     if (wanted.ticks.some((tick) => (newest.get(tick) ?? "Succeeded") !== "Succeeded"))
       obstacles.push(job);
   }
-  return { ...wanted, change, stages, obstacles };
+  const question = questionOfRuns(first, change, all.slice(1));
+  return { ...wanted, change: { ...change, question }, stages, obstacles };
 }
 
 export const timesOf = ({ periods }: Stage): number[] => periods.map(({ tick }) => tick);
@@ -101,14 +105,11 @@ function termsOf(stage: Stage): string[] {
   return [...times, ...jobs, ...requestedJobs(stage)].map((term) => `${nameOf(stage)} ${term}`);
 }
 
-/**
- * @param shown the plan that the person has confirmed
- * @returns what happened
- */
-export function requestRerun(client: KubeClient, shown: Rerun, now: number): Promise<string> {
+/** @param shown the plan that the person has confirmed */
+export function requestRerun(client: KubeClient, shown: Rerun, now: () => number): Step {
   const agreed = new Set(shown.stages.flatMap(termsOf));
   return changing(client, shown.object, async () => {
-    const { stages, change } = await planRerun(client, shown, now);
+    const { stages, change } = await planRerun(client, shown, now());
     const changed = stages.find((stage) => termsOf(stage).some((term) => !agreed.has(term)));
     if (changed !== undefined) {
       throw new Refusal(
@@ -117,6 +118,6 @@ export function requestRerun(client: KubeClient, shown: Rerun, now: number): Pro
     }
     const text = "the runs are requested. The operator does the rest, so you can close the page.";
     // A request that another person has made since the check causes a conflict, and so a new check.
-    return { text, body: { annotations: {}, ...change.body, isExact: true } };
-  })();
+    return { ...change, text, body: { annotations: {}, ...change.body, isExact: true } };
+  });
 }

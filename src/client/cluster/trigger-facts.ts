@@ -1,0 +1,28 @@
+/** Reads what tells whether a trigger would repeat work. */
+import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
+import type { Changes } from "../../domain/formats/changes.ts";
+import type { HistoryContents } from "../../domain/formats/history.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+import type { Readable } from "../facts/records.ts";
+import { workOfTrigger } from "../requests/trigger-question.ts";
+import { readLedger, withPresentSchedule } from "./ask.ts";
+import { readAllowed, withUnrecordedJobs } from "./records.ts";
+
+/** Only a run that gets a date needs the history. */
+export async function readForTrigger(
+  client: KubeClient,
+  stored: LockedCronJob,
+  { changes, now }: { changes: Changes; now: number },
+  historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+): Promise<Readable> {
+  // A deploy creates a reference and triggers it at once, so the status may not name the CronJob yet.
+  const { spec, status } = stored;
+  const cronJob = status?.cronJob ?? (spec.cronJobRef && { name: spec.cronJobRef.name });
+  const object = await withPresentSchedule(
+    client,
+    cronJob ? { ...stored, status: { ...status, cronJob } } : stored,
+  );
+  if (workOfTrigger({ object }, changes, now).is === "date")
+    return withUnrecordedJobs(client, await readAllowed(client, object, historyIn));
+  return { object, ledger: object.spec.retry && (await readLedger(client, object)) };
+}
