@@ -211,6 +211,7 @@ it("shows that the operator has refused a request, in its dialog and on the page
   );
   await page.getByRole("button", { name: "Backfill" }).click();
   for (const label of ["First time", "Last time"]) await page.getByLabel(label).fill("yesterday");
+  await page.getByLabel("even if work is done twice").check();
   await page.getByRole("dialog").getByRole("button", { name: "Backfill" }).click();
   await page.getByRole("dialog").getByText("is refused, because it was copied").waitFor();
   expect(await page.locator(".requests").innerText()).toContain(

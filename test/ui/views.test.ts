@@ -130,6 +130,7 @@ it("shows the progress of each request on a phone, and cancels one without a mis
   await phone.getByText("from Sat 3 Jan 2026, 00:00 (UTC)").waitFor();
   await phone.getByText("1 of these 2 periods has succeeded before").waitFor();
   await phone.getByText("An open backfill or retry goes on.").waitFor();
+  await phone.getByLabel("even if work is done twice").check();
   await phone.getByRole("dialog").getByRole("button", { name: "Backfill" }).click();
   await click("Close");
   await phone.getByText("Open: 0 of 2 runs started").waitFor();

@@ -20,17 +20,6 @@ const withQuarter = (play: (w: World) => Promise<void>) =>
     { stepMs: 86_400_000 },
   );
 
-/** @returns the question, if there was one */
-async function onTerminal(w: World, line: string, answer: string) {
-  let question: string | undefined;
-  const { code } = await w.commandThrough(w.client, line.split(" "), async (text) => {
-    question = text;
-    return answer;
-  });
-  await w.wait(10);
-  return { code, question };
-}
-
 it.each([
   "backfill book --from 2027-03-01 --to 2027-03-31",
   "retry book --run 2027-03-01",
@@ -54,32 +43,13 @@ it("a backfill of a month prints what the manual shows", () =>
     expect(w.periods("book").slice(3)).toEqual(["01-31T23:00 02-28T23:00"]);
   }));
 
-it("backfill asks on a terminal before it repeats a success or starts over 100 runs, unless the call is a released one", () =>
+it("the question of a backfill has the times of the job's zone, and the later jobs", () =>
   withQuarter(async (w) => {
-    const april = "backfill book --from today --to today";
-    expect(await onTerminal(w, `${april} --downstream`, "")).toEqual({
-      code: 1,
-      question: expect.stringMatching(
-        /the time 2027-04-01T00:00:00\+02:00.*succeeded before.*Then mail runs 1.*--all/s,
-      ),
-    });
-    expect(
-      (await onTerminal(w, "backfill book --from 2017-01 --to 2026-12", "n")).question,
-    ).toContain("120 of the times");
+    expect((await w.run("backfill book --from today --to today --downstream")).error).toMatch(
+      /the time 2027-04-01T00:00:00\+02:00.*Then mail runs 1.*mail: .*succeeded before.*--all/s,
+    );
+    await w.wait();
     expect(w.times("book")).toHaveLength(3);
-    expect((await onTerminal(w, april, "y")).code).toBe(0);
-    for (const line of [
-      `${april} --yes`,
-      "backfill book --from 2027-03-01T00:00:00Z --to 2027-03-31T23:59:59Z",
-      "backfill book --from 2027-03 --to 2027-03",
-    ])
-      expect(await onTerminal(w, line, "n")).toEqual({ code: 0 });
-    expect(w.times("book").slice(3)).toEqual([
-      "03-31T22:00",
-      "03-31T22:00",
-      "03-31T22:00",
-      "02-28T23:00",
-    ]);
   }));
 
 it("the dates of history stay in UTC, and it gives the command for the job's zone where that differs", () =>
@@ -164,8 +134,9 @@ it("backfill also asks while a run of its month is active, and says which work t
   withJobs({ book: { schedule: "@monthly", ...BERLIN } }, async (w) => {
     w.pods("book", { seconds: 50 });
     const line = "backfill book --from 2026-05 --to 2026-05";
-    expect((await onTerminal(w, line, "y")).question).toContain("is not known");
-    expect((await onTerminal(w, line, "n")).question).toMatch(
+    expect(await w.ask(`${line} --yes`)).toContain("is not known");
+    await w.wait(10);
+    expect((await w.run(line)).error).toMatch(
       /work from 2026-04-01T00:00:00\+02:00 .*is active now/s,
     );
     expect(await w.ask("skip book --from 2027-03 --to 2027-04")).toContain("still start");
