@@ -305,7 +305,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       { count: 4, reason: "BackfillCancelled" },
     ]);
     expect(
-      await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once", "--yes"),
+      (await site.command("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once")).error,
     ).toMatch(/has ended as Cancelled.*3 times from .* were not run\n/s);
   });
 

@@ -55,11 +55,14 @@ const requests = async (name: string) =>
     ({ kind }) => kind,
   );
 
-/** The last line of the command's question that is no advice. */
+/** The last sentence of the command's question, after any time, which the page writes in its own form. */
 async function wordsOf(...argv: string[]): Promise<string> {
   const { code, error } = await site.command(...argv, "-n", SPACE);
   expect(code).toBe(1);
-  return error.split("\n").findLast((line) => !/^(To |Nothing is|$)/.test(line))!;
+  return error
+    .split("\n")
+    .findLast((line) => !/^(To |Nothing is|$)/.test(line))!
+    .replace(/.*:00Z /, "");
 }
 
 it("a backfill over a success needs a tick, which each edit takes back", async () => {

@@ -19,6 +19,10 @@ import { CLUSTER, NAME } from "../framework/flags.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { ASKING_DETAILS } from "../cluster/consent.ts";
+import { firstTimesOf } from "../../client/facts/blockers.ts";
+import { knownLedger } from "../../client/facts/requests.ts";
+import { selectedIn } from "../../domain/requests/open-times.ts";
+import { tellBlocked } from "./retry-blockers.ts";
 import { recordsOf } from "./history.ts";
 import { FOR_PLAN, needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 import { historyIn } from "../../kube/history.ts";
@@ -33,7 +37,7 @@ export const backfill: CommandSpec = {
 
 A later edit of a calendar affects only the times beyond the first 1,000. An excluded time runs only if it had a Job before, and --from and --to both name it. Times within a current suspension wait for its end.
 
-It asks before it may do any work twice, also if that is not known, as for the days before the job existed. ${ASKING_DETAILS} An --id that was used before starts nothing, and needs no answer. Only on a terminal, it also asks before it starts over ${LARGE_BACKFILL} runs, or does only a part of an open period.
+It asks before it may do any work twice, also if that is not known, as for the days before the job existed. ${ASKING_DETAILS} An --id that was used before starts nothing and needs no answer; the exit code is then 1 if its request was cancelled or refused, or began elsewhere. Only on a terminal, it also asks before it starts over ${LARGE_BACKFILL} runs, or does only a part of an open period.
 
 ${TIME_DETAILS}`,
   operand: NAME,
@@ -111,8 +115,14 @@ async function requestBackfill(cluster: Cluster, call: Call, io: Io): Promise<Ex
       { ...wanted, ...downstream, to: Math.min(wanted.to, dueUpTo(seen.object, now)) },
       now,
     );
-  await requestRuns(named, call, io, readNewest, changeOf);
-  return 0;
+  const { asked, seen } = await requestRuns(named, call, io, readNewest, (seen) => ({
+    ...changeOf(seen),
+    seen,
+  }));
+  if (asked === undefined || seen.object.spec.after === undefined || call.switches.has("dry-run"))
+    return 0;
+  const open = firstTimesOf(selectedIn(knownLedger(seen), range));
+  return tellBlocked(named, { asked: range, open, id: wanted.id }, io);
 }
 
 const inTheFuture = (from: string): string =>

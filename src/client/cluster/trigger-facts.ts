@@ -8,7 +8,7 @@ import { workOfTrigger } from "../requests/trigger-question.ts";
 import { readLedger, withPresentSchedule } from "./ask.ts";
 import { readAllowed, withUnrecordedJobs } from "./records.ts";
 
-/** Only a run that gets a date needs the history. */
+/** Only a run that gets a date needs the history. The ledger has the waiting tries, and the ids that are used. */
 export async function readForTrigger(
   client: KubeClient,
   stored: LockedCronJob,
@@ -24,5 +24,5 @@ export async function readForTrigger(
   );
   if (workOfTrigger({ object }, changes, now).is === "date")
     return withUnrecordedJobs(client, await readAllowed(client, object, historyIn));
-  return { object, ledger: object.spec.retry && (await readLedger(client, object)) };
+  return { object, ledger: await readLedger(client, object) };
 }

@@ -6,6 +6,8 @@ import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
 import { hasStarted, isScheduled } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
+import { findRequest } from "../../domain/ledger/request-queue.ts";
+import { unacceptedBackfills } from "../../domain/requests/open.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import type { Readable } from "../facts/records.ts";
@@ -40,7 +42,11 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   const { object, past, source, unrecorded } = seen;
   const { id, from, to } = wanted;
   const outcome = outcomeText(seen, id);
-  if (outcome !== undefined) return { text: `${outcome}\n${usedIdText(object)}` };
+  if (outcome !== undefined) {
+    const text = `${outcome}\n${usedIdText(object)}`;
+    if (leavesOut(seen, wanted)) throw new Refusal(`${text}\nTo run these times, use another --id`);
+    return { text };
+  }
   refuseStuck(object);
   const runs = past?.filter(({ tick }) => tick === from && tick === to) ?? [];
   // An edit or a calendar may have removed a single time since its run.
@@ -78,6 +84,21 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
     waitsForTurn(object),
   ];
   return { ...change, repeats, text: lines.filter(Boolean).join("\n") };
+}
+
+/**
+ * Whether the earlier request with this id does not run the wanted times. Only the first of them is compared, because a repeated
+ * `--to now` has another end.
+ */
+function leavesOut(seen: Readable, { id, from, to }: WantedRuns): boolean {
+  const ledger = knownLedger(seen);
+  const used =
+    findRequest(ledger, id) ??
+    unacceptedBackfills(seen.object, ledger).find((one) => one.id === id);
+  if (used === undefined) return false;
+  if ("state" in used && (used.state === "Refused" || used.state === "Cancelled")) return true;
+  const { first = from } = timesIn(seen.object, from, to) ?? {};
+  return first < used.from || used.to < first;
 }
 
 /** `@every` counts from the start of a backfill. So a day or a month begins at its first time in the rhythm that the runs have had. */

@@ -67,9 +67,10 @@ export function runRequested(
   const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
   const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
-  const requested = `run requested. Its Job is ${job} (id ${id})`;
-  if (wasTaken(object, id) || isTaken(object, knownLedger(seen), { kind: "trigger", id }))
-    return { text: `${requested}\n${usedIdText(object)}`, body: { annotations }, warnings: [] };
+  if (wasTaken(object, id) || isTaken(object, knownLedger(seen), { kind: "trigger", id })) {
+    const text = `no new run is requested. Its Job is ${job} (id ${id})\n${usedIdText(object)}`;
+    return { text, body: { annotations }, warnings: [] };
+  }
   const work = workOfTrigger(seen, changes, now);
   // A CI step is repeated while its trigger still waits.
   const isAsked = waitingTriggers(seen).some((one) => one.id === id);
@@ -77,6 +78,7 @@ export function runRequested(
   const { about = [], repeats = [], instead = [] } = question ?? {};
   const warnings = [...triggerWarnings(seen, wanted, work), ...about];
   const commands = [...instead, ...otherCommands(object, wanted, seen.ledger)];
+  const requested = `${isAsked ? "the run is requested already" : "run requested"}. Its Job is ${job} (id ${id})`;
   const text = [requested, ...warnings, ...repeats, ...commands].join("\n");
   return { text, body: { annotations }, question, warnings };
 }

@@ -3,10 +3,10 @@ import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, isManual } from "../../domain/schedule/spec.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { hasStarted, isResolution } from "../../domain/ledger/lines.ts";
+import { hasStarted, isOfUnknownWork, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import {
   currentList,
@@ -287,8 +287,10 @@ const newestOpen = ({ ledger }: Records): number | undefined =>
   currentList(ledger)?.ranges?.map(lastOf).at(-1);
 
 /** An older one takes its place only if that is listed as open: the same command, typed twice, must not repeat finished work. */
-function newest(records: Records, runs: readonly Run[], now: number): Run {
+function newest(records: Records, all: readonly Run[], now: number): Run {
   const { object } = records;
+  // A `--version` probe that fails after the night must not hide the night.
+  const runs = isManual(object.spec) ? all : all.filter((run) => !isOfUnknownWork(run));
   const last = runs.findLast(
     (run) => isBroken(run) || (run.outcome === "Missed" && !UNWANTED.includes(run.reason)),
   );

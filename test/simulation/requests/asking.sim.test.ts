@@ -115,6 +115,18 @@ describe("backfill", () => {
       ]);
     }));
 
+  it("of a later job fails, and names the job before it, if that has not done the time", () =>
+    withNights(
+      {},
+      async (w) => {
+        expect(await w.run("backfill mail --from today --to today")).toMatchObject({
+          code: 1,
+          error: expect.stringContaining("lockedcron retry bill"),
+        });
+      },
+      { mail: { after: [{ name: "bill" }] } },
+    ));
+
   it("names a trigger of its date that still waits", () =>
     withNights({}, (w) =>
       w.withoutOperator(async () => {
@@ -148,7 +160,7 @@ describe("a trigger that gets a date", () => {
       await skipTo(w, "2027-01-15T02:00Z");
       expect(await refusal(w, "trigger bill")).toContain("is under way");
       await w.ask("trigger bill --id 7 --yes");
-      await w.ask("trigger bill --id 7");
+      expect(await w.ask("trigger bill --id 7")).toContain("requested already");
     }));
 
   it("advises a retry if its run has failed, and asks a script only the second time", () =>
@@ -255,7 +267,7 @@ describe("after a manual run of unknown work", () => {
         expect(await refusal(w, "retry bill")).toContain(job);
       });
       await w.wait(60);
-      await w.ask("retry bill --all");
+      expect(await w.ask("retry bill")).toContain("2027-01-16T02:00:00Z, which failed");
     }));
 
   it("retry does not ask about one from before the time", () =>

@@ -15,7 +15,7 @@ async function askAndWait(w: World, line: string, seconds = 10) {
   return out;
 }
 const backfill = (w: World, from: number, to = from) =>
-  askAndWait(w, `backfill load --from ${at(from)} --to ${at(to)}`);
+  askAndWait(w, `backfill load --from ${at(from)} --to ${at(to)} --yes`);
 
 describe("a period that goes to a run after the span", () => {
   it("counts after a skip only once that run has succeeded", () =>

@@ -99,7 +99,7 @@ describe("an open time", () => {
       w.pods("mail", { seconds: 20 });
       await w.until("12:01:05");
       w.pods("load", { fails: true });
-      await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --downstream`);
+      await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --downstream --yes`);
       await w.until("12:01:50");
       expect(openOf(w, "mail")).toEqual(["12:01 Outdated"]);
       expect((await w.run(`retry load --run ${at(1)}`)).error).toContain(
@@ -216,7 +216,7 @@ describe("retry --all", () => {
     withJobs({ load: MINUTELY }, async (w) => {
       await w.until("12:01:05");
       w.pods("load", { seconds: 15 });
-      await w.ask(`backfill load --from ${at(1)} --to ${at(1)}`);
+      await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --yes`);
       await w.wait(2);
       await w.ask("stop load --wait");
       expect(await w.run("retry load --all")).toMatchObject(LEAVES_DOUBT);

@@ -143,9 +143,13 @@ describe("requests that wait", () => {
   it("say what became of a used id, and are refused without a time", () =>
     withJobs({ bill, mail: after("bill") }, async (w) => {
       await w.ask(`backfill bill ${days(1)} --id fix --yes`);
-      expect(await w.ask(`backfill bill ${days(5, 6)} --id fix`)).toMatch(
+      expect(await w.ask(`backfill bill ${days(1)} --id fix`)).toMatch(
         /backfill fix has ended as Done \(2026-12-01.*1 of 1 run started/,
       );
+      expect(await w.run(`backfill bill ${days(5, 6)} --id fix`)).toMatchObject({
+        code: 1,
+        error: expect.stringContaining("use another --id"),
+      });
       expect(await w.run(`backfill mail ${days(5)} --id none --yes`)).toMatchObject({
         code: 1,
         error: expect.stringContaining("the history of bill has no time"),
@@ -173,7 +177,10 @@ describe("a cancellation", () => {
       const [, rest] = /2 times from .* were not run. To run the rest: lockedcron (.*)/.exec(
         await w.ask("cancel bill --id a"),
       )!;
-      expect(await w.ask(`backfill bill ${days(1, 3)} --id a`)).toContain("has ended as Cancelled");
+      expect(await w.run(`backfill bill ${days(1, 3)} --id a`)).toMatchObject({
+        code: 1,
+        error: expect.stringContaining("has ended as Cancelled"),
+      });
       await w.ask(`${rest} --yes`);
       expect(w.requests("bill")[0]!.message).toMatch(/2026-12-03T02:00:00Z were not run$/);
       await w.wait(120);

@@ -4,7 +4,7 @@ import { openOf, skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const day = (date: number, hour: string) => `2027-01-${date}T${hour}:00:00Z`;
-const backfillOf = (time: string) => `backfill load --from ${time} --to ${time}`;
+const backfillOf = (time: string) => `backfill load --from ${time} --to ${time} --yes`;
 const LONG_STEPS = { stepMs: 86_400_000 };
 
 describe("Friday 02:00 has failed, and the job is moved to 04:00", () => {
@@ -176,7 +176,7 @@ describe("a job without open times", () => {
       w.edit("load", { schedule: "0 2 * * 1" });
       await skipTo(w, day(18, "09"));
       w.pods("load", { fails: true });
-      await w.ask(`backfill load --from ${day(11, "02")} --to ${day(18, "02")}`);
+      await w.ask(`backfill load --from ${day(11, "02")} --to ${day(18, "02")} --yes`);
       await w.wait();
       const check = `history load --periods --check --from ${day(15, "00")} --to ${day(17, "23")}`;
       expect((await w.run(check)).code).toBe(1);
@@ -212,7 +212,7 @@ describe("a follower has skipped Saturday and Sunday, and a backfill with --down
         w.edit("load", { schedule });
         await w.wait();
         w.pods("load", { fails: true });
-        await w.ask(`backfill load --from ${from} --to ${SATURDAY} --downstream`);
+        await w.ask(`backfill load --from ${from} --to ${SATURDAY} --downstream --yes`);
         await w.wait();
         w.pods("load", {});
         await play(w);
@@ -249,7 +249,7 @@ describe("a follower has skipped Saturday and Sunday, and a backfill with --down
 
   it("a backfill of Sunday leaves that open time as it is", () =>
     withFailure(LONGER, async (w) => {
-      await w.ask(`backfill mail --from ${day(17, "02")} --to ${day(17, "02")}`);
+      await w.ask(`backfill mail --from ${day(17, "02")} --to ${day(17, "02")} --yes`);
       await w.wait();
       expect(periodsSince(w)).toEqual(["01-16T02:00 01-17T02:00"]);
       expect(await statesOf(w, "mail", `--from ${SATURDAY} --to ${SATURDAY}`)).toEqual([
