@@ -5,7 +5,7 @@ import { overlaps, spanOf } from "../../domain/formats/span.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { workOfManualRun } from "../../domain/periods/manual-work.ts";
 import { writtenTimes } from "../facts/schedule.ts";
-import { waitingTriggers } from "../view/waiting.ts";
+import { openTriggers } from "../../domain/requests/taken.ts";
 import { requestedOfTrigger } from "./unknown-work.ts";
 import { commandFor } from "../text/reader.ts";
 import { shownJobTime } from "../time/local.ts";
@@ -23,7 +23,7 @@ export function waitingTriggersOf(
 ): string[] {
   const { object: owner, ledger, past } = records;
   const facts = { owner, ledger, past, schedule: writtenTimes(owner) };
-  return waitingTriggers(records).flatMap(({ id, changes }) => {
+  return openTriggers(owner, ledger).flatMap(({ id, changes }) => {
     const run = { tick: now, requested: requestedOfTrigger(changes), isExternal: false };
     const { time } = workOfManualRun(facts, run);
     const isShared =

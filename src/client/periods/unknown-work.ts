@@ -9,7 +9,7 @@ import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { unknownRunsSince, type UnknownRun } from "../../domain/periods/manual-runs.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import type { Records } from "../facts/records.ts";
-import { waitingTriggers } from "../view/waiting.ts";
+import { openTriggers } from "../../domain/requests/taken.ts";
 import { coverageOf, periodRecordsOf } from "./row.ts";
 
 /** What its line will say of its changes. */
@@ -24,7 +24,7 @@ export function unknownRunsOf(records: Records, periods: readonly RunPeriod[]): 
   const pieces = coverageOf(records);
   const undone = periods.filter((period) => !within(pieces, spanOf(period)).every(wasDone));
   if (undone.length === 0) return [];
-  const waiting = waitingTriggers(records).map((trigger) => ({
+  const waiting = openTriggers(records.object, records.ledger).map((trigger) => ({
     job: triggeredJob(records.object.metadata.name, trigger.id),
     requested: requestedOfTrigger(trigger.changes),
     isActive: true,

@@ -188,7 +188,12 @@ describe("a Job from the CronJob", () => {
       await w.withoutOperator(async () => {
         create(w);
         await w.wait(10);
-        expect(await w.ask(`retry bill ${flags}`)).toContain("Job again, a manual run, is not");
+        expect(await w.run(`retry bill ${flags}`)).toMatchObject({
+          code: 1,
+          error: expect.stringContaining("Job again, a manual run of unknown work"),
+        });
+        // Once the operator has found that the Job did the usual work, it holds the retry back.
+        await w.ask(`retry bill ${flags} --yes`);
       });
       await w.until("12:05:30");
       expect(await w.outcomes("bill")).toEqual(["Failed", "Succeeded"]);
