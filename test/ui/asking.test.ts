@@ -22,7 +22,16 @@ const pages = pagesWith(() => [`--kubeconfig=${inject("cluster").kubeconfigPath}
 const night = (daysAgo: number, outcome: PastRun["outcome"]): PastRun => {
   const tick = LAST - daysAgo * DAY;
   const job = `night-${daysAgo}`;
-  return { tick, previous: tick - DAY, outcome, job, startedAt: tick, seconds: 1, replica: "a" };
+  return {
+    tick,
+    previous: tick - DAY,
+    outcome,
+    reason: "",
+    job,
+    startedAt: tick,
+    seconds: 1,
+    replica: "a",
+  };
 };
 
 async function open(name: string, past: PastRun[], more: Partial<Sample> = {}) {
@@ -107,6 +116,7 @@ it("a retry of several times names a manual run of unknown work", async () => {
   const repair: PastRun = {
     tick,
     outcome: "Succeeded",
+    reason: "",
     job,
     requested: { args: true },
     replica: "a",

@@ -172,7 +172,7 @@ async function askFromHere(page: Page): Promise<Locator> {
     .locator(".pipeline-run")
     .getByRole("button", { name: /Retry|Backfill/ })
     .click();
-  expect(await page.locator(".stages, dialog [role=alert]").innerText()).toContain("-sum: ");
+  expect(await page.locator(".stages, dialog .wrong[role=alert]").innerText()).toContain("-sum: ");
   return page.getByRole("dialog").getByRole("button", { name: /Retry|Backfill/ });
 }
 
@@ -272,6 +272,10 @@ it("refuses a plan that another person has carried out meanwhile", async () => {
     await cellOf(other, "load", round === 0 ? "Failed" : "Succeeded").click();
     const [late, early] = [await askFromHere(page), await askFromHere(other)];
     expect(await page.getByText("It succeeded before.").count()).toBe(3 * round);
+    // The second round is a backfill over these successes.
+    expect(await early.isDisabled()).toBe(round === 1);
+    if (round === 1)
+      for (const one of [page, other]) await one.getByLabel("even if work is done twice").check();
     await early.click();
     const counts = [1, 2 + round, 1 + round, 1 + round];
     await until(

@@ -42,7 +42,11 @@ export function RunNow({ object }: { object: LockedCronJob }) {
     changeOf(await readForTrigger(client, newest, { changes, now: Date.now() }, historyIn)),
   );
   const { warnings, question, refusal } = tryOut(() =>
-    changeOf({ object: { ...object, spec: { ...spec, jobTemplate } }, ledger, past }),
+    changeOf({
+      object: { ...object, spec: { ...spec, ...present({ jobTemplate }) } },
+      ledger,
+      past,
+    }),
   );
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};
