@@ -253,12 +253,12 @@ it.each<[string, LockedCronJob]>([
 
 it("the status of a job that waits offers the choices for an earlier run that may have finished", () => {
   const status = { conditions: [READY], decisions: [decided("Finished", "MayHaveFinished")] };
-  const upstream = { ...aLockedCronJob({}, { name: "load" }), status };
+  const named = () => ({ object: { ...aLockedCronJob({}, { name: "load" }), status } });
   const object = following({
     conditions: [ready("UpstreamFailed", "True")],
     waiting: waiting("UpstreamFailed", UPSTREAM),
   });
-  expect(statusText(object, { ...NOTHING, upstream }, NOW).match(/lockedcron .*/g)).toEqual([
+  expect(statusText(object, { ...NOTHING, named }, NOW).match(/lockedcron .*/g)).toEqual([
     `lockedcron confirm load -n team --context prod --run ${JOB}`,
     `lockedcron retry load -n team --context prod --run ${JOB} --unfinished`,
   ]);

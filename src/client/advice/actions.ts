@@ -4,13 +4,11 @@ import { decisionsOf } from "../../api/deprecated.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { parseTime } from "../../base/text.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { openAt } from "../../domain/ledger/open-times.ts";
 import { outcomeAt } from "../../domain/history/outcome.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { runInDoubt } from "../../domain/status/last-runs.ts";
 import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { command, commandFor, fleetCommand } from "../text/reader.ts";
@@ -190,26 +188,6 @@ export const manualJobAt = (object: LockedCronJob, tick: number): string | undef
     openAt(listOfStatus(object.status), tick) ??
     outcomeAt({ owner: object, past: recentRuns({ object }) }, tick)
   )?.manualJob;
-
-/**
- * The choices for a time of an earlier job in spec.after whose work may be done. A plain retry would be refused.
- * @param wait of the follower
- */
-export function upstreamChoices(
-  upstream: LockedCronJob | undefined,
-  now: number,
-  wait: WaitingStatus | undefined,
-): Action[] | undefined {
-  if (upstream === undefined) return undefined;
-  const there = (actions: Action[]): Action[] =>
-    actions.map((one) => ({ ...one, name: upstream.metadata.name }));
-  const doubt = runInDoubt(upstream, now);
-  if (doubt?.job !== undefined)
-    return there(actionsFor(upstream, { reason: doubt.reason, job: doubt.job }));
-  const tick = parseTime(wait?.lacks?.time ?? wait?.scheduledTime);
-  const manualJob = manualJobAt(upstream, tick);
-  return manualJob === undefined ? undefined : there(choicesAfterManual(tick, manualJob));
-}
 
 function inFleet({ status }: LockedCronJob, reason: string): Action[] {
   const { cluster, turn, drained } = status?.fleet ?? {};

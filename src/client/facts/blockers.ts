@@ -12,7 +12,7 @@ import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { OpenRange } from "../../domain/formats/open-times.ts";
 import { openAt, periodsOf } from "../../domain/ledger/open-times.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
+import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import type { SeenNamed } from "./coming-times.ts";
 import { recentRuns } from "./recent.ts";
@@ -143,7 +143,7 @@ function createNeeds(
       .filter((wait) => isForUpstream(wait) && parseTime(wait.scheduledTime) === tick)
       .map(({ on, lacks, reason }) => ({
         name: on.name,
-        tick: lacks && parseTime(lacks.time),
+        tick: lacks ? parseTime(lacks.time) : on.name === timesFrom(object.spec) ? tick : undefined,
         isTold: reason === Reason.UpstreamFailed,
       }));
     const others = obstaclesOf(jobs, tick, now)

@@ -15,11 +15,13 @@ import { oldestWaiting } from "../../domain/status/oldest-waiting.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 import { TROUBLE } from "../../api/trouble-texts.ts";
 import { shownJobTime } from "../time/local.ts";
-import { actionsFor, upstreamChoices, type Action } from "../advice/actions.ts";
+import { actionsFor, type Action } from "../advice/actions.ts";
 import { activeIn } from "../advice/fleet.ts";
 import type { SeenNamed } from "../forecast/forecast.ts";
 import { meaningOf } from "../text/meaning.ts";
 import { openText } from "../advice/open-times.ts";
+import { lackText } from "../advice/repairs.ts";
+import { blockersFor, withRepairs } from "./held-up.ts";
 import type { Problem } from "./problem.ts";
 import { ProblemReason } from "./problem-reasons.ts";
 import { recentRuns, startedRuns } from "../facts/recent.ts";
@@ -54,7 +56,8 @@ export const asSentence = (words: string): string =>
 
 export function problemStatement(facts: JobFacts, problem: Problem): Statement {
   const { object, state } = facts;
-  const { reason, job, text, summary, message, actions } = problem;
+  const { reason, job, text, summary, message } = problem;
+  const actions = withRepairs(facts, problem, problem.actions);
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
   if (wait && reason !== Reason.OtherCluster && blockerText(object, wait))
     return waitStatement(facts, wait);
@@ -170,21 +173,22 @@ export function openTimesText(object: LockedCronJob): string {
   return `${openText(count)}${which}.${doubts > 0 ? doubt : ""}${repair ? ` ${endSentence(object, repair)}` : ""}`;
 }
 
-export function waitStatement({ object, now, named }: JobFacts, wait: WaitingStatus): Statement {
+export function waitStatement(facts: JobFacts, wait: WaitingStatus): Statement {
+  const { object, now, named } = facts;
   const { reason, job, on, message } = wait;
   const cause = causeOfWait(wait);
-  const root = failedBefore(wait, named);
-  const behind = root === undefined ? "" : ` Before it, ${root.name} has not succeeded.`;
+  const blockers = blockersFor(facts, cause);
+  const others = blockers.filter((one) => one.object.metadata.name !== on.name);
+  const lead = others.length === blockers.length ? "Before it" : "Besides";
+  const behind = others.length === 0 ? "" : ` ${lead}, ${lackText(others)}.`;
   // An active run has a statement of its own, with its log.
   const target = object.status?.active?.some(({ name }) => name === on.name) ? undefined : on;
-  const upstream = reason === Reason.UpstreamFailed ? named?.(on.name)?.object : undefined;
   return {
     reason,
     sentence: `${runName(object, { ...cause, job })} waits: ${waitCause(object, wait, named)}.${behind}${ageText(object, wait, now)}${waitEnd(object, wait)}`,
     details: message,
     needsDetails: wait.endsWhen !== "TimePasses" && blockerText(object, wait) === undefined,
-    actions:
-      upstreamChoices(upstream, now, wait) ?? actionsFor(object, { ...cause, on: root ?? target }),
+    actions: withRepairs(facts, cause, actionsFor(object, { ...cause, on: target })),
   };
 }
 

@@ -140,6 +140,22 @@ describe("a pipeline whose first jobs have failed", () => {
     }),
   );
 
+  it.each([WAITS, MISSED])("has the same repair in each status and in the list (%i s)", (wait) =>
+    withPipeline(wait, async (w) => {
+      for (const name of ["book", "mail", "audit", "report"])
+        for (const form of ["short", "wide"]) {
+          const text = await w.ask(`status ${name} -o ${form}`);
+          const advised = [...text.matchAll(/To retry (load|rates|book|mail):\s+lockedcron/g)];
+          expect(new Set(advised.map(([, job]) => job))).toEqual(
+            new Set(name === "report" ? ["load", "rates"] : ["load"]),
+          );
+        }
+      const list = await w.ask("list");
+      expect(list).toMatch(/^mail .*(repair|retry of) load/m);
+      expect(list).toMatch(/^report .*repair (load and rates|rates and load) first/m);
+    }),
+  );
+
   it("leaves a span alone that does not have the waiting time", () =>
     withPipeline(WAITS, async (w) => {
       expect(await w.ask(`retry mail --to ${at(0)} --wait`)).toContain("mail: done");

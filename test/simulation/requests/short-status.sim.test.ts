@@ -160,6 +160,7 @@ it("a blocked run names the time that it lacks", () =>
       expect(await top(w, "mail")).toBe(`team/mail: Blocked
   The run of Fri 15 Jan, 00:31 waits: bill has not finished its run of
   Fri 15 Jan, 00:31. Before it, load has not succeeded.
+    To retry load: lockedcron retry load -n team --run 2027-01-15T00:30:00+01:00
     To see load: lockedcron status load -n team`);
     },
   ));
