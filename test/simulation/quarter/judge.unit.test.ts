@@ -55,6 +55,13 @@ const MISTAKES: [kind: string, make: (day: ReturnType<typeof repairedDay>) => un
   ["a valid retry is refused", ({ retry }) => (retry.code = 1)],
   ["a valid backfill is refused", ({ type }) => type(BACKFILL, 20, { code: 1 })],
   ["a used id is not reported", ({ type }) => [20, 30].map((at) => type(`${BACKFILL} --id b`, at))],
+  [
+    "a repeated command fails",
+    ({ type }) => [
+      type(`${BACKFILL} --id b`, 20),
+      type(`${BACKFILL} --id b`, 30, { code: 1, output: "This id was used before" }),
+    ],
+  ],
   ["a new id is reported as used", ({ retry }) => (retry.output += "This id was used before")],
   [
     "a stopped run goes on",

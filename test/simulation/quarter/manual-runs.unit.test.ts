@@ -127,10 +127,21 @@ it.each([
   { flags: "", state: "InDoubt", kind: "retry --all leaves out an open time and exits with 0" },
   { flags: " --wait", state: "Waiting", kind: "retry --wait says done over a gap" },
 ])("the checker finds that $kind", ({ flags, state, kind }) => {
-  const { books, type } = repairedDay();
-  const rows = [{ ...ROW, time: TIME - DAY, periodStart: TIME - 2 * DAY, state }];
-  const command = type(`retry mail --all${flags}`, 20, { rows });
-  expect(verdictOf(books)).toEqual([kind]);
+  const { books, type, mailed } = repairedDay();
+  books.runs = books.runs.filter((run) => run !== mailed);
+  const command = type(`retry mail --all${flags}`, 5, { rows: [{ ...ROW, state }] });
+  expect(verdictOf(books)).toContain(kind);
   command.code = 1;
-  expect(verdictOf(books)).toEqual([]);
+  expect(verdictOf(books)).not.toContain(kind);
+});
+
+it.each([
+  { at: 5, kinds: [] },
+  { at: 20, kinds: ["a retry that status recommends fails"] },
+])("a follower's retry may fail only while it is blocked: minute $at gives $kinds", (one) => {
+  const { books, type } = repairedDay();
+  const advisedBy = type("status mail", one.at - 1);
+  const rows = [{ ...ROW, state: "Waiting" }];
+  type("retry mail --all", one.at, { code: 1, rows, advisedBy });
+  expect(verdictOf(books)).toEqual(one.kinds);
 });

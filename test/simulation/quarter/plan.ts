@@ -186,6 +186,11 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   const dated = datedPipelineOf(dice, pipelines[isDaily ? 0 : 1]!);
   pipelines.push(dated);
   steps.push(...stepsOf(dice, dated, 3, OF_DATES));
+  for (const job of pipelines.flatMap(({ jobs }) => jobs))
+    if (!job.dates && !job.hasDefaults && dice.chance(0.3)) job.namesPeriod = true;
+  steps.push(stepsOf(dice, pipelines[0]!, 1, BY_HAND)[0]!);
+  steps.push(stepsOf(dice, dice.pick(pipelines[0]!, pipelines[1]!), 1, BY_HAND)[0]!);
+  steps.push(stepsOf(dice, dated, 1, DATES_BY_HAND)[0]!);
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

@@ -133,7 +133,7 @@ function partAfter(
   return { must: must.map(({ time }) => time), may };
 }
 
-function requestOf(books: Books, command: Command): Request {
+export function requestOf(books: Books, command: Command): Request {
   const name = command.argv[1]!;
   const at = command.wroteAt ?? command.startedAt;
   const parts = new Map([[name, firstPart(books, command)]]);
@@ -147,14 +147,11 @@ function requestOf(books: Books, command: Command): Request {
   return { command, id: idOf(command), name, at, parts };
 }
 
-/** A command that was killed after a write has asked for all that it names. `retry` also exits with 1 if it has requested only a part. */
+/** A command that has written has asked for all that it names, also if it was killed then, or has said that it falls short. */
 export const requestsIn = (books: Books): Request[] =>
   books.commands
     .filter((one) => isRequest(one) && firstUseOf(books, one) === undefined)
-    .filter(
-      ({ argv, code, wroteAt }) =>
-        code === 0 || ((code === "killed" || argv[0] === "retry") && wroteAt !== undefined),
-    )
+    .filter(({ code, wroteAt }) => code === 0 || wroteAt !== undefined)
     .map((command) => requestOf(books, command));
 
 /** The commands that have cancelled this job's part of the request, or have raced with the request. */

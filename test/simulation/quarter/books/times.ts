@@ -90,7 +90,7 @@ export function shownSpan(books: Books, job: BookedJob, row: Row, now: number): 
 }
 
 /** The earliest start that a Job, a row or a timetable has given the period of this time. */
-function earliestStart(books: Books, job: BookedJob, time: number, by: number): number {
+export function earliestStart(books: Books, job: BookedJob, time: number, by: number): number {
   const rows = books.proofs.flatMap((proof) => (proof.name === job.name ? proof.rows : []));
   return Math.min(
     time,

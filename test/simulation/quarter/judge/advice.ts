@@ -1,8 +1,10 @@
 /** Each recommended command works, if need be after its question. `served.ts` then asks for its runs. */
 import type { Violation } from "../../judge/seen.ts";
+import { meetsBlockedJob } from "../books/blocked.ts";
 import { IN_DOUBT, timesWith, type Books, type Command } from "../books/books.ts";
 import { knownBy } from "../books/order.ts";
 import { isQuestion } from "../books/questions.ts";
+import { isRequest } from "../books/requests.ts";
 import { ofCommand } from "./violations.ts";
 
 /** So long the status may lag behind a Job. */
@@ -26,14 +28,21 @@ function isOvertaken(books: Books, command: Command, source: Command): boolean {
   );
 }
 
-/** `retry --all` has requested the failed times, and its exit code tells of one in doubt. `answers.ts` asks whether that doubt has a reason. */
-const leavesDoubt = ({ argv, wroteAt, rows = [] }: Command): boolean =>
-  argv[0] === "retry" && wroteAt !== undefined && timesWith(rows, IN_DOUBT).length > 0;
+/**
+ * The exit code is true: `retry --all` has requested the failed times and left out one in doubt, or a job before this one lacks its result.
+ * `answers.ts` asks whether that doubt has a reason.
+ */
+function fallsShort(books: Books, command: Command): boolean {
+  const { argv, wroteAt, rows = [] } = command;
+  if (!isRequest(command)) return false;
+  if (wroteAt !== undefined && timesWith(rows, IN_DOUBT).length > 0) return true;
+  return (wroteAt !== undefined || argv.includes("--all")) && meetsBlockedJob(books, command);
+}
 
 export function* failedAdvice(books: Books): Iterable<Violation> {
   for (const command of books.commands) {
     const { advisedBy, code, argv } = command;
-    if (advisedBy === undefined || code === 0 || isQuestion(command) || leavesDoubt(command))
+    if (advisedBy === undefined || code === 0 || isQuestion(command) || fallsShort(books, command))
       continue;
     if (code === 2 || !isOvertaken(books, command, advisedBy))
       yield ofCommand(`a ${argv[0]} that ${advisedBy.argv[0]} recommends fails`, command);

@@ -14,6 +14,7 @@ import {
   type Command,
   type Run,
 } from "../books/books.ts";
+import { meetsBlockedJob } from "../books/blocked.ts";
 import { hasManualWork } from "../books/manual-runs.ts";
 import { knownBy, RECORD_MS } from "../books/order.ts";
 import { isQuestion } from "../books/questions.ts";
@@ -59,14 +60,29 @@ function isValid(books: Books, command: Command): boolean {
   return argv.includes("--run") && isPlainFailure(books, command, time);
 }
 
+/** It asks for the same as the first command with its id, and that request has lost no time. */
+function repeats(books: Books, command: Command, first: Command): boolean {
+  const asked = ({ argv }: Command): string => argv.filter((word) => word !== "--yes").join(" ");
+  const shown = books.jobs.flatMap((job) => job.shown.get(idOf(first)!) ?? []);
+  return (
+    asked(command) === asked(first) &&
+    shown.every(({ state, skipped }) => state === "Done" && !skipped)
+  );
+}
+
 function faultOfRequest(books: Books, command: Command): string | undefined {
   const { code, output, argv } = command;
   if (isQuestion(command)) return undefined;
   const first = firstUseOf(books, command);
   const saysUsed = output.includes("This id was used before");
-  if (first !== undefined)
-    return first.code === 1 || (code === 0 && saysUsed) ? undefined : "a used id is not reported";
+  if (first !== undefined) {
+    if (first.code === 1) return undefined;
+    if (!saysUsed) return "a used id is not reported";
+    return code === 0 || !repeats(books, command, first) ? undefined : "a repeated command fails";
+  }
   if (saysUsed) return "a new id is reported as used";
+  if (code === 1 && command.wroteAt !== undefined && meetsBlockedJob(books, command))
+    return undefined;
   return code !== 0 && isValid(books, command) ? `a valid ${argv[0]} is refused` : undefined;
 }
 

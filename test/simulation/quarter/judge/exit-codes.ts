@@ -9,10 +9,12 @@ import {
   runsOf,
   type Books,
   type Command,
+  type Row,
 } from "../books/books.ts";
+import { hasFailureIn, jobsBefore } from "../books/blocked.ts";
 import { entriesOf, isGap, piecesOf } from "../books/entries.ts";
 import { namesTime } from "../books/requests.ts";
-import { shownSpan } from "../books/times.ts";
+import { shownSpan, skippedTimes } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
 
 export const isRetryOfAll = ({ argv }: Command): boolean =>
@@ -32,8 +34,14 @@ function leftOut(books: Books, { argv, rows = [], startedAt, endedAt }: Command)
 function notBooked(books: Books, { argv, rows = [], endedAt }: Command): number[] {
   const job = jobOf(books, argv[1]!);
   const entries = entriesOf(books.entries, job.name, endedAt);
+  const waitsForFailure = (row: Row): boolean =>
+    row.state === "Waiting" &&
+    !skippedTimes(books, job).includes(row.time) &&
+    jobsBefore(books, job.name).some((name) =>
+      hasFailureIn(books, name, shownSpan(books, job, row, endedAt), endedAt),
+    );
   return rows
-    .filter(({ state }) => OPEN.has(state) || state === "Waiting")
+    .filter((row) => OPEN.has(row.state) || waitsForFailure(row))
     .filter((row) => piecesOf(entries, shownSpan(books, job, row, endedAt)).some(isGap))
     .map(({ time }) => time);
 }
