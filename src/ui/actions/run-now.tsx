@@ -45,7 +45,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
     changeOf({
       object: { ...object, spec: { ...spec, ...present({ jobTemplate }) } },
       ledger,
-      past,
+      ...present({ past }),
     }),
   );
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
