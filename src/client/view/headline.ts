@@ -23,6 +23,8 @@ import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "
 import type { SeenNamed } from "../forecast/forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../periods/rows.ts";
 import { isUnderWay } from "../periods/row.ts";
+import { blockersFor } from "./held-up.ts";
+import { causeOfWait } from "./waiting.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
 import { ProblemReason } from "./problem-reasons.ts";
 import { rowsText } from "../periods/proof.ts";
@@ -32,7 +34,6 @@ import { offered, otherClusters, type State } from "./state.ts";
 import {
   asSentence,
   endStatement,
-  failedBefore,
   openTimesText,
   problemStatement,
   waitStatement,
@@ -195,7 +196,9 @@ function waiting(facts: JobFacts): Headline {
         !isProblem(facts, reason) && !(source === "Schedule" && NO_WAIT.includes(reason)),
     )
     .map((wait) => waitStatement(facts, wait));
-  const isBlocked = facts.object.status?.waiting?.some((wait) => failedBefore(wait, facts.named));
+  const isBlocked = facts.object.status?.waiting?.some(
+    (wait) => blockersFor(facts, causeOfWait(wait)).length > 0,
+  );
   return { tone: "Waiting", title: isBlocked ? "Blocked" : "Waiting", statements };
 }
 

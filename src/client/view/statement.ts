@@ -201,21 +201,3 @@ function ageText(object: LockedCronJob, wait: WaitingStatus, now: number): strin
   const ms = oldest?.wait === wait ? now - oldest.since : 0;
   return ms < NOTABLE_WAIT_MS ? "" : ` It is ${duration(ms)} late.`;
 }
-
-/** The job further up a pipeline whose failure holds up the one that this run waits for. */
-export function failedBefore(
-  first: WaitingStatus,
-  named: SeenNamed | undefined,
-): WaitingStatus["on"] | undefined {
-  // A Set visits what is added, and ends in a cycle.
-  const waits = new Set([first]);
-  for (const { reason, on } of waits) {
-    if (reason !== Reason.UpstreamPending) break;
-    const next = named?.(on.name)?.object.status?.waiting?.find(
-      ({ source }) => source === "Schedule",
-    );
-    if (next?.reason === Reason.UpstreamFailed) return next.on;
-    if (next !== undefined) waits.add(next);
-  }
-  return undefined;
-}

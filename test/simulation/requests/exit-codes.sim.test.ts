@@ -203,7 +203,7 @@ describe("a command that changes nothing", () => {
     ["suspend load", "already suspended"],
     ["suspend --all", "Each is suspended already"],
     ["resume load", "not suspended"],
-    ["resume --all", "None is suspended"],
+    ["resume --all", "nothing to resume"],
     [`suspend ${CLUSTER}`, "Already paused"],
     [`resume ${CLUSTER}`, "Nothing to resume"],
     ["skip load --next", "skipped already"],
@@ -226,14 +226,24 @@ describe("a command that changes nothing", () => {
     }),
   );
 
+  const takeOver = async (w: World, suspend: boolean) => {
+    const cronJob = { metadata: w.keyOf("load"), spec: { ...MINUTELY, suspend, jobTemplate } };
+    w.api.create(resources.cronJobs, cronJob as never);
+    w.create("load", { cronJobRef: { name: "load" }, jobTemplate: undefined });
+    await w.wait(90);
+  };
+
+  it("leaves a template alone, unless it is named", () =>
+    withJobs({}, async (w) => {
+      await takeOver(w, true);
+      expect(await answer(w, "resume --all")).toEqual(says(0, "nothing to resume"));
+      expect(await answer(w, "resume load")).toEqual(says(1, "still suspended"));
+    }));
+
   it("fails if the job stays suspended by its CronJob, unless only a note was to end", () =>
     withJobs({}, async (w) => {
-      const metadata = w.keyOf("load");
-      w.api.create(resources.cronJobs, {
-        metadata,
-        spec: { ...LATER, suspend: true, jobTemplate },
-      } as never);
-      w.create("load", { cronJobRef: { name: "load" }, jobTemplate: undefined });
+      await takeOver(w, false);
+      w.api.patch("cronjobs", w.keyOf("load"), { spec: { suspend: true } });
       await w.wait();
       for (const line of ["resume load", "resume --all"])
         expect(await answer(w, line)).toEqual(says(1, "still suspended, because CronJob load is"));

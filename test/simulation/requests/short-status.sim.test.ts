@@ -138,7 +138,7 @@ it("a last time that a person has stopped is no problem", () =>
       w.pods("report", {});
       await w.ask("trigger report --args=dry --wait");
       await w.wait(30);
-      expect(await top(w, "report")).toContain("Scheduled run stopped");
+      expect(await top(w, "report")).toContain("Last run stopped");
       expect(await w.ask("list --problems")).not.toContain("report");
     },
   ));

@@ -11,6 +11,7 @@ import {
   suspensionEnd,
 } from "../../../client/requests/suspend.ts";
 import { stillRunning } from "../../../client/advice/fleet.ts";
+import { isTemplate } from "../../../domain/ledger/scheduled-runs.ts";
 import { isStopped } from "../../../domain/suspend/pause.ts";
 import type { Suspension } from "../../../domain/suspend/suspension.ts";
 import { isKubeError } from "../../../kube/errors.ts";
@@ -189,7 +190,10 @@ async function changeEach(
   for (const read of found) {
     try {
       const object = await read();
-      const { text, body, fallsShort = false } = await changeOf(object);
+      const change = await changeOf(object);
+      const { text, body } = change;
+      // A CronJob that only serves as a template is meant to stay suspended.
+      const fallsShort = change.fallsShort === true && (isNamed || !isTemplate(object));
       if (isNamed || body !== undefined) await writeAsked(client, object, body, io);
       if (fallsShort) failed++;
       else if (body !== undefined) written.push(object);
@@ -221,7 +225,7 @@ async function changeEach(
     const [what, before] =
       command === "suspend"
         ? ["Suspended", "Each is suspended already."]
-        : ["Resumed", "None is suspended."];
+        : ["Resumed", "There is nothing to resume."];
     const why = changed + failed === 0 ? `. ${before}` : "";
     await io.out(`${what}: ${changed} of ${found.length}${rest}${why}\n`);
   }
