@@ -68,7 +68,11 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
     }
     case Reason.PausedAfterFailures:
       return [RESUME];
-    case Reason.OnRequest:
+    // A CronJob that waits suspended for its first day looks like a template.
+    case Reason.OnRequest: {
+      const purpose = "start its scheduled runs, if it is meant to have any";
+      return [TRIGGER, ...resumeCronJob(object).map((action) => ({ ...action, purpose }))];
+    }
     case Reason.RunsOnce:
     case Reason.AlreadyPast:
       return [TRIGGER];

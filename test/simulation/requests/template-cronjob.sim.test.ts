@@ -39,7 +39,8 @@ describe.each([
       expect(gaugeOf(w, "backup", "suspended_timestamp_seconds")).toBeUndefined();
       const said = await w.ask("status backup -o short");
       expect(said).toMatch(/^team\/backup: On request\n/);
-      expect(said).not.toMatch(/To resume|kubectl patch/);
+      expect(said).not.toContain("To resume");
+      expect(said.includes("if it is meant to have any: kubectl patch")).toBe(native === SUSPENDED);
     }));
 
   it("is a problem from a failed run until a successful one", () =>
