@@ -1,34 +1,51 @@
 /** Whether a follower cannot start because of a job before it. */
-import { isOrFollows, jobOf, runsOf, succeededAt, type Books, type Command } from "./books.ts";
-import { entriesOf, isBooked, piecesOf, type Span } from "./entries.ts";
+import {
+  isOrFollows,
+  jobOf,
+  runsOf,
+  succeededAt,
+  type BookedJob,
+  type Books,
+  type Command,
+} from "./books.ts";
+import { entriesOf, isBooked, piecesOf } from "./entries.ts";
 import { requestOf } from "./requests.ts";
-import { earliestStart } from "./times.ts";
+import { dueTimes, earliestStart, timesBehind } from "./times.ts";
 
-export const jobsBefore = (books: Books, name: string): string[] =>
-  books.jobs.map((one) => one.name).filter((one) => one !== name && isOrFollows(books, name, one));
+const jobsBefore = (books: Books, name: string): BookedJob[] =>
+  books.jobs.filter((one) => one.name !== name && isOrFollows(books, name, one.name));
 
-/** The newest Job of some time is no success, and has hours of the span. */
-export function hasFailureIn(books: Books, name: string, { from, to }: Span, at: number): boolean {
-  const runs = runsOf(books, name).filter(({ createdAt }) => createdAt <= at);
-  return runs.some(
-    (run) =>
-      from < run.time &&
-      run.previous < to &&
-      runs.findLast((one) => one.time === run.time) === run &&
-      succeededAt(books, run) > at,
-  );
+/** The time has had a Job, and the newest one is no success. */
+function hasFailed(books: Books, name: string, time: number, at: number): boolean {
+  const last = runsOf(books, name, time).findLast(({ createdAt }) => createdAt <= at);
+  return last !== undefined && succeededAt(books, last) > at;
 }
 
-/** The command asks a job for a time, and a job before it, which is not asked, has failed in that period or has not booked all of it. */
+/** The latest time of a job before this one has failed. */
+export const followsFailure = (books: Books, name: string, time: number, at: number): boolean =>
+  jobsBefore(books, name).some((one) =>
+    dueTimes(books, one, time)
+      .slice(-1)
+      .some((latest) => hasFailed(books, one.name, latest, at)),
+  );
+
+/** The command asks a job for a time, and a job before it, which is not asked, has failed at a time behind that one or has not booked it. */
 export function meetsBlockedJob(books: Books, command: Command): boolean {
   const { parts } = requestOf(books, command);
   const at = command.startedAt;
-  const lacks = (name: string, span: Span): boolean =>
-    hasFailureIn(books, name, span, at) ||
-    !piecesOf(entriesOf(books.entries, name, at), span).every(isBooked);
+  const lacks = (job: BookedJob, time: number): boolean =>
+    hasFailed(books, job.name, time, at) ||
+    !piecesOf(entriesOf(books.entries, job.name, at), {
+      from: Math.min(time - 1, earliestStart(books, job, time, at)),
+      to: time,
+    }).every(isBooked);
   return [...parts].some(([name, { may }]) =>
-    may
-      .map((time) => ({ from: earliestStart(books, jobOf(books, name), time, at), to: time }))
-      .some((span) => jobsBefore(books, name).some((one) => !parts.has(one) && lacks(one, span))),
+    jobsBefore(books, name)
+      .filter((one) => !parts.has(one.name))
+      .some((one) =>
+        may
+          .flatMap((time) => timesBehind(books, jobOf(books, name), time, one, at))
+          .some((time) => lacks(one, time)),
+      ),
   );
 }

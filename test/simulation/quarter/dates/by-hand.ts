@@ -3,16 +3,18 @@ import { startProbe, startRepair, startWithArguments } from "../by-hand.ts";
 import { afterNight } from "../incidents.ts";
 import type { Scene } from "../people.ts";
 import { dateOf, timeAfter } from "../timetable.ts";
-import { bookedRuns, runsOfJob } from "./books.ts";
+import { bookedRuns, dateOfTime } from "./books.ts";
 import { repairOpenDates } from "./incidents.ts";
 
-/** A date of any age whose run has failed, and that the books lack. */
+/** A date of any age whose run has failed for good, and that the books lack. */
 function lackingDate({ books, jobs: [job], pick }: Scene): string | undefined {
   const booked = new Set(bookedRuns(books, job!).map(({ date }) => date));
-  const failed = runsOfJob(books, job!).filter(
-    ({ manual, outcome, date }) => !manual && outcome === "failed" && !booked.has(date),
-  );
-  return failed.length === 0 ? undefined : pick(...failed).date;
+  const { rows } = books.reviews.findLast(({ name }) => name === job!.name)!;
+  const dates = rows
+    .filter(({ state }) => state === "Failed")
+    .map(({ time }) => dateOfTime(books, job!, time))
+    .filter((date) => !booked.has(date));
+  return dates.length === 0 ? undefined : pick(...dates);
 }
 
 /** With two runs a day, no date says which of them a person means. A colleague then repairs what the status shows. */

@@ -79,9 +79,11 @@ function* losses(books: Books, job: BookedJob): Iterable<Violation> {
     yield { kind: "a date is lost", at: job.closedAt, text: `${job.name} ${date}` };
 }
 
-/** A date of its rows that a run which was told it has doubled, and that no person has put right since. */
+/** A date that its rows show as done, that a run which was told it has doubled, and that no person has put right since. */
 function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string | undefined {
-  const dates = new Set(rows.map(({ time }) => dateOfTime(books, job, time)));
+  const dates = new Set(
+    rows.filter(({ state }) => state !== "Skipped").map(({ time }) => dateOfTime(books, job, time)),
+  );
   const isConfirmed = ({ date, finishedAt }: Run): boolean =>
     writesOf(books, "confirm", job.name).some(
       (one) =>

@@ -11,7 +11,7 @@ import {
   type Command,
   type Row,
 } from "../books/books.ts";
-import { hasFailureIn, jobsBefore } from "../books/blocked.ts";
+import { followsFailure } from "../books/blocked.ts";
 import { entriesOf, isGap, piecesOf } from "../books/entries.ts";
 import { namesTime } from "../books/requests.ts";
 import { shownSpan, skippedTimes } from "../books/times.ts";
@@ -37,9 +37,7 @@ function notBooked(books: Books, { argv, rows = [], endedAt }: Command): number[
   const waitsForFailure = (row: Row): boolean =>
     row.state === "Waiting" &&
     !skippedTimes(books, job).includes(row.time) &&
-    jobsBefore(books, job.name).some((name) =>
-      hasFailureIn(books, name, shownSpan(books, job, row, endedAt), endedAt),
-    );
+    followsFailure(books, job.name, row.time, endedAt);
   return rows
     .filter((row) => OPEN.has(row.state) || waitsForFailure(row))
     .filter((row) => piecesOf(entries, shownSpan(books, job, row, endedAt)).some(isGap))
