@@ -40,7 +40,7 @@ describe.each([
       const said = await w.ask("status backup -o short");
       expect(said).toMatch(/^team\/backup: On request\n/);
       expect(said).not.toContain("To resume");
-      expect(said.includes("if it is meant to have any: kubectl patch")).toBe(native === SUSPENDED);
+      expect(said.includes("kubectl patch cronjob backup")).toBe(native === SUSPENDED);
     }));
 
   it("is a problem from a failed run until a successful one", () =>
