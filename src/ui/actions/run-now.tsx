@@ -17,11 +17,17 @@ import { Question } from "./question.tsx";
 import { changing, newId, tryOut } from "./steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 
-export function RunNow({ object }: { object: LockedCronJob }) {
-  const { client } = useCluster();
+/** What the page has of the facts that `readForTrigger` reads before the write. */
+function useShown(object: LockedCronJob): Readable {
   const { ledger } = useRecords(object);
   const past = useKept(object)?.past;
-  const jobTemplate = useTemplate(object);
+  const spec = { ...object.spec, ...present({ jobTemplate: useTemplate(object) }) };
+  return { object: { ...object, spec }, ledger, ...present({ past }) };
+}
+
+export function RunNow({ object }: { object: LockedCronJob }) {
+  const { client } = useCluster();
+  const shown = useShown(object);
   const [id] = useState(newId);
   const [override, setOverride] = useState(false);
   const [env, setEnv] = useState<Record<string, string>>({});
@@ -41,13 +47,7 @@ export function RunNow({ object }: { object: LockedCronJob }) {
   const request = changing(client, object, async (newest) =>
     changeOf(await readForTrigger(client, newest, { changes, now: Date.now() }, historyIn)),
   );
-  const { warnings, question, refusal } = tryOut(() =>
-    changeOf({
-      object: { ...object, spec: { ...spec, ...present({ jobTemplate }) } },
-      ledger,
-      ...present({ past }),
-    }),
-  );
+  const { warnings, question, refusal } = tryOut(() => changeOf(shown));
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;
   const { env: names = [], args: hasArgs = false } = spec.manualRuns ?? {};
   return (

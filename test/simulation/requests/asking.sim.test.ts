@@ -198,7 +198,7 @@ describe("a trigger that gets a date", () => {
       await skipTo(w, "2027-01-15T00:30Z");
       await w.ask("skip bill --next");
       await w.wait(5);
-      await w.ask("trigger bill");
+      expect(await w.ask("trigger bill")).toContain("run requested");
     }));
 
   it("has the template of its CronJob, and asks if that or the history cannot be read", () =>
@@ -276,7 +276,7 @@ describe("after a manual run of unknown work", () => {
       await w.ask("trigger bill --args=--version --wait");
       w.pods("bill", { fails: true });
       await skipTo(w, "2027-01-17T02:00Z");
-      await w.ask("retry bill --all");
+      expect(await w.ask("retry bill --all")).toContain("retry requested");
     }));
 });
 
