@@ -10,7 +10,7 @@ import { stateOfLine } from "../../domain/history/outcome.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isOfUnknownWork } from "../../domain/ledger/lines.ts";
 import { isRepeatable, needsEachTime, openAt } from "../../domain/ledger/open-times.ts";
-import { isOfTrigger, jobsOfTriggers, runsAtWork } from "../../domain/ledger/retries.ts";
+import { isOfTrigger, jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { isExternal, triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { lacksTemplate, VARIABLES } from "../../domain/objects/variables.ts";
 import { openManualRuns } from "../../domain/periods/manual-runs.ts";
@@ -116,8 +116,11 @@ function ofManualRuns(
   const periods = period === undefined ? [] : [period];
   const open = new Set([
     ...openManualRuns(periodRecordsOf(records), periods.map(spanOf)).map(({ job }) => job),
-    ...runsAtWork(ledger)
-      .filter(({ manual, tick }) => isOfTrigger(manual) && isOfToday({ ...manual, tick }))
+    ...ledger.runs
+      .filter(
+        ({ ended, manual, tick }) =>
+          !ended && isOfTrigger(manual) && isOfToday({ ...manual, tick }),
+      )
       .map(({ jobName }) => jobName),
     ...waitingTriggers(records)
       .filter(({ changes }) => isOfToday({ tick: now, requested: requestedOfTrigger(changes) }))

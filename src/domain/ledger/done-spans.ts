@@ -140,13 +140,15 @@ const withRepeats = (done: DoneSpans, spans: readonly TimeSpan[]): DoneSpans =>
   withLists(done, { again: mergedRepeats([...(done.again ?? []), ...merged(spans)]) });
 
 /**
- * The spans after the success of a manual run that was told this work. What was done before is repeated. The rest is in doubt, and
+ * The spans after the success of a manual run that was told this work. What a run or another manual run has done is repeated. The rest is in doubt, and
  * not done, because only a person closes a period without its own run.
  */
 export function withTold(done: DoneSpans, told: Required<DoubtfulSpan>): DoneSpans {
   const parts = doneParts(done, told);
   const rest = without(told, [...parts, ...(done.givenUp ?? [])]);
-  const others = withoutTold(withRepeats(done, parts), told, { endsDoubt: () => true });
+  // A rebuilt ledger may record the same Job again.
+  const repeats = ({ toldAt }: DoubtfulSpan): boolean => toldAt !== told.toldAt;
+  const others = withoutTold(withRepeats(done, parts), told, { endsDoubt: () => true, repeats });
   return rest.reduce((next, part) => withDoubt(next, { ...told, ...part }), others);
 }
 
@@ -156,13 +158,13 @@ type ToldTest = (told: DoubtfulSpan) => boolean;
 export function withoutTold(
   done: DoneSpans,
   span: TimeSpan,
-  { endsDoubt, repeats }: { endsDoubt: ToldTest; repeats?: ToldTest },
+  { endsDoubt, repeats }: { endsDoubt: ToldTest; repeats: ToldTest },
 ): DoneSpans {
   const { inDoubt: all = [] } = done;
   const met = all.filter((one) => isTold(one) && overlaps(one, span) && endsDoubt(one));
   if (met.length === 0) return done;
   const inDoubt = all.flatMap((one) => (met.includes(one) ? cutOut([one], span) : [one]));
-  const repeated = within(merged(met.filter((one) => repeats?.(one))), span);
+  const repeated = within(merged(met.filter(repeats)), span);
   return withRepeats(withLists(done, { inDoubt: inDoubt.toSorted(byBegin) }), repeated);
 }
 

@@ -5,6 +5,7 @@
 import { orNone } from "../../base/present.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
+import { runsOfLines } from "../formats/past-run.ts";
 import { periodsOf, withList } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
@@ -21,7 +22,7 @@ export const dateOfTime = (list: OpenTimes | undefined, schedule: Schedule, tick
   formerDate(list, tick) ?? localDate(schedule, tick);
 
 /**
- * The edited ledger, with the dates that differ in the edited zone, of the times that may still get a run.
+ * The edited ledger, with the dates that differ in the edited zone, of the times that may still get a run, and of the newest others.
  * @param last the newest times that had one, which the next edit has to know
  */
 export function withFormerDates(
@@ -32,7 +33,9 @@ export function withFormerDates(
   // Without the old schedule, no date is known.
   if (old === NO_TIMES) return ledger;
   const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
-  const formerDates = [...new Set([...undone.map(({ tick }) => tick), ...last])]
+  // A person may give a manual run the date of one of these.
+  const recent = runsOfLines(before.past?.lines).filter(({ previous }) => previous !== undefined);
+  const formerDates = [...new Set([...[...undone, ...recent].map(({ tick }) => tick), ...last])]
     .filter((tick) => tick > 0)
     .toSorted((a, b) => a - b)
     .map((tick) => ({ tick, date: dateOfTime(before.openTimes, old, tick) }))

@@ -73,6 +73,16 @@ describe("a Job that a person has given a date", () => {
       expect(await w.states()).toEqual(["14 Done", "15 Done", "16 Repeated"]);
     }));
 
+  it("finds the run of that date after an edit of the zone", () =>
+    withBill({ ...DATED, schedule: "1 1 * * *", timeZone: "Pacific/Auckland" }, async (w) => {
+      for (const day of [14, 15, 16]) await w.night(day);
+      w.api.patch("cronjobs", w.keyOf("bill"), { spec: { timeZone: "Etc/UTC" } });
+      await w.wait();
+      w.start(dated(15));
+      await w.wait();
+      expect(await w.states()).toEqual(["14 Repeated", "15 Done", "16 Done"]);
+    }));
+
   it("changes no time if it fails", () =>
     withBill(DATED, async (w) => {
       await w.night(14);
@@ -161,6 +171,17 @@ describe("a trigger of a daily job that names its date", () => {
       expect(await w.states()).toEqual(["14 Done", "15 Skipped", "16 Done"]);
     }));
 
+  it("is repeated by a second one, also if a person skips that run", () =>
+    withBill(DATED, async (w) => {
+      await early(w);
+      w.trigger();
+      await w.ask(`skip bill --run ${at(15)}`);
+      await w.wait();
+      await w.night(15);
+      await w.night(16);
+      expect(await w.states()).toContain("15 Repeated");
+    }));
+
   it("has the date of the job's zone, and leaves yesterday's failure to a retry", () =>
     withBill({ ...DATED, schedule: "1 13 * * *", timeZone: "Europe/Berlin" }, async (w) => {
       await w.night(14, true);
@@ -231,3 +252,12 @@ it.each([
     );
   }),
 );
+
+it("a second trigger on a date without a run is asked about the first, which is still active", () =>
+  withBill({ ...DATED, schedule: "1 12 * * 1" }, async (w) => {
+    w.pods("bill", { seconds: 600 });
+    const [job] = /bill-m\w+/.exec(await w.ask("trigger bill"))!;
+    await w.wait();
+    const second = await w.run("trigger bill");
+    expect(second).toMatchObject({ code: 1, error: expect.stringContaining(job) });
+  }));
