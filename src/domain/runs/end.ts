@@ -70,10 +70,11 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
 }
 
 /** The end of a run that does not count for the job's health. Its reason tells that to each reader of the status. */
-export const uncounted = ({ success: _, failure: __, entry, ...rest }: Ending): Ending => ({
-  ...rest,
-  entry: entry.decision === "Finished" ? { ...entry, reason: Reason.UnknownWork } : entry,
-});
+export function uncounted(ending: Ending): Ending {
+  const { success: _, failure: __, entry, ...rest } = ending;
+  const reason = entry.decision === "Finished" ? Reason.UnknownWork : entry.reason;
+  return { ...rest, entry: { ...entry, reason } };
+}
 
 /** The scheduled time or the try waits again, as before its claim. */
 const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): Ledger =>
