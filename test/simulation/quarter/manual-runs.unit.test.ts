@@ -53,7 +53,9 @@ it.each([
   { manual: "noPeriod", isBlocked: true },
   { manual: "probe", isBlocked: true },
 ] as const)("a doubt after a run of the kind $manual blocks a repair: $isBlocked", (one) => {
-  const { books, type } = dayWithManualRun(4, { manual: one.manual });
+  const { books, type, review } = dayWithManualRun(4, { manual: one.manual });
+  review("load", 7, "InDoubt");
+  expect(verdictOf(books).includes("a run without work blocks a repair")).toBe(one.isBlocked);
   type("retry load --all", 8, { code: 1, rows: [{ ...ROW, state: "InDoubt" }] });
   expect(verdictOf(books).includes("a valid retry is refused")).toBe(one.isBlocked);
 });

@@ -191,6 +191,9 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   steps.push(stepsOf(dice, pipelines[0]!, 1, BY_HAND)[0]!);
   steps.push(stepsOf(dice, dice.pick(pipelines[0]!, pipelines[1]!), 1, BY_HAND)[0]!);
   steps.push(stepsOf(dice, dated, 1, DATES_BY_HAND)[0]!);
+  const { retryAndWait } = BY_HAND;
+  if (pipelines[0]!.jobs.length > 1 && dice.chance(0.4))
+    steps.push(stepsOf(dice, pipelines[0]!, 1, { retryAndWait })[0]!);
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

@@ -5,10 +5,16 @@ import { timelineOf } from "../explain.ts";
 import { faultsInPlans, playAll } from "../families.ts";
 import { QUARTER_RARE, quarterPlanOf } from "./plan.ts";
 
+/** A short quarter with a probe, a smoke test and a trigger that gets its date. The first rare plan has a repair by the clock. */
+const QUICK_SEED = 44;
+
 it("a billing team gets the runs that it asks for, and a proof that agrees with its books", async () => {
-  const { seeds, runs, counts } = await playAll(quarterPlanOf, 1, IS_QUICK ? 1 : 100);
+  const [from, to] = IS_QUICK ? [QUICK_SEED, QUICK_SEED] : [1, 100];
+  const { seeds, runs, counts } = await playAll(quarterPlanOf, from, to);
   expect(runs).toBeGreaterThan(0);
   expect(counts["checks that pass"]).toBeGreaterThan(0);
+  for (const kind of ["unknown work: a probe", "a date in our variables", "no period"])
+    expect(counts[`manual runs with ${kind}, by trigger`], kind).toBeGreaterThan(0);
   expect(seeds, "see node test/simulation/main.ts --quarter --seed N").toEqual({});
 });
 

@@ -1,7 +1,16 @@
 /** A command has no terminal, so it ends where it would ask. The person reads what it names, and looks into the books. */
 import type { Simulated } from "../world/command-line.ts";
 import { stamp } from "../world/time.ts";
-import { jobOf, OPEN, type Books, type Command, type Row, type Run } from "./books/books.ts";
+import {
+  jobOf,
+  OPEN,
+  timeOf,
+  type Books,
+  type Command,
+  type Row,
+  type Run,
+} from "./books/books.ts";
+import { toldRuns } from "./books/manual-runs.ts";
 import { isQuestion, runsNamedIn } from "./books/questions.ts";
 import { shownSpan } from "./books/times.ts";
 import { dateOfTime } from "./dates/books.ts";
@@ -13,6 +22,15 @@ function isBookedBy(books: Books, { name, work, date }: Run, row: Row, now: numb
   if (work === undefined) return date === dateOfTime(books, job, row.time);
   const { from, to } = shownSpan(books, job, row, now);
   return work.from < to && from < work.to;
+}
+
+/** `--unfinished` is a person's word that the work is not done. Nobody gives it whose books have that work from a Job with its period. */
+function isDoneByHand(books: Books, argv: string[], now: number): boolean {
+  const job = jobOf(books, argv[1]!);
+  const time = timeOf(books, { argv, output: "" });
+  if (!argv.includes("--unfinished") || job.dates || Number.isNaN(time)) return false;
+  const span = shownSpan(books, job, { time, state: "" }, now);
+  return toldRuns(books, job.name, span).some(({ finishedAt }) => finishedAt !== undefined);
 }
 
 /**
@@ -30,6 +48,8 @@ export function withAnswers(cluster: Simulated, books: Books, type: Terminal): T
   }
 
   return async (line: string, typing: Typing = {}): Promise<Command> => {
+    if (isDoneByHand(books, line.split(" "), cluster.stage.time.now))
+      return type(line.replace("retry", "confirm").replace(/ --(unfinished|downstream)/g, ""));
     const question = await type(line, typing);
     if (!isQuestion(question)) return question;
     const billing = runsNamedIn(books, question).filter(({ work, date }) => work ?? date);

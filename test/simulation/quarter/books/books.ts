@@ -194,7 +194,7 @@ export const runsOf = ({ runs }: Books, name: string, time?: number): Run[] =>
 export const hasOpenRequest = ({ shown }: BookedJob): boolean =>
   [...shown.values()].some(({ state }) => state === "Open");
 
-export const flagOf = ({ argv }: Command, flag: string): string | undefined =>
+export const flagOf = ({ argv }: Pick<Command, "argv">, flag: string): string | undefined =>
   argv.includes(flag) ? argv[argv.indexOf(flag) + 1] : undefined;
 
 /** The commands with this verb that have changed the job, whatever their exit code. */
@@ -205,7 +205,7 @@ export const writesOf = ({ commands }: Books, verb: string, name?: string) =>
   );
 
 /** The one scheduled time that a command is about. */
-export function timeOf({ runs }: Books, command: Command): number {
+export function timeOf({ runs }: Books, command: Pick<Command, "argv" | "output">): number {
   const named = flagOf(command, "--run") ?? "";
   if (named.includes(":")) return Date.parse(named);
   const told = /the run of (\S+(?:Z|:\d\d))/.exec(command.output)?.[1] ?? "";

@@ -35,7 +35,11 @@ function mayBeRepaired(books: Books, runs: Run[], by: number): boolean {
 }
 
 /** All Jobs of this time have failed, and nothing else may have done its work. */
-function isPlainFailure(books: Books, command: Command, time: number | undefined): boolean {
+function isPlainFailure(
+  books: Books,
+  command: Pick<Command, "argv" | "startedAt" | "endedAt">,
+  time: number | undefined,
+): boolean {
   const { argv, startedAt, endedAt } = command;
   const runs = runsOf(books, argv[1]!, time).filter(
     ({ createdAt }) => createdAt < knownBy(books, endedAt) + RECORD_MS,
@@ -117,6 +121,22 @@ function faultOf(books: Books, command: Command): string | undefined {
         run.endedAt > knownBy(books, endedAt) + RECORD_MS,
     );
   return goesOn ? "a stopped run goes on" : undefined;
+}
+
+/** A probe or a smoke test has booked nothing, so a plain retry must stay possible, whether or not anyone tries it. */
+export function* needlessDoubts(books: Books): Iterable<Violation> {
+  for (const { name, at, rows } of books.reviews) {
+    const retry = { argv: ["retry", name], startedAt: at, endedAt: at };
+    const idle = books.runs.filter(
+      (run) =>
+        run.name === name &&
+        run.endedAt < at &&
+        (run.manual === "probe" || run.manual === "noPeriod"),
+    );
+    for (const time of timesWith(rows, IN_DOUBT))
+      if (idle.some((run) => time < run.time) && isPlainFailure(books, retry, time))
+        yield { kind: "a run without work blocks a repair", at, text: `${name} ${stamp(time)}` };
+  }
 }
 
 export function* falseAnswers(books: Books): Iterable<Violation> {

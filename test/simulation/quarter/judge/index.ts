@@ -5,7 +5,7 @@ import { isApproved, isQuestion } from "../books/questions.ts";
 import { requestsIn } from "../books/requests.ts";
 import { withoutDatedJobs, wrongDates } from "../dates/judge.ts";
 import { failedAdvice } from "./advice.ts";
-import { falseAnswers } from "./answers.ts";
+import { falseAnswers, needlessDoubts } from "./answers.ts";
 import { unaskedJobs } from "./asked.ts";
 import { deadEnds } from "./dead-ends.ts";
 import { doubleBookings } from "./doubles.ts";
@@ -25,6 +25,7 @@ const RULES = [
   unaskedJobs,
   lostRuns,
   falseAnswers,
+  needlessDoubts,
   failedAdvice,
   wrongOpenCounts,
 ];
