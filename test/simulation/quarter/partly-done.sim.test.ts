@@ -41,7 +41,7 @@ it.each(["confirm", "retry"])(
     withJobs({ load: MINUTELY }, async (w) => {
       await w.until("12:01:10");
       w.pods("load", { seconds: 50 });
-      await w.ask(BACKFILL);
+      await w.ask(`${BACKFILL} --yes`);
       await w.wait(3);
       await w.ask("stop load --wait");
       await w.wait(10);
