@@ -19,7 +19,7 @@ it("a billing team gets the runs that it asks for, and a proof that agrees with 
 });
 
 /** The other plans would add their seconds to each run of `make test`. */
-const QUICK_PLANS = 9;
+const QUICK_PLANS = 7;
 const RARE = Object.entries(QUARTER_RARE).slice(0, IS_QUICK ? QUICK_PLANS : undefined);
 
 it.each(RARE)("also in a rare plan: %s", async (name, plan) => {
