@@ -16,7 +16,7 @@ export const PROBLEMS: Rows = {
     "[Retry, confirm or skip them](../periods.md).",
   ],
   LastTimeNotDone: [
-    "The newest scheduled run is not done, although a trigger with variables or arguments, or the retry of an older run, has succeeded since. No alert fires for it.",
+    "The newest scheduled run is not done, although a manual run with an older date or without its period, or the retry of an older run, has succeeded since. No alert fires for it.",
     "Retry the scheduled run, or confirm it if its work is done.",
   ],
   Repeated: [

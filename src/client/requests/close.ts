@@ -135,6 +135,10 @@ export function closeRequested(
     throw new Refusal(
       `the schedule has still to start ${time}, so it is not open. To see why: ${commandFor(object.metadata, "status")}`,
     );
+  if (state === "Confirmed")
+    throw new Refusal(
+      `the time ${time} is confirmed as done${byText(line?.requested)}. So it is not open. ${toListPeriods(object)}`,
+    );
   if (state === "Done" || (state === "Repeated" && action === "GiveUp"))
     throw new Refusal(
       `${line?.job ? `the run of ${time} has succeeded, as Job ${line.job}` : `the whole period of ${time} is done`}, so it is not open. ${toListPeriods(object)}`,

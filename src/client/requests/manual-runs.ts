@@ -32,7 +32,7 @@ import { underWay } from "../advice/move.ts";
 import type { ManualWork } from "../../domain/periods/manual-work.ts";
 import { isTaken } from "../../domain/requests/taken.ts";
 import type { AskingChange } from "./question.ts";
-import { questionOfTrigger, workOfTrigger } from "./trigger-question.ts";
+import { questionOfTrigger, uncheckedDate, workOfTrigger } from "./trigger-question.ts";
 
 export interface RunNow {
   id: string;
@@ -75,9 +75,9 @@ export function runRequested(
   // A CI step is repeated while its trigger still waits.
   const isAsked = waitingTriggers(seen).some((one) => one.id === id);
   const question = isAsked ? undefined : questionOfTrigger(seen, work, now);
-  const { about = [], repeats = [], instead = [] } = question ?? {};
+  const { about = uncheckedDate(seen, changes, now), repeats = [] } = question ?? {};
   const warnings = [...triggerWarnings(seen, wanted, work), ...about];
-  const commands = [...instead, ...otherCommands(object, wanted, seen.ledger)];
+  const commands = otherCommands(object, wanted, seen.ledger);
   const requested = `${isAsked ? "the run is requested already" : "run requested"}. Its Job is ${job} (id ${id})`;
   const text = [requested, ...warnings, ...repeats, ...commands].join("\n");
   return { text, body: { annotations }, question, warnings };

@@ -60,9 +60,14 @@ export function refuseTriggered(records: Records, run: Run, now: number): void {
   if (!isConfirmed(object, run) && !isRepeated) refuseDoubt(object, [run], undefined);
   // A repair of the night was stopped, and may have finished. One more trigger would bill that day again.
   const facts = { owner: object, ledger, schedule: writtenTimes(object) };
-  const { time } = workOfManualRun(facts, { ...run, isExternal: isExternal(run) });
+  const { is, time } = workOfManualRun(facts, { ...run, isExternal: isExternal(run) });
   const row = time === undefined ? undefined : findPeriodRow(records, time, now);
   if (row?.state === "InDoubt") refuseRepaired(records, row.tick, row);
+  // A further trigger would get today's date.
+  if (is === "date" && row !== undefined && isOpenState(row.state) && run.outcome !== "Active")
+    throw new Refusal(
+      `Job ${run.job} was a manual run for ${shownJobTime(object, row.tick)}. To retry that time: ${commandFor(object.metadata, "retry", "--run", jobTime(object, row.tick))}`,
+    );
   const stop = commandFor(object.metadata, "stop", "--run", run.job ?? "");
   const first = run.outcome === "Active" ? ` ${stop}, then` : "";
   throw new Refusal(

@@ -68,7 +68,7 @@ export function questionOfTrigger(
   const failed = open && isRepeatable(open) && repeats.length === 0 ? time : undefined;
   if (repeats.length === 0 && failed === undefined) return undefined;
   const about = [
-    `This run of ${objectKey(object)} gets ${localDate(scheduleOf(object), now)} as ${SCHEDULED_DATE_ENV}.`,
+    dateText(object, now),
     ...(mayNameDate(object) ? ["Its CronJob cannot be read, and may name that variable."] : []),
   ];
   if (failed === undefined) return { about, repeats, instead: [] };
@@ -76,6 +76,19 @@ export function questionOfTrigger(
   const doubt = `The run of ${shownJobTime(object, failed)} is not done. A trigger can only put it in doubt, and a retry repairs it.`;
   return { about: [...about, doubt], repeats, instead: [`To retry it: ${retry}`] };
 }
+
+/** `--env LOG_LEVEL=debug` makes the work of a trigger unknown, so nobody is asked. Its program may still bill the date again. */
+export function uncheckedDate(seen: Readable, changes: Changes, now: number): string[] {
+  const { object } = seen;
+  const keepsDate = changes.env !== undefined && changes.args === undefined;
+  if (!keepsDate || workOfTrigger(seen, {}, now).is !== "date") return [];
+  return [
+    `${dateText(object, now)} With other variables, the proof does not show whether it repeats the work of that date.`,
+  ];
+}
+
+const dateText = (object: LockedCronJob, now: number): string =>
+  `This run of ${objectKey(object)} gets ${localDate(scheduleOf(object), now)} as ${SCHEDULED_DATE_ENV}.`;
 
 /** Whether the period of that date is done, may be, or is going to be. */
 function ofScheduledRun(records: Records, period: RunPeriod): string[] {

@@ -32,14 +32,13 @@ export function requestedIn(job: Job | undefined, spec: LockedCronJobSpec): Requ
     own: own.find(({ name }) => name === usual.name),
   }));
   const changed = pairs.flatMap(({ usual, own }) => (own ? changedVariables(usual, own) : []));
-  const date = dateIn(changed, spec);
-  const others = changed.filter(({ name }) => date === undefined || !DATE_VARIABLES.includes(name));
   const hasOtherCommand = pairs.some(
     ({ usual, own }) =>
       own === undefined || differs(usual.command, own.command) || differs(usual.args, own.args),
   );
-  const has = (name: string): boolean =>
-    own.some(({ env }) => env?.some((one) => one.name === name));
+  const lacksDate = !neededDates(spec).every((name) => reachesProgram(own, name));
+  const date = lacksDate ? undefined : dateIn(changed, spec);
+  const others = changed.filter(({ name }) => date === undefined || !DATE_VARIABLES.includes(name));
   const requested = present({
     tool: typeof tool === "string" ? clipped(tool, MAX_NAME) : undefined,
     env: orNone(
@@ -48,7 +47,7 @@ export function requestedIn(job: Job | undefined, spec: LockedCronJobSpec): Requ
     args: hasOtherCommand || undefined,
     date,
     // Other arguments may have the date themselves.
-    lacksDate: (!hasOtherCommand && !neededDates(spec).every(has)) || undefined,
+    lacksDate: (lacksDate && !hasOtherCommand) || undefined,
   });
   return Object.keys(requested).length === 0 ? undefined : requested;
 }
@@ -77,6 +76,21 @@ function changedVariables(usual: Container, own: Container): EnvVar[] {
 function neededDates(spec: LockedCronJobSpec): string[] {
   const dates = namesPeriod(spec) ? [SCHEDULED_DATE_ENV] : [SCHEDULED_DATE_ENV, SCHEDULED_TIME_ENV];
   return dates.filter((name) => variablesOf(spec).includes(name));
+}
+
+/**
+ * Whether each container that names the variable has it. In `env`, Kubernetes expands `$(NAME)` only if NAME stands before it, and
+ * `kubectl set env` appends.
+ */
+function reachesProgram(containers: readonly Container[], name: string): boolean {
+  const naming = containers.filter((container) => JSON.stringify(container).includes(name));
+  return (
+    naming.length > 0 &&
+    naming.every(
+      ({ env = [] }) =>
+        env.find((one) => one.name === name || one.value?.includes(`$(${name})`))?.name === name,
+    )
+  );
 }
 
 /** As in `Requested.date`; undefined if the Job has none of these variables, or if one of them has no single valid value. */

@@ -63,3 +63,16 @@ it("sees the command of an init container, and no added sidecar", () => {
   expect(of(specOf([MAIN, { name: "proxy" }], [dump]))).toBeUndefined();
   expect(of(specOf([MAIN], [{ ...dump, args: ["--version"] }]))).toEqual({ args: true });
 });
+
+const DATE = { name: "LOCKEDCRON_SCHEDULED_DATE", value: "2027-01-16" };
+const DAY = { name: "DAY", value: "$(LOCKEDCRON_SCHEDULED_DATE)" };
+
+it.each([
+  ["before the variable that refers to it", [DATE, DAY], [], { date: DATE.value }],
+  ["after that variable", [DAY, DATE], [], { env: [DATE.name], lacksDate: true }],
+  ["in another container", [DAY], [DATE], { env: [DATE.name], lacksDate: true }],
+])("a date %s", (_, env, ofInit, expected) => {
+  const spec = { jobTemplate: { spec: specOf([{ ...MAIN, env: [DAY] }], [{ name: "init" }]) } };
+  const job = { metadata: {}, spec: specOf([{ ...MAIN, env }], [{ name: "init", env: ofInit }]) };
+  expect(requestedIn(job as never, spec as never)).toEqual(expected);
+});

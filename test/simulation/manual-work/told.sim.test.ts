@@ -261,3 +261,29 @@ it("a second trigger on a date without a run is asked about the first, which is 
     const second = await w.run("trigger bill");
     expect(second).toMatchObject({ code: 1, error: expect.stringContaining(job) });
   }));
+
+it("after a repair by hand has failed, retry names the date of that repair", () =>
+  withBill(DATED, async (w) => {
+    await w.night(14, true);
+    await w.night(15);
+    w.pods("bill", { fails: true });
+    w.start(dated(14));
+    await w.wait();
+    expect((await w.run("retry bill")).error).toContain(`retry bill -n team --run ${at(14)}`);
+  }));
+
+it("a trigger with another variable says which date it gets", () =>
+  withBill({ ...DATED, spec: { manualRuns: { env: ["LOG"] } } }, async (w) => {
+    await w.night(14);
+    expect(await w.ask("trigger bill --env LOG=debug")).toContain("gets 2027-01-14 as");
+  }));
+
+it("a time that is confirmed cannot be given up", () =>
+  withBill(DATED, async (w) => {
+    await w.night(14, true);
+    await w.ask(`confirm bill --run ${at(14)}`);
+    await w.wait();
+    expect((await w.run(`skip bill --run ${at(14)}`)).code).toBe(1);
+    await w.wait();
+    expect(await w.states()).toEqual(["14 Confirmed"]);
+  }));
