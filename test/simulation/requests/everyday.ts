@@ -25,15 +25,10 @@ export function withBackup(
   return withJobs(
     {},
     async (w) => {
-      // A CronJob that is created suspended counts as a template.
-      const cronJob = { metadata: w.keyOf("backup"), spec: { ...spec, suspend: false } };
-      if (form === "a reference") w.api.create(resources.cronJobs, cronJob as never);
+      if (form === "a reference")
+        w.api.create(resources.cronJobs, { metadata: w.keyOf("backup"), spec } as never);
       w.create("backup", { ...(form === "a reference" ? reference : spec), ...own });
       await w.wait();
-      if (form === "a reference" && "suspend" in spec) {
-        w.api.patch("cronjobs", w.keyOf("backup"), { spec: { suspend: spec.suspend } });
-        await w.wait();
-      }
       await play(w).finally(() => w.replicas.killAll(true));
     },
     { stepMs: 86_400_000 },

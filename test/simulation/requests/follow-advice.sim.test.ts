@@ -36,6 +36,13 @@ async function follow(w: World, purpose: string, name?: string): Promise<string>
   return out;
 }
 
+/** Not from the start, because a CronJob that is created suspended counts as a template. */
+async function suspendInManifest(w: World) {
+  const kind = w.get("backup").spec.cronJobRef ? "cronjobs" : "lockedcronjobs";
+  w.api.patch(kind, w.keyOf("backup"), { spec: { suspend: true } });
+  await w.wait();
+}
+
 interface Case extends Backup {
   play(w: World): Promise<unknown>;
   purposes: string[];
@@ -65,8 +72,7 @@ const CASES: Record<string, Case> = {
     jobs: 1,
   },
   "a suspension in the manifest": {
-    native: { suspend: true },
-    play: (w) => night(w, 15),
+    play: (w) => suspendInManifest(w).then(() => night(w, 15)),
     purposes: ["resume[^:]*"],
     title: SUCCEEDED,
     jobs: 1,
@@ -204,9 +210,14 @@ it("the command that gives up several times leaves out one whose next try waits"
 });
 
 it("a job that is suspended in both objects gets the advice for each", () =>
-  withBackup("a reference", { native: { suspend: true }, own: { suspend: true } }, async (w) => {
+  withBackup("a reference", {}, async (w) => {
+    await suspendInManifest(w);
+    w.edit("backup", { suspend: true });
     await night(w, 15);
-    const answer = await follow(w, "resume");
+    expect(await status(w)).toContain("To resume: lockedcron resume backup");
+    const { code, out: answer } = await w.run("resume backup");
+    expect(code).toBe(1);
+    await w.wait();
     expect(await status(w)).not.toContain("lockedcron resume");
     await paste(w, /kubectl .*/.exec(answer)![0]);
     await w.wait();
