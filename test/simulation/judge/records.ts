@@ -216,12 +216,13 @@ function isResultTrue(m: Model, run: Run, { at, outcome, reason }: Entry): boole
   return outcome === wanted && isOvertaken && causesToStop(m, run, at).includes(reason);
 }
 
-/** pauseAfterFailures acts on this count. A success and a resume set it back. */
+/** pauseAfterFailures acts on this count. A success and a resume set it back. A trigger with other variables leaves it alone. */
 export function* trueFailures(m: Model): Iterable<Violation> {
   if (m.rules.pauseAfter === undefined) return;
+  const changed = new Set(m.runs.flatMap(({ env, job }) => (env === undefined ? [] : job)));
   const failedIn = (from: number, to: number): number =>
     m.entries
-      .filter(({ at }) => from <= at && at <= to)
+      .filter(({ at, job }) => from <= at && at <= to && !changed.has(job))
       .reduce(
         (count, { outcome }) =>
           outcome === "Succeeded" ? 0 : count + Number(outcome === "Failed"),

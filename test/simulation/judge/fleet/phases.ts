@@ -89,7 +89,9 @@ export function failuresOf({ rules }: FleetJob, copies: readonly Subject[]) {
     ...copies.flatMap(({ resumes = [] }) => resumes.map((at) => ({ at, fails: false }))),
     ...copies
       .flatMap(({ runs }) => runs)
-      .filter(({ outcome, podAt }) => outcome !== undefined && podAt < Infinity)
+      .filter(
+        ({ outcome, podAt, env }) => outcome !== undefined && podAt < Infinity && env === undefined,
+      )
       .map(({ endedAt, outcome }) => ({ at: endedAt, fails: outcome === "Failed" })),
   ].sort((a, b) => a.at - b.at);
   const counts: (Span & { count: number })[] = [];
