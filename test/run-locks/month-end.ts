@@ -205,7 +205,7 @@ export function monthEnd(scene: () => Scene): void {
         expect(whole.code, `all months\n${whole.out}`).toBe(lacking.length > 0 ? 1 : 0);
       }
 
-      // The first month hangs, so that the others wait. The two runs that get a second month fail.
+      // The first month hangs, so that the others wait. The runs after the skipped and the dropped month fail.
       await postgres.sql(`INSERT INTO trouble VALUES (1);
         ALTER TABLE booking ADD CONSTRAINT after_skip CHECK (invoice_date <> '${afterSkipped}');
         ALTER TABLE booking ADD CONSTRAINT after_edit CHECK (invoice_date <> '${afterDropped}')`);
@@ -231,16 +231,17 @@ export function monthEnd(scene: () => Scene): void {
       await expectLacking(dates);
 
       await postgres.sql("DELETE FROM trouble");
+      // The edit has opened the dropped month, and the one that waited before it.
       await until(
-        "four runs have ended",
+        "three runs have ended",
         async () => (await command("history", "book", "-o", "csv")).out,
-        (csv) => csv.match(/,(Succeeded|Failed),/g)?.length === 4,
+        (csv) => csv.match(/,(Succeeded|Failed),/g)?.length === 3,
       );
       await expectLacking([skipped, afterSkipped, dropped, afterDropped]);
 
       await postgres.sql("ALTER TABLE booking DROP CONSTRAINT after_skip");
       expect(await command("retry", "book", "--all", "--wait")).toMatchObject({ code: 1 });
-      await expectLacking([dropped, afterDropped]);
+      await expectLacking([afterDropped]);
 
       await postgres.sql("ALTER TABLE booking DROP CONSTRAINT after_edit");
       expect(await command("retry", "book", "--all", "--wait")).toMatchObject({ code: 0 });
