@@ -6,7 +6,7 @@ import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { workOfManualRun } from "../../domain/periods/manual-work.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { openTriggers } from "../../domain/requests/taken.ts";
-import { requestedOfTrigger } from "./unknown-work.ts";
+import { requestedOfTrigger } from "../../domain/requests/requested.ts";
 import { commandFor } from "../text/reader.ts";
 import { shownJobTime } from "../time/local.ts";
 import type { Records } from "../facts/records.ts";

@@ -1,7 +1,4 @@
 /** The manual runs of unknown work that a request for some periods could repeat. */
-import { orNone, present } from "../../base/present.ts";
-import type { Changes } from "../../domain/formats/changes.ts";
-import type { Requested } from "../../domain/formats/past-run.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { spanOf, within } from "../../domain/formats/span.ts";
 import { isOfUnknownWork } from "../../domain/ledger/lines.ts";
@@ -9,12 +6,9 @@ import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { unknownRunsSince, type UnknownRun } from "../../domain/periods/manual-runs.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import type { Records } from "../facts/records.ts";
+import { requestedOfTrigger } from "../../domain/requests/requested.ts";
 import { openTriggers } from "../../domain/requests/taken.ts";
 import { coverageOf, periodRecordsOf } from "./row.ts";
-
-/** What its line will say of its changes. */
-export const requestedOfTrigger = ({ env = {}, args }: Changes = {}): Requested =>
-  present({ env: orNone(Object.keys(env)), args: args && (true as const) });
 
 /**
  * Also a trigger that has still to start, and a Job that no replica has judged yet. The operator holds no request back for such a run,

@@ -6,7 +6,7 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
-import { stateOfLine } from "../../domain/history/outcome.ts";
+import { mayHaveSucceeded } from "../../domain/history/outcome.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isOfUnknownWork } from "../../domain/ledger/lines.ts";
 import { isRepeatable, needsEachTime, openAt } from "../../domain/ledger/open-times.ts";
@@ -23,7 +23,8 @@ import type { Readable, Records } from "../facts/records.ts";
 import { knownLedger, openBackfills } from "../facts/requests.ts";
 import { scheduleOf, writtenTimes } from "../facts/schedule.ts";
 import { coverageOf, periodRecordsOf } from "../periods/row.ts";
-import { requestedOfTrigger, unknownRunsOf } from "../periods/unknown-work.ts";
+import { requestedOfTrigger } from "../../domain/requests/requested.ts";
+import { unknownRunsOf } from "../periods/unknown-work.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import { waitingTriggers } from "../view/waiting.ts";
@@ -123,8 +124,12 @@ function ofManualRuns(
   const triggered = jobsOfTriggers(name, past);
   const finished = past.filter((line) => {
     if (time !== undefined && line.mayHaveDone === time) return true;
-    const mayBeDone = line.outcome === "Succeeded" || stateOfLine(line) === "InDoubt";
-    return mayBeDone && triggered.has(line.job ?? "") && !isExternal(line) && isOfToday(line);
+    return (
+      mayHaveSucceeded(line) &&
+      triggered.has(line.job ?? "") &&
+      !isExternal(line) &&
+      isOfToday(line)
+    );
   });
   const periods = period === undefined ? [] : [period];
   const open = new Set([

@@ -28,7 +28,7 @@ import { withManualWork } from "../../domain/periods/manual-work.ts";
 import { countsForHealth } from "../../domain/ledger/health.ts";
 import type { ManualFacts } from "../../domain/periods/facts.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
-import { mayHaveSucceeded } from "../../domain/requests/served.ts";
+import { mayHaveSucceeded } from "../../domain/history/outcome.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
 import { recordEvent, reportMissed, warn } from "../events.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";

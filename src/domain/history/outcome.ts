@@ -95,6 +95,9 @@ export function stateOfLine(line: PastRun): OutcomeState {
   return outcome === "Skipped" ? "Missed" : outcome;
 }
 
+export const mayHaveSucceeded = (run: PastRun): boolean =>
+  run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
+
 export interface OutcomeFacts {
   owner: LockedCronJob;
   ledger?: Ledger | undefined;

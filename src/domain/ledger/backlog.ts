@@ -248,3 +248,11 @@ export function handOverAt(ledger: Ledger): number {
   const newestWaiting = carried.findLast((tick) => tick > Math.max(lastTick, lastLaunched));
   return newestWaiting === undefined ? ticksFrom(ledger) : newestWaiting - 1_000;
 }
+
+/** The instant to count a schedule from. `@every` keeps the rhythm of the ledger, so it counts from its last time up to then. */
+export function inRhythm(ledger: Ledger, { intervalSeconds }: Schedule, instant: number): number {
+  if (intervalSeconds === null) return instant;
+  const intervalMs = intervalSeconds * 1000;
+  const beat = Math.floor(ticksFrom(ledger) / 1000) * 1000;
+  return beat + Math.floor((instant - beat) / intervalMs) * intervalMs;
+}

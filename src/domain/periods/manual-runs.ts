@@ -7,7 +7,7 @@ import type { PeriodRecords } from "../history/records.ts";
 import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Requested } from "../formats/past-run.ts";
-import { stateOfLine } from "../history/outcome.ts";
+import { mayHaveSucceeded } from "../history/outcome.ts";
 import { endOf, isOfUnknownWork } from "../ledger/lines.ts";
 import { isManual } from "../schedule/spec.ts";
 
@@ -79,7 +79,7 @@ export function unknownRunsSince(
   const since = schedule?.movedAt(oldest) ?? oldest;
   const finished = past
     .filter((line) => isOfUnknownWork(line) && endOf(line) >= since)
-    .filter((line) => line.outcome === "Succeeded" || stateOfLine(line) === "InDoubt");
+    .filter(mayHaveSucceeded);
   return [
     ...finished.map(({ job = "", requested }) => ({ job, requested, isActive: false })),
     ...withoutResult(records)

@@ -3,7 +3,7 @@ import { runsOfLines } from "../formats/past-run.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { parseInterval, type TimeSpan } from "../formats/span.ts";
 import { linesOfTimes } from "../history/outcome.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { inRhythm } from "../ledger/backlog.ts";
 import { leavesPeriod } from "../ledger/lines.ts";
 import { between, lastOf, periodsOf } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
@@ -54,12 +54,10 @@ function recordedIn({ owner, ledger, past }: ManualFacts, { from, to }: TimeSpan
     .toSorted((a, b) => a.tick - b.tick);
 }
 
-/** The first and the last time of the present schedule in the span. `@every` keeps the rhythm of the ledger. */
+/** The first and the last time of the present schedule in the span. */
 function writtenIn({ ledger, schedule }: ManualFacts, { from, to }: TimeSpan): number[] {
   if (schedule === undefined) return [];
-  const stepMs = 1000 * (schedule.intervalSeconds ?? 0);
-  const beat = Math.floor(ticksFrom(ledger) / 1000) * 1000;
-  const begin = stepMs === 0 ? from : beat + stepMs * Math.floor((from - beat) / stepMs);
+  const begin = inRhythm(ledger, schedule, from);
   const last = schedule.lastFire(begin, to);
   return last === null ? [] : [schedule.next(begin) ?? last, last];
 }

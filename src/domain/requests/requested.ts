@@ -12,6 +12,7 @@ import type { ObjectMeta } from "../../api/types.ts";
 import { annotationPath, managersOf, owns } from "../objects/managed-fields.ts";
 import { fieldsOf, queuedTriggers } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
+import type { Changes } from "../formats/changes.ts";
 import type { Manual } from "../formats/run.ts";
 import type { Requested } from "../formats/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -69,6 +70,10 @@ export function userAnnotations(
   return named;
 }
 
+/** What the line of a trigger says of its changes. */
+export const requestedOfTrigger = ({ env = {}, args }: Changes = {}): Requested =>
+  present({ env: orNone(Object.keys(env)), args: args && (true as const) });
+
 /** The user and the tool of a request, and which changes it has, without their values; undefined when nothing is known. */
 export function requestedOf(owner: Annotated, manual: Manual): Requested | undefined {
   const { kind, id, changes } = manual;
@@ -88,8 +93,7 @@ export function requestedOf(owner: Annotated, manual: Manual): Requested | undef
   const requested = present({
     unverifiedUser: isAskedHere && namesThisRequest ? shortName(userFields.user) : undefined,
     tool: isAskedHere ? shortName(managerOf(owner.metadata, request) ?? byManager) : undefined,
-    env: orNone(Object.keys(changes?.env ?? {})),
-    args: changes?.args === undefined ? undefined : (true as const),
+    ...requestedOfTrigger(changes),
   });
   return Object.keys(requested).length === 0 ? undefined : requested;
 }

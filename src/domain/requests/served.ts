@@ -28,7 +28,7 @@ import { isSameWork, runsAtWork } from "../ledger/retries.ts";
 import { requestName } from "../ledger/request-queue.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
-import { linesOfTimes, stateOfLine } from "../history/outcome.ts";
+import { mayHaveSucceeded, linesOfTimes, stateOfLine } from "../history/outcome.ts";
 import { mayBeSkipped } from "../periods/open-times/skips.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { contains, overlapsOtherTime, spanOf, type TimeSpan } from "../formats/span.ts";
@@ -66,9 +66,6 @@ const hasBegunAfter = (request: RunRequest, { job = "", token = 0 }: Partial<Pas
 
 const spanAt = ({ periods }: RunRequest, tick: number): TimeSpan =>
   spanOf(periodAt(periods, tick) ?? { tick });
-
-export const mayHaveSucceeded = (run: PastRun): boolean =>
-  run.outcome === "Succeeded" || stateOfLine(run) === "InDoubt";
 
 /** A person has asked this job for the retry. A follower's part of `retry --downstream` is judged like a backfill. */
 const isOwnRetry = ({ kind, source }: RunRequest): boolean =>

@@ -9,8 +9,7 @@ import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "../history/doubt.ts";
 import { endOf, isSkippedByPerson, ROUNDING_MS } from "../ledger/lines.ts";
-import { listTimes } from "../ledger/backlog.ts";
-import { ticksFrom } from "../ledger/ledger.ts";
+import { inRhythm, listTimes } from "../ledger/backlog.ts";
 import { activeOf } from "../job/active.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
@@ -21,6 +20,7 @@ import { suspensionOf } from "../suspend/suspension.ts";
 import { conditionOf, statusSince } from "../objects/conditions.ts";
 import {
   countedRunsOf,
+  isCounted,
   isNewerThan,
   lastSuccessOf,
   pastRunsOf,
@@ -159,13 +159,8 @@ function successOverdueAt(facts: KnownFacts): number {
     : Math.max(overdueAt, activeRunExcusesUntil(facts, from));
 }
 
-/** The first scheduled time after an instant. `@every` keeps the rhythm of the ledger. */
-function timeAfter(instant: number, { ledger, schedule }: KnownFacts): number | null {
-  if (schedule.intervalSeconds === null) return schedule.next(instant);
-  const intervalMs = schedule.intervalSeconds * 1000;
-  const beat = Math.floor(ticksFrom(ledger) / 1000) * 1000;
-  return schedule.next(beat + Math.floor((instant - beat) / intervalMs) * intervalMs);
-}
+const timeAfter = (instant: number, { ledger, schedule }: KnownFacts): number | null =>
+  schedule.next(inRhythm(ledger, schedule, instant));
 
 /** Until when the oldest run that has a Job is within its usual time, ms. 0: no run gives more time. */
 function activeRunExcusesUntil(facts: KnownFacts, from: number): number {
@@ -220,17 +215,21 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
 function newestSucceededTime(facts: KnownFacts): number {
   const { owner, ledger, jobs, schedule } = facts;
   const { lastSuccess = 0 } = ledger;
-  const recorded = countedRunsOf(facts).filter(
-    (run) =>
-      isDone({ state: stateOfLine(withConfirmation(owner, run)) }) || isSkippedByPerson(run.reason),
-  );
+  const past = pastRunsOf(ledger);
+  const recorded = past
+    .filter((run) => isCounted(facts, run))
+    .filter(
+      (run) =>
+        isDone({ state: stateOfLine(withConfirmation(owner, run)) }) ||
+        isSkippedByPerson(run.reason),
+    );
   const complete = ledger.runs.filter(
     ({ jobUID, manual }) =>
       !isOfTrigger(manual) &&
       jobs.some(({ uid, outcome }) => uid === jobUID && outcome === "Complete"),
   );
   const hasLine = recorded.some((run) => endOf(run) + ROUNDING_MS >= lastSuccess);
-  const triggered = jobsOfTriggers(owner.metadata.name, pastRunsOf(ledger));
+  const triggered = jobsOfTriggers(owner.metadata.name, past);
   /** The time of a manual run is an instant. A repair of last week, or a run without its period, has not done last night. */
   function timeOf({ tick, job = "", told }: PastRun): number {
     if (!triggered.has(job)) return tick;
