@@ -7,7 +7,6 @@ import {
 } from "../domain/decide/steps.ts";
 import { ledgerOf } from "../domain/decide/types.ts";
 import type { Snapshot } from "../domain/wiring/decide.ts";
-import { runsWithClaimAhead } from "../domain/ledger/ledger.ts";
 import type { Ledger } from "../domain/formats/ledger.ts";
 import { localStamp } from "./clocks.ts";
 import type { Context } from "./context.ts";
@@ -28,16 +27,10 @@ import {
   type StepInput,
   type StepResult,
 } from "./step.ts";
-import {
-  noteCoordinated,
-  noteSuspend,
-  recordMiss,
-  releaseLedger,
-  resetFailures,
-  resume,
-} from "./ledger/change.ts";
+import { noteSuspend, recordMiss, releaseLedger, resetFailures, resume } from "./ledger/change.ts";
 import { rebase } from "./ledger/edit.ts";
 import { initLedger } from "./ledger/make.ts";
+import { migrate } from "./ledger/migrate.ts";
 import { dropRequest, endBackfill, passRequest, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
@@ -47,16 +40,14 @@ import { takeName } from "./runs/take-name.ts";
 import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
-import { addCopy, adoptClaim, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
+import { addCopy, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {
   if (step.do === "restore" || step.do === "launch") return undefined;
   // ORDER: before each step while a claim has no Job. A write raises the generation, which may be all that shows the Job of a restored claim.
   const recorded = step.do === "recordStarted" ? step.run.runId : undefined;
-  const claim = runsWithClaimAhead(ledger).find(
-    (run) => run.jobUID === undefined && run.runId !== recorded,
-  );
+  const claim = ledger.runs.find((run) => run.jobUID === undefined && run.runId !== recorded);
   // ORDER: before a failure stores the next try. The run may have succeeded in a version that a restore has lost.
   const mayRetry = (step.do === "finish" || step.do === "lookForJob") && step.run.mayRetry === true;
   if (claim === undefined && !mayRetry && !hasTrait(step, "misses")) return undefined;
@@ -113,7 +104,6 @@ const EFFECTS: {
   takeOver: creating(takeOver),
   recordStarted: recordJob,
   settle: settleAttempts,
-  adopt: adoptClaim,
   takeName,
   abandon,
   lookAtPods,
@@ -141,7 +131,7 @@ const EFFECTS: {
   resume,
   resetFailures,
   noteMoves,
-  noteCoordinated,
+  migrate,
   restore,
   inherit: inheritJob,
   addCopy,

@@ -163,7 +163,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
   const dueAtOnce = options.dueAtOnce(key);
   const standBy = standByMs(rank, dueAtOnce, options.rankDelayMs);
   const jobs = context.jobs.cached(key);
-  const ledger = ledgerFor(owner, record, jobs);
+  const ledger = ledgerFor(owner, record);
   const present = ledgerOf({ ledger });
   options.standBy.keep(key, present?.runs ?? []);
   const snapshot = {

@@ -1,20 +1,10 @@
 /** Jobs that work together. A Job stays active here, unless it needs no pod. */
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
-import { sourceOf } from "../lock/stored/source.ts";
-import {
-  cronJob,
-  LASTING,
-  locked,
-  openSite,
-  reference,
-  SUCCEEDING,
-  templateOf,
-} from "../takeover/site.ts";
+import { cronJob, LASTING, locked, reference, SUCCEEDING, templateOf } from "../takeover/site.ts";
 import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
 import { NEVER } from "../../tools/lab/lab.ts";
 
@@ -216,60 +206,6 @@ describeInAll("with other features", () => {
       expect(times).toEqual(expect.arrayContaining(copies.map(({ time }) => time)));
       await until("a try of sink", () => site.jobsOf("sink").some(({ name }) => /-r/.test(name)));
       await site.real.kubectl("delete lcj source sink copy");
-    },
-  );
-
-  itOnCluster(
-    "replicas of 3fed74e7 start no run of such a job, during a rollout and after a rollback",
-    async () => {
-      const mixed = await openSite("coordination-mixed");
-      try {
-        using source = sourceOf("3fed74e7");
-        await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
-        const current = await mixed.replica("new");
-        const often = { schedule: "@every 1s", suspend: true, concurrencyPolicy: "Allow" };
-        const fields = {
-          follows: after("never"),
-          shares: slots("db", 1),
-          bounded: { maxActiveRuns: 1 },
-          tries: { retry: { limit: 1 } },
-        };
-        const names = Object.keys(fields);
-        await mixed.create(
-          locked("never", { ...MANUAL, ...SUCCEEDING }),
-          locked("plain", { schedule: "@every 1s", ...SUCCEEDING }),
-          ...Object.entries(fields).map(([name, spec]) =>
-            locked(name, { ...often, ...spec, ...LASTING }),
-          ),
-        );
-        for (const name of names) {
-          // The old replica may create the ledger, and starts runs until the new one has marked it.
-          await until(`the ledger of ${name} is marked`, async () => {
-            const { items } = await mixed.client.list(resources.ledgers, {
-              namespace: mixed.namespace,
-            });
-            const ledger = items.find(({ metadata }) => metadata.name === name);
-            return JSON.parse(ledger?.spec.contents ?? "{}").coordinated !== undefined;
-          });
-          await patch(name, { suspend: false }, mixed);
-        }
-        const counts = () => names.map((name) => mixed.jobsOf(name).length);
-        await Promise.all(["shares", "bounded", "tries"].map((name) => jobs(name, 1, mixed)));
-        await mixed.next("plain", Date.now() + 5_000);
-        expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
-
-        await current.stop();
-        await mixed.next("plain");
-        const before = counts();
-        await mixed.next("plain", Date.now() + 8_000);
-        expect(counts()).toEqual(before);
-
-        await mixed.replica("again");
-        await mixed.next("tries");
-        expect(counts().slice(0, 3)).toEqual([0, 1, 1]);
-      } finally {
-        await mixed.close();
-      }
     },
   );
 });

@@ -8,11 +8,9 @@ import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { createQueues } from "../../src/controller/mutexes/queues.ts";
 import { resultsOf } from "../../src/domain/after/results.ts";
 import type { Upstreams } from "../../src/domain/after/upstream.ts";
-import { isPruned } from "../../src/domain/ledger/coordinated.ts";
 import { roomIn, type MutexQueues } from "../../src/domain/ledger/mutex-queue.ts";
 import { decideLabel } from "../../src/domain/takeover/label.ts";
 import { leaseIn } from "../../src/domain/takeover/lease.ts";
-import { serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import type { Run } from "../../src/domain/formats/run.ts";
 import { parseHolder } from "../../src/domain/ledger/lock-terms.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
@@ -90,16 +88,6 @@ describe.each(recordings().filter((one) => namesIn(one).includes("coordinated"))
       const { message: _, ...facts } = status!.waiting![0]!;
       expect(waiting).toMatchObject([{ ...facts, reason }]);
     });
-
-    it.each(["coordinated", "retried", "no-slot", "follower"])(
-      "%s: the ledger still stops older replicas, and shows pruned fields",
-      (name) => {
-        const { owner, ledger } = open(stored, name);
-        expect(JSON.parse(serializeLedger(ledger)).version).toBeGreaterThanOrEqual(5);
-        expect(isPruned(owner, ledger)).toBe(false);
-        expect(isPruned({ ...owner, spec: {} }, ledger)).toBe(true);
-      },
-    );
 
     it("the slots of a semaphore stay with their runs", () => {
       const { size, holders } = roomIn("stored/pool.*", queues());

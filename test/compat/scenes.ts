@@ -276,7 +276,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas(STARTED, "active");
       const after = [{ name: "active", waitSeconds: DAY }];
       await s.create({ schedule: OFTEN, concurrencyPolicy: "Queue", after });
-      await s.ledgerHas('"coordinated"');
+      await s.ledgerHas('"owner"');
     },
   },
   // The trigger queue came with the same release as status.waiting.
@@ -368,7 +368,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
     needs: "businessDays",
     async play(s) {
       await s.create({}, SHORT);
-      await s.ledgerHas('"coordinated"', "downstream");
+      await s.ledgerHas('"owner"', "downstream");
       await sleep(TWO_TIMES_MS);
       const range = ["--from=2020-01-01T00:00:00Z", "--to=2025-01-01T00:00:00Z"];
       await s.command("backfill", ...range, "--downstream", "--id=a", "--yes");

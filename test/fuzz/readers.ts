@@ -5,7 +5,8 @@
 import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { loadConfig } from "../../src/config.ts";
-import { parseLedger, parseTerms } from "../../src/domain/formats/ledger-json.ts";
+import { parseLedger } from "../../src/domain/formats/ledger-json.ts";
+import { parseTerms } from "../../src/domain/formats/ledger-schema.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { createRedactor } from "../../src/telemetry/redact.ts";
 import { cpuMsOf, MOST_CPU_MS } from "./cpu-time.ts";

@@ -53,11 +53,14 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
 // oxfmt-ignore
 export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   domain: [
-    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "legacy", "periods", "requests",
+    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "migrations", "legacy", "periods", "requests",
     "after", "runs", "restore", "gates", "decide", "status", "conflicts", "fleet", "takeover", "wiring",
   ],
   client: ["yaml", "text", "facts", "time", "advice", "periods", "forecast", "view", "requests", "cluster"],
 };
+
+/** They open stored data, and so import migrations/, which lies above them because it needs the rules of lines and cursors. */
+const DOORS = ["src/domain/formats/ledger-json.ts", "src/domain/formats/mark.ts"];
 
 /** In domain and controller, only these files and the extensions themselves import fleets and takeovers. They hold no rule. */
 export const WIRING: readonly string[] = [
@@ -154,7 +157,8 @@ function folderViolations({ path, text }: SourceFile, layer: string): string[] {
       .map((specifier) => resolve(path, specifier))
       .filter((target) => layerOf(target) === layer && folderOf(target) !== folder);
   const isAbove = (target: string): boolean =>
-    order.indexOf(folderOf(target) ?? "") > order.indexOf(folder);
+    order.indexOf(folderOf(target) ?? "") > order.indexOf(folder) &&
+    !(DOORS.includes(path) && folderOf(target) === "migrations");
   const reExported = [...text.matchAll(RE_EXPORT)].map((match) => match[1] ?? "");
   return [
     ...otherFolders(importsOf(text))

@@ -4,7 +4,7 @@
  */
 import { Reason } from "../../src/api/reasons.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
-import { activeRuns, ticksFrom, runsWithClaimAhead } from "../../src/domain/ledger/ledger.ts";
+import { activeRuns, ticksFrom } from "../../src/domain/ledger/ledger.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import type { Run } from "../../src/domain/formats/run.ts";
 import type { Gap } from "./stream.ts";
@@ -118,7 +118,7 @@ function everyJobWasAuthorised({ jobs, history, gaps }: Seen): string[] {
   return jobs.flatMap((job) => {
     const before = history.filter(({ version }) => version < job.createdAt);
     const authorised = before.some(({ ledger }) =>
-      runsWithClaimAhead(ledger).some(
+      ledger.runs.some(
         (run) => run.runId === job.runId && run.attempts.some((a) => a.n === job.attempt),
       ),
     );

@@ -1,6 +1,5 @@
 /** What one replica knows: ledgers, Jobs, mutexes, the other replicas, and the watches that keep all of it up to date. */
 import { splitKey, type Key } from "../../api/names.ts";
-import { runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { anySlotOf } from "../../domain/ledger/slots.ts";
@@ -230,6 +229,6 @@ export function withAttemptsOf(
 ): Key[] {
   const isOpen = ({ attempts }: Run): boolean => attempts.some((a) => !a.settled && isMeant(a.by));
   return Array.from(ledgers.inUse()).flatMap(([key, ledger]) =>
-    runsWithClaimAhead(ledger).some(isOpen) ? [key] : [],
+    ledger.runs.some(isOpen) ? [key] : [],
   );
 }

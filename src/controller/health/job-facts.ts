@@ -23,7 +23,7 @@ export function* jobFacts(
     const here = {
       owner,
       schedule: schedules.of(key, owner),
-      ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), known) }),
+      ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key)) }),
       jobs: known,
       hasPods: hasPods(key),
       clusterPause: clusterPause(),

@@ -7,7 +7,6 @@ import { skipBehind } from "../../domain/gates/skips.ts";
 import { anchorAt, backlogOf } from "../../domain/ledger/backlog.ts";
 import { present } from "../../base/present.ts";
 import { remember } from "../../domain/runs/claim.ts";
-import { withCoordinated } from "../../domain/ledger/coordinated.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
@@ -52,17 +51,6 @@ export const noteSuspend: Step<"noteSuspend", Writes | "owners"> = async (
   }
   return decideAgain("suspended");
 };
-
-export async function noteCoordinated(
-  context: Needs<Writes | "owners">,
-  input: StepInput,
-): Promise<StepResult> {
-  // ORDER: with an old copy this replica would open the ledger again to any earlier release that lacks the job's fields.
-  const owner = await liveOwner(context, input);
-  if (owner === undefined || owner.metadata.generation !== input.owner?.metadata.generation)
-    return againIn(context, 1_000, STALE);
-  return commit(context, input, withCoordinated(input.ledger, owner), "noted");
-}
 
 /** A person has asked to go on after failures. They count from now on. */
 export const resetFailures: Step<"resetFailures", Writes | "owners"> = async (

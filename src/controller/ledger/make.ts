@@ -4,10 +4,7 @@ import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
 import { ledgerTroubleOf, withProblem } from "../../domain/decide/ledger.ts";
-import { newestToken, withEarlyClaimIfStarted } from "../../domain/legacy/ahead.ts";
 import { firstLedger } from "../../domain/restore/first.ts";
-import type { JobView } from "../../domain/job/job.ts";
-import { runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
@@ -96,7 +93,7 @@ async function fill(
   const last = context.ledgers.last(key);
   const trouble = ledgerTroubleOf(contents);
   // The last that we read in this same object has every pending POST, unless a run was claimed in it since.
-  const sameVersion = last?.uid === current.uid && newestToken(last.ledger) === current.token;
+  const sameVersion = last?.uid === current.uid && last.ledger.token === current.token;
   if (trouble !== undefined && !sameVersion) {
     warn(context, { owner }, EventReason.LedgerUnreadable, trouble.message);
     return againIn(context, TROUBLE_MS, "the ledger is corrupt while a POST may be in flight");
@@ -105,10 +102,7 @@ async function fill(
   const mark = markFor(context, key, current);
   const pods = await context.jobs.livePods(key);
   const scene = sceneOf(context, key, owner, jobs);
-  const own =
-    last?.ledger.owner === uid && old === undefined
-      ? withEarlyClaimIfStarted(last.ledger, jobs)
-      : undefined;
+  const own = last?.ledger.owner === uid && old === undefined ? last.ledger : undefined;
   const first = firstLedger(
     {
       last: own,
@@ -141,7 +135,7 @@ async function fill(
   if (ledger.past !== undefined) context.history.add(key, ledger);
   if (ledger.restore?.at !== scene.now) reportMissed(context, { key, owner }, ledger, scene.now);
   // The runs of a predecessor have no lock any more. Theirs must not delay the first runs until they expire.
-  for (const run of runsWithClaimAhead(old)) {
+  for (const run of old?.runs ?? []) {
     if (run.lockKey !== "")
       void context.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
@@ -176,20 +170,15 @@ async function reserve(context: Needs<"ledgers" | "owners">, key: string): Promi
   return decideAgain("reserved");
 }
 
-/**
- * The ledger as this LockedCronJob sees it. The ledger of a deleted namesake has to be replaced. A claim ahead of time has become a
- * run when its Job exists.
- */
+/** The ledger as this LockedCronJob sees it. The ledger of a deleted namesake has to be replaced. */
 export function ledgerFor(
   owner: LockedCronJob | undefined,
   record: LedgerRecord | undefined,
-  jobs: readonly JobView[],
 ): LedgerState {
   if (record === undefined) return { state: "absent" };
   const { contents } = record;
   if (contents.state === "present" && owner !== undefined) {
     if (contents.ledger.owner !== owner.metadata.uid) return { state: "orphan", why: "namesake" };
   }
-  if (contents.state !== "present") return contents;
-  return { ...contents, ledger: withEarlyClaimIfStarted(contents.ledger, jobs) };
+  return contents;
 }

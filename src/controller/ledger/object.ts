@@ -3,7 +3,6 @@ import { isHeld, otherFinalizers } from "../../api/finalizer.ts";
 import { API_VERSION, KIND, LAUNCH_FINALIZER, ORIGINAL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, OwnerReference, StoredRecord } from "../../api/types.ts";
 import type { LedgerState } from "../../domain/decide/types.ts";
-import { newestToken } from "../../domain/legacy/ahead.ts";
 import { parseLedger, serializeLedger } from "../../domain/formats/ledger-json.ts";
 import { mustStay } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
@@ -43,7 +42,7 @@ export function withLedger(
       ...(owner === undefined ? {} : { ownerReferences: [referenceTo(owner)] }),
     },
     spec: {
-      ...heldBy(spec, ledger.runs.at(-1)?.runId, newestToken(ledger), now),
+      ...heldBy(spec, ledger.runs.at(-1)?.runId, ledger.token, now),
       contents: serializeLedger(ledger),
     },
   };

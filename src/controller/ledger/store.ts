@@ -3,7 +3,6 @@ import { otherFinalizers } from "../../api/finalizer.ts";
 import { keyOf, type Key } from "../../api/names.ts";
 import type { StoredRecord } from "../../api/types.ts";
 import { serializeLedger } from "../../domain/formats/ledger-json.ts";
-import { runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
@@ -127,7 +126,7 @@ async function update(client: KubeClient, object: StoredRecord): Promise<StoredR
 
 function* inUse(all: Iterable<[Key, LedgerRecord]>): Iterable<[Key, Ledger]> {
   for (const [key, { contents }] of all) {
-    if (contents.state === "present" && runsWithClaimAhead(contents.ledger).length > 0) {
+    if (contents.state === "present" && contents.ledger.runs.length > 0) {
       yield [key, contents.ledger];
     }
   }

@@ -2,7 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { hasUnsettled, runsWithClaimAhead } from "../../domain/ledger/ledger.ts";
+import { hasUnsettled } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import {
   activeTraces,
@@ -72,9 +72,7 @@ const ended = ({ ledger, generation }: Version, now: number): Mark => ({
 
 /** The snapshot may have this very version, and lack a Job that an open attempt of it has created. So it counts as a later one. */
 function beforeRestore(last: Version): Mark {
-  const isOpen = runsWithClaimAhead(last.ledger).some(
-    (run) => run.jobUID === undefined && hasUnsettled(run),
-  );
+  const isOpen = last.ledger.runs.some((run) => run.jobUID === undefined && hasUnsettled(run));
   return remembered({ ...last, generation: last.generation + Number(isOpen) });
 }
 

@@ -181,7 +181,7 @@ const isWholeNeeded = (
     const owner = owners().cached(one);
     return (
       isAlive(owner) &&
-      needsPeriods(owner, ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(one), []) }))
+      needsPeriods(owner, ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(one)) }))
     );
   });
 
@@ -191,7 +191,7 @@ function sourcesOf(
   owner: LockedCronJob,
 ): Pick<Results, "ledger" | "schedule"> {
   const parsed = schedules.of(key, owner);
-  const ledger = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key), []) });
+  const ledger = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key)) });
   return { ledger, schedule: parsed.ok ? parsed.schedule : undefined };
 }
 

@@ -1,15 +1,9 @@
 /** What the ledger learns about a run's Job after the launch, and the Job's finalizer and label. */
 import { LAUNCH_FINALIZER, NAME_LABEL, splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import { adopt } from "../../domain/legacy/ahead.ts";
 import { isAlive, attemptsToSettle } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
-import {
-  hasUnsettled,
-  recordStarted,
-  settle,
-  runsWithClaimAhead,
-} from "../../domain/ledger/ledger.ts";
+import { hasUnsettled, recordStarted, settle } from "../../domain/ledger/ledger.ts";
 import { copyText, isNewCopy, withCopy } from "../../domain/runs/copy.ts";
 import { present } from "../../base/present.ts";
 import { withTimeSkipped } from "../../domain/requests/end.ts";
@@ -83,10 +77,6 @@ export const addCopy: Step<"addCopy", Writes | "jobs"> = async (context, input, 
   return decideAgain("added");
 };
 
-export const adoptClaim: Step<"adopt", Writes> = async (context, input, { run }) => {
-  return commit(context, input, adopt(input.ledger, run), "adopted");
-};
-
 export const settleAttempts: Step<"settle", Writes> = async (context, input, { run, ns }) => {
   return commit(context, input, settle(input.ledger, run.runId, ns), "settled");
 };
@@ -122,9 +112,7 @@ async function stillNeeded(
   // ORDER: a lost ledger is rebuilt first. Until then the Job may be the only record of its run.
   if (contents === undefined && isAlive(owner)) return "the ledger is lost";
   const known = contents?.state === "present" && job.runId !== undefined;
-  const run = runsWithClaimAhead(known ? contents.ledger : undefined).find(
-    (r) => r.runId === job.runId,
-  );
+  const run = (known ? contents.ledger.runs : []).find((r) => r.runId === job.runId);
   const hasResult = run?.ended !== true && context.extensions.keepsResult(owner, job);
   const pending = run !== undefined && (run.jobUID === undefined || hasUnsettled(run) || hasResult);
   return pending ? "the ledger has its run after all" : undefined;

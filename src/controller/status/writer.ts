@@ -139,7 +139,7 @@ export function createStatusWriter(
     if (!isAlive(owner) || (template && versionOf(owner) !== versionOf(asked))) return again(now);
     const jobs = context.jobs.cached(key);
     const record = context.ledgers.cached(key);
-    const ledger = ledgerOf({ ledger: ledgerFor(owner, record, jobs) });
+    const ledger = ledgerOf({ ledger: ledgerFor(owner, record) });
     if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
     const recheckAt = rank > 0 ? undefined : options.templates.recheckAt(key);
     const ledgerTrouble =

@@ -5,7 +5,7 @@
  */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { decideAhead } from "./ahead.ts";
+import { decideMigration } from "./migrate.ts";
 import { decideBackfillEnd } from "./backfill-end.ts";
 import { clockSkewMessage, isClockWrong } from "../replicas/clock.ts";
 import { decideNextRun } from "./next-run.ts";
@@ -30,8 +30,7 @@ import {
 import { lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { upkeepOf } from "./upkeep.ts";
-import { decideCoordinated, initLedger, ledgerTroubleOf } from "./ledger.ts";
-import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
+import { initLedger, ledgerTroubleOf } from "./ledger.ts";
 
 /** As long as a request may take by default, ms. */
 const HANGS_MS = 10_000;
@@ -77,7 +76,10 @@ function decideNow(input: DecisionInput): Decision {
   }
   // ORDER: first. A restored ledger has claims whose runs are long over. Monday's backup has the claim of 02:00 without a Job, and
   // after a restore on Wednesday a further attempt would run Monday again.
-  const restore = decideRestore(input) ?? input.extensions.beforeRuns(input, ledger);
+  const restore =
+    decideRestore(input) ??
+    decideMigration(input, ledger) ??
+    input.extensions.beforeRuns(input, ledger);
   if (restore !== undefined) return restore;
   const queue = decideCopy(input, ledger) ?? decideQueue(input, ledger);
   if (queue !== undefined) return queue;
@@ -92,7 +94,6 @@ function decideNow(input: DecisionInput): Decision {
   if (ledger === undefined && owner !== undefined) return initLedger(input, owner);
   const step = decideStrays(input, ledger?.runs ?? []);
   if (step !== undefined) return step;
-  if (ledger?.ahead !== undefined) return decideAhead(input, ledger.ahead);
   if (ledger === undefined) return DELETED;
   const prepared = prepareNextRun(input, owner, ledger);
   if (!("do" in prepared)) return input.extensions.nextRun(prepared, decideTick);
@@ -113,7 +114,6 @@ function prepareNextRun(
   const trouble = ledgerTroubleOf(input.ledger);
   if (trouble) return warning(input, trouble.reason, EventReason.LedgerBlocked, trouble.message);
   const first =
-    decideCoordinated(owner, ledger) ??
     decideInherit(input, ledger) ??
     // ORDER: before an edit or the fleet replaces the schedule of the ledger, which alone tells whether the backfill had finished.
     decideBackfillEnd(input, owner, ledger);
@@ -135,8 +135,6 @@ function decideTick(known: PolicyInput): Decision {
   }
   const schedule = specText(owner.spec);
   const looksEdited = ledger.schedule !== schedule;
-  // After a rollback of the CRD has removed spec.businessDays, the schedule differs although nobody has edited it.
-  if (looksEdited && isPruned(owner, ledger)) return nothing(Reason.FieldsPruned, PRUNED_TEXT);
   if (looksEdited && known.standsBack === undefined) {
     const then =
       owner.spec.onScheduleChange === "CatchUp"

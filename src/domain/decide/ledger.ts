@@ -1,24 +1,12 @@
-/** Decides about a ledger that is missing, cannot be used, or has to change its version. */
+/** Decides about a ledger that is missing, or cannot be used. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { isNoted, isPruned } from "../ledger/coordinated.ts";
 import { isFromVelero } from "../objects/velero.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { DecisionInput, LedgerState } from "./types.ts";
 import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { dueAfter } from "../ledger/backlog.ts";
-
-/**
- * The step `noteCoordinated`, if the ledger does not show yet which version the job's fields need. No rank waits for another, because
- * the first one may be of a release that never takes this step: releases up to 3fed74e7 know none of these fields, and bd616cb6 lacks
- * `businessDays` and `require: All`.
- */
-export function decideCoordinated(owner: LockedCronJob, ledger: Ledger): Decision | undefined {
-  if (isNoted(owner, ledger) || isPruned(owner, ledger)) return undefined;
-  const message = "the ledger has to show whether replicas of an older release may start runs";
-  return { do: "noteCoordinated", reason: Reason.LedgerVersion, message };
-}
 
 /** What is wrong with a ledger that only a person can fix, and what to do. */
 export function ledgerTroubleOf(

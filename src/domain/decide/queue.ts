@@ -10,7 +10,6 @@ import type { Results } from "../after/results.ts";
 import { jobsBefore } from "../after/upstream.ts";
 import { currentOf } from "../gates/lateness.ts";
 import { hasAllTimes, outdatedBackfill } from "../requests/backfill-end.ts";
-import { isPruned } from "../ledger/coordinated.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { backfillCursorOf, needsNoAcceptance } from "../requests/taken.ts";
 import type { Backfill, RunRequest } from "../formats/request.ts";
@@ -55,8 +54,7 @@ export function decideQueue(
     hasNoRequests(owner, ledger) &&
     replacedIn(owner).length === 0;
   if (hasNothingToChange) return undefined;
-  if (isClockWrong(input) || isPruned(owner, ledger) || ledgerTroubleOf(input.ledger))
-    return undefined;
+  if (isClockWrong(input) || ledgerTroubleOf(input.ledger)) return undefined;
   for (const decideOne of [noteLines, resolve, endElsewhere, cancel, extend, accept, adopt]) {
     const step = decideOne({ input, owner, ledger });
     if (step !== undefined && unlessPaused(input, step)) return step;
@@ -72,7 +70,7 @@ function noteLines({ ledger }: Known): Decision | undefined {
 
 /** Records a confirmation or a skip that a person has asked for. */
 function resolve({ owner, ledger }: Known): Decision | undefined {
-  const asked = ledger.ahead ? undefined : nextResolution(owner, ledger);
+  const asked = nextResolution(owner, ledger);
   const reason = asked?.action === "Confirm" ? Reason.Confirmed : Reason.SkipRequested;
   return asked && { do: "resolve", asked, reason, message: `request ${asked.id} is new` };
 }

@@ -42,8 +42,8 @@ export type Action =
   | { do: "noteLines" }
   /** The ledger takes an edited schedule. */
   | { do: "rebase"; schedule: string }
-  /** Sets `coordinated` of the ledger, as the LockedCronJob has it. */
-  | { do: "noteCoordinated" }
+  /** Stores a ledger that was migrated on read. `schedule`: the one that the ledger has. */
+  | { do: "migrate"; schedule: Schedule | undefined }
   /** Applies spec.businessDays to the creation of the job, or to a restore. */
   | { do: "noteMoves"; anchor: number }
   /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
@@ -70,8 +70,6 @@ export type Action =
       /** The kinds of request that wait while this scheduled run goes first. */
       passed?: Manual["kind"][];
     }
-  /** A claim that release d0ec88d has made ahead of its time becomes this run. */
-  | { do: "adopt"; run: Run }
   /** `behind`: the Job that the times are skipped for, which runs by the cache. `upstream`: the same of a job in spec.after. */
   | { do: "miss"; tick: number; count: number; behind?: JobView; upstream?: string }
   /** Sends the POST of attempt `n`, which belongs to this process. */
@@ -205,7 +203,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   endBackfill: [],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
-  noteCoordinated: [],
+  migrate: ["misses"],
   noteMoves: ["misses"],
   skipRun: ["misses"],
   replaceJob: [],
@@ -214,7 +212,6 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   resume: ["misses"],
   resetFailures: ["isEdit"],
   launch: ["starts"],
-  adopt: [],
   miss: ["misses"],
   send: ["starts", "endsLaunch"],
   takeOver: ["starts"],

@@ -1,11 +1,12 @@
 /**
- * Decides the steps for which no run waits: a look at pods, the deletion of old Jobs, and the release of a deleted ledger. They come
- * when there is nothing else to do, and mostly the first replica in rank takes them.
+ * Decides the steps for which no run waits: a look at pods, a migration, the deletion of old Jobs, and the release of a deleted ledger.
+ * They come when there is nothing else to do, and mostly the first replica in rank takes them.
  */
 import { Reason } from "../../api/reasons.ts";
 import { keptJobs, triesOf } from "../history/tries.ts";
 import { mustStay } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
+import { migration } from "./migrate.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
 import { lookSoon } from "./timing.ts";
@@ -18,7 +19,7 @@ export function upkeepOf(input: DecisionInput): Decision | undefined {
     const look = input.passOver?.has(run.runId) === true ? undefined : lookAtPods(input, run);
     if (look !== undefined) return look;
   }
-  const step = pruneHistory(input) ?? releaseLedger(input);
+  const step = migration(input, ledgerOf(input)) ?? pruneHistory(input) ?? releaseLedger(input);
   // No watch reports that the replica before this one has died.
   return step === undefined || input.rank === 0 ? step : lookSoon(input);
 }

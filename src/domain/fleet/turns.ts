@@ -138,7 +138,6 @@ export const hasUsedTurn = ({ token, turn }: Ledger): boolean => token > (turn?.
 
 /** The turn cannot end yet: a run has no Job, or excludes other runs. */
 export function needsTurn(ledger: Ledger, policy: string | undefined): boolean {
-  if (ledger.ahead !== undefined) return true;
   const isOpen = ({ jobUID, lock }: Run): boolean =>
     policy !== "Allow" || jobUID === undefined || lock?.mutexes !== undefined;
   return activeRuns(ledger).some(isOpen);

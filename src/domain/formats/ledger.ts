@@ -14,26 +14,17 @@ import type { Past, MayHaveRun } from "./past-run.ts";
 import type { PeriodCursor } from "./cursor.ts";
 import type { OpenTimes } from "./open-times.ts";
 
-/**
- * The newest format of a ledger's JSON. A replica leaves a ledger of a newer format alone, so ledger-json.ts writes the lowest one that fits:
- *
- * 1. None of the following applies.
- * 2. A run waits for a mutex, or keeps its locks after its end.
- * 3. A triggered run has its own variables or arguments.
- * 4. The job belongs to a fleet.
- * 5. The job uses `after`, `retry`, `maxActiveRuns` or `lock.semaphores`.
- * 6. The job uses `businessDays` or `require: All`.
- * 7. A person has skipped a time that the schedule has not reached yet.
- *
- * Release 75173a8 reads up to version 2, d0ec88d and 3fed74e7 up to 4, bd616cb6 up to 5, 0.2.0 up to 6, and 0.3.0 up to 7.
- */
-export const LEDGER_VERSION = 7;
+/** The format of a ledger's JSON. A replica writes only this one, reads each older one, and leaves a newer one alone. */
+export const LEDGER_VERSION = 8;
+
+/** Whether the ledger was migrated when it was read, and is still stored in its old format. */
+export const isOutdated = ({ version }: Pick<Ledger, "version">): boolean =>
+  version < LEDGER_VERSION;
 
 /** One flat object in JSON. The parts only tell which fields belong together. */
 export interface Ledger
   extends
     Identity,
-    Versioning,
     ScheduleState,
     OpenRuns,
     PastResults,
@@ -47,19 +38,12 @@ export interface Ledger
 
 /** Whose ledger it is. restore/rebuild.ts and restore/succession.ts write these fields when restore/first.ts creates the ledger. */
 export interface Identity {
+  /** The format in which it is stored. */
+  version: number;
   /** uid of the LockedCronJob. */
   owner: string;
   /** The start of the uids of its newest predecessors, oldest first. */
   formerOwners?: string[];
-}
-
-/** Which releases may use the ledger. ledger-json.ts computes `version` in each write, and ledger/coordinated.ts writes the others. */
-export interface Versioning {
-  version: number;
-  /** The newest generation of the LockedCronJob, if that has fields which coordinate runs: see ledger/coordinated.ts. */
-  coordinated?: number;
-  /** The version that those fields need, if it is above 5. */
-  needsVersion?: number;
 }
 
 /**
@@ -90,8 +74,6 @@ export interface OpenRuns {
   runs: Run[];
   /** The active ones, and the newest that have ended. */
   externalJobs?: ExternalJob[];
-  /** The next run, which a replica of release d0ec88d has claimed ahead of its time: see legacy/ahead.ts. */
-  ahead?: Run;
   /** The tries that follow failed runs: see ledger/retries.ts. */
   retries?: Retry[];
   /** Scheduled time of the newest run that started, ms. controller/takeover/ledger-steps.ts also counts those of a CronJob. */
@@ -218,7 +200,7 @@ export function newLedger(
   init: Pick<Ledger, "owner" | "schedule" | "anchor"> & Partial<Ledger>,
 ): Ledger {
   return {
-    version: 1,
+    version: LEDGER_VERSION,
     lastTick: 0,
     token: 0,
     runs: [],

@@ -35,6 +35,10 @@ export function closedObject<T>(): ObjectOf<NonNullable<T>> {
   return (entries) => notAList(v.strictObject(entries as v.ObjectEntries));
 }
 
+/** A value has to fit each of the schemas. `v.intersect` would also merge their outputs, and refuses what it cannot merge. */
+export const allOf = (...schemas: Schema<unknown>[]): Schema<unknown> =>
+  v.lazy((value) => schemas.find((schema) => !v.is(schema, value)) ?? v.unknown());
+
 export const text = v.string();
 export const texts = v.array(text);
 /** `v.number()` would allow 1e999, which is written back as null. */

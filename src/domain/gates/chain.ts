@@ -13,7 +13,7 @@ import {
 } from "./backfill.ts";
 import { mutexesAllowed, mutexesFree, refusedJob } from "./claims.ts";
 import { backlogLimit, deadline, newerRun } from "./limits.ts";
-import { clusterPause, prunedFields, suspension } from "./pauses.ts";
+import { clusterPause, suspension } from "./pauses.ts";
 import { retryDelay, retryWanted } from "./retries.ts";
 import { beforeSkip, plannedSkip } from "./skips.ts";
 import { ownSecond } from "./trigger-time.ts";
@@ -57,7 +57,6 @@ export function gateChain({ startedByOther, mayStartByOther }: GateExtensions): 
   // ORDER: pauses come first, because no run is recorded as missed during them.
   const all = [
     clusterPause,
-    prunedFields,
     retryWanted,
     // A claim that is in vain does not wait for the end of a suspension.
     startedByOther,

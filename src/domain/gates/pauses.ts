@@ -1,7 +1,6 @@
 /** Gates that hold runs back without losing them. */
 import { PAUSE_LEASE } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
-import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { staleAt } from "./lateness.ts";
@@ -11,11 +10,6 @@ export function clusterPause(_: Candidate, { clusterPause: pause }: GateInput): 
   if (pause === undefined) return OPEN;
   const lease = { kind: "Lease", name: PAUSE_LEASE } as const;
   return waitOn(lease, Reason.ClusterPaused, clusterPausedMessage(pause), pause.until);
-}
-
-/** Without the fields that a rollback has removed, a run could start against them. */
-export function prunedFields(_: Candidate, { owner, ledger }: GateInput): Answer {
-  return isPruned(owner, ledger) ? waitOn(itself(owner), Reason.FieldsPruned, PRUNED_TEXT) : OPEN;
 }
 
 /** Triggers and backfills pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */

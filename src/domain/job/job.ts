@@ -21,7 +21,7 @@ import {
 import { Reason } from "../../api/reasons.ts";
 import type { ActiveJobReference, Job } from "../../api/types.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { parseTerms } from "../formats/ledger-json.ts";
+import { parseTerms } from "../formats/ledger-schema.ts";
 import type { Trace } from "../formats/mark.ts";
 import type { LockTerms, Manual } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";

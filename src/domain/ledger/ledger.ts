@@ -71,11 +71,6 @@ export function skipTo(ledger: Ledger, tick: number, created: number): Ledger {
   return { ...ledger, lastTick: tick, anchor };
 }
 
-/** The runs, and the next one if release d0ec88d has claimed it ahead of its time. */
-export const runsWithClaimAhead = (
-  { runs, ahead }: Pick<Ledger, "runs" | "ahead"> = { runs: [] },
-): Run[] => (ahead === undefined ? runs : [...runs, ahead]);
-
 /** True while a POST may still arrive for this run. */
 export function hasUnsettled(run: Run): boolean {
   return run.attempts.some((a) => !a.settled);
@@ -84,7 +79,7 @@ export function hasUnsettled(run: Run): boolean {
 /** True while a finalizer must keep the ledger, because only the ledger knows of POSTs that may still arrive. */
 export function mustStay(ledger: Ledger): boolean {
   const mayHaveTurn = ledger.turn !== undefined && ledger.turn.is !== "over";
-  return mayHaveTurn || runsWithClaimAhead(ledger).some(hasUnsettled);
+  return mayHaveTurn || ledger.runs.some(hasUnsettled);
 }
 
 export function findRun(ledger: Ledger, runId: string): Run | undefined {

@@ -10,7 +10,6 @@ import { withOpenTimes } from "../periods/open-times/record.ts";
 import { withKnownRequests } from "./requests.ts";
 import { withKnownList } from "./open-times.ts";
 import { withEndIfExhausted } from "../requests/backfill-end.ts";
-import { withCoordinated } from "../ledger/coordinated.ts";
 import { cancelRetry, withoutFurtherTry } from "../ledger/retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";
@@ -111,7 +110,7 @@ export function firstLedger(o: Origins, scene: RestoreFacts): Ledger {
     ledger = asRestored(ledger, scene, missingLedgerText(owner, o.isCopy));
   }
 
-  ledger = withCoordinated(withoutTries(ledger, scene), owner);
+  ledger = withoutTries(ledger, scene);
   // Only the lines that were added since the rebuild open times. The earlier lines are older than the list, and must raise no alert.
   const facts = { ...scene, before: rebuilt };
   ledger = withOpenTimes(withCursor(withMissedLines(ledger, facts), facts), facts);

@@ -5,7 +5,7 @@
  */
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import { hash32 } from "../../base/hash.ts";
-import { carriedTimes, hasUnsettled, ticksFrom, runsWithClaimAhead } from "../ledger/ledger.ts";
+import { carriedTimes, hasUnsettled, ticksFrom } from "../ledger/ledger.ts";
 import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { orNone, present } from "../../base/present.ts";
@@ -49,7 +49,7 @@ export const shortSchedule = (text: string): string =>
  */
 export function markOf(ledger: Ledger, generation: number): Mark {
   const { token, lastLaunched = 0, backfill } = ledger;
-  const jobless = runsWithClaimAhead(ledger).filter(({ jobUID }) => jobUID === undefined);
+  const jobless = ledger.runs.filter(({ jobUID }) => jobUID === undefined);
   const scheduled = jobless.filter(({ manual }) => manual === undefined);
   const open = [...carriedTimes(ledger), ...scheduled.map(({ tick }) => tick)];
   const unsent = jobless.filter((run) => !hasUnsettled(run));

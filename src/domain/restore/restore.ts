@@ -8,7 +8,6 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { adopt } from "../legacy/ahead.ts";
 import { withEndIfExhausted } from "../requests/backfill-end.ts";
 import { nameTaken } from "../runs/end.ts";
 import { backlogOf, rangeOf, withListed, withUndecided } from "../ledger/backlog.ts";
@@ -92,8 +91,7 @@ const MAX_PROBLEM = 1_000;
  */
 export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Ledger {
   const { mark, unknownUntil } = loss;
-  let ledger = before.ahead === undefined ? before : adopt(before, before.ahead);
-  ledger = withListOfMark(ledger, mark, unknownUntil === undefined);
+  let ledger = withListOfMark(before, mark, unknownUntil === undefined);
   for (const run of ledger.runs) {
     const isJobless = run.jobUID === undefined && jobOf(scene.jobs, run.runId) === undefined;
     const why = isJobless ? whyNot(run, loss) : undefined;

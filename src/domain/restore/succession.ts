@@ -5,7 +5,6 @@
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { adopt } from "../legacy/ahead.ts";
 import { anchorAt, backlogOf, carryOver } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
 import { describesRun, jobOf, type JobView } from "../job/job.ts";
@@ -31,14 +30,13 @@ const MAX_FORMER_OWNERS = 4;
  * The predecessor's ledger, with this job as its owner. The predecessor's runs get no Job any more. Those that have a Job are active
  * until their pods are gone.
  */
-export function fromLedger(old: Ledger, { owner, jobs }: RestoreFacts): Ledger {
-  const ledger = old.ahead === undefined ? old : adopt(old, old.ahead);
+export function fromLedger(ledger: Ledger, { owner, jobs }: RestoreFacts): Ledger {
   const runs = ledger.runs
     .filter((run) => run.ended !== true || hasUnsettled(run))
     .map((kept): Run => {
       const { keptUntil: _, ...run } = kept;
       const jobUID = run.jobUID ?? jobOf(jobs, run.runId)?.uid;
-      return { ...run, ...present({ jobUID }), formerOwner: run.formerOwner ?? old.owner };
+      return { ...run, ...present({ jobUID }), formerOwner: run.formerOwner ?? ledger.owner };
     });
   const found = runs.filter(
     ({ runId, manual }) => manual === undefined && jobOf(jobs, runId) !== undefined,
@@ -48,7 +46,9 @@ export function fromLedger(old: Ledger, { owner, jobs }: RestoreFacts): Ledger {
     ...ledger,
     ...(launched > 0 && { lastLaunched: launched }),
     owner: owner.metadata.uid,
-    formerOwners: [...(old.formerOwners ?? []), shortUid(old.owner)].slice(-MAX_FORMER_OWNERS),
+    formerOwners: [...(ledger.formerOwners ?? []), shortUid(ledger.owner)].slice(
+      -MAX_FORMER_OWNERS,
+    ),
     runs,
   };
 }

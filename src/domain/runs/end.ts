@@ -117,8 +117,8 @@ export function withResult(entry: Entry, past: PastRun | undefined): Entry {
 
 /** In a fleet, the turn ends with its last run. That saves a write. */
 function withTurnEndedIfIdle(ledger: Ledger): Ledger {
-  const { turn, ahead } = ledger;
-  const isLast = turn?.is === "ours" && ahead === undefined && activeRuns(ledger).length === 0;
+  const { turn } = ledger;
+  const isLast = turn?.is === "ours" && activeRuns(ledger).length === 0;
   return isLast ? withTurn(ledger, { n: turn.n, is: "ended" }) : ledger;
 }
 

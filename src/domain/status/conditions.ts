@@ -14,7 +14,6 @@ import { conditionOf, healthOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { isPruned, PRUNED_TEXT } from "../ledger/coordinated.ts";
 import { asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { nodeLost } from "./lost-node.ts";
 import { resumedAt } from "./last-runs.ts";
@@ -99,7 +98,6 @@ export function conditions(
   const troubles = [
     trouble,
     refusalOf(runs),
-    prunedOf(facts),
     schedule,
     template,
     hopeless,
@@ -235,11 +233,6 @@ const slotsVerdict = ({ disagreement }: StatusFacts): Verdict =>
   disagreement === undefined
     ? yes(Reason.SlotsAgree, "all jobs of its semaphores agree on the slots")
     : no(Reason.SlotsDiffer, disagreement);
-
-const prunedOf = ({ owner, ledger }: StatusFacts): Verdict | undefined =>
-  ledger !== undefined && isPruned(owner, ledger)
-    ? no(Reason.FieldsPruned, PRUNED_TEXT)
-    : undefined;
 
 /** True only when the ledger has the mark. Then no replica can start a run any more, whatever copy of the spec it has. */
 function suspended({ owner, ledger, now }: StatusFacts): Verdict {

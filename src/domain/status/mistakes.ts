@@ -14,7 +14,6 @@ export interface Mistake extends Verdict {
 type MistakeFacts = Pick<RunFacts, "owner" | "schedule" | "upstream">;
 
 const OF_THE_SPEC: readonly Reason[] = [
-  Reason.FieldsPruned,
   Reason.UnparseableSchedule,
   Reason.UnknownTimeZone,
   Reason.TemplateRejected,

@@ -14,7 +14,6 @@ import {
   TOKEN_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { Job, StoredRecord, LockedCronJob, ObjectMeta } from "../../../src/api/types.ts";
-import { runsWithClaimAhead } from "../../../src/domain/ledger/ledger.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { ledgerOf } from "./describe.ts";
 import { once } from "./memo.ts";
@@ -259,7 +258,7 @@ function createJob(cluster: Cluster, body: Job): Served {
 function brokenBy(cluster: Cluster, made: Cluster["created"][number]): string | undefined {
   if (made.tick > cluster.now) return "a Job was made before its time";
   const ledger = ledgerOf(cluster.record);
-  const isClaimed = runsWithClaimAhead(ledger).some((run) => run.tick === made.tick);
+  const isClaimed = (ledger?.runs ?? []).some((run) => run.tick === made.tick);
   if (ledger?.suspended === true && !isClaimed) {
     return "a run started after the ledger had the suspension";
   }

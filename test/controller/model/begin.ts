@@ -2,7 +2,6 @@ import { API_VERSION, LAUNCH_FINALIZER, LEDGER_KIND } from "../../../src/api/nam
 import type { Job, LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { buildJob } from "../../../src/domain/job/build.ts";
 import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
-import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
 import { activeLimit } from "../../../src/domain/ledger/ledger.ts";
 import { aJob, aLedger, anAttempt, aRun } from "../../../tools/samples/objects.ts";
 import { serve } from "./api-server.ts";
@@ -71,7 +70,6 @@ function oldPost(owner: LockedCronJob): Request {
 function newRecord(owner: LockedCronJob, { ahead = false }: Scenario): StoredRecord {
   const { metadata, spec } = owner;
   const ledger = aLedger({
-    ...(ahead && { ahead: AHEAD }),
     owner: metadata.uid,
     schedule: JSON.stringify([spec.schedule, spec.timeZone ?? null]),
   });
@@ -88,7 +86,12 @@ function newRecord(owner: LockedCronJob, { ahead = false }: Scenario): StoredRec
       ...(ahead && { finalizers: [LAUNCH_FINALIZER] }),
       ownerReferences: [{ apiVersion: "", kind: "LockedCronJob", name, uid }],
     },
-    spec: { token: 0, contents: serializeLedger(withCoordinated(ledger, owner)) },
+    spec: {
+      token: 0,
+      contents: ahead
+        ? JSON.stringify({ ...ledger, version: 1, ahead: AHEAD })
+        : serializeLedger(ledger),
+    },
   };
 }
 

@@ -1,7 +1,7 @@
 /** What the rest of the cluster does: Jobs finish and go, people delete things, garbage is collected, time passes. */
 import { PLACEHOLDER_ANNOTATION, RUN_ID_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
-import { hasUnsettled, runsWithClaimAhead } from "../../../src/domain/ledger/ledger.ts";
+import { hasUnsettled } from "../../../src/domain/ledger/ledger.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { deleteJob, deleteRecord, setJob, setOwner } from "./api-server.ts";
 import { ledgerOf } from "./describe.ts";
@@ -141,7 +141,7 @@ function peopleMoves(cluster: Cluster, scenario: Scenario): Move[] {
     }));
     list.push(fault("a person edits it", blame(setOwner(cluster, next, false), "edited")));
   }
-  const unfinished = runsWithClaimAhead(ledgerOf(record)).some(hasUnsettled);
+  const unfinished = (ledgerOf(record)?.runs ?? []).some(hasUnsettled);
   if (
     record !== undefined &&
     record.metadata.deletionTimestamp === undefined &&

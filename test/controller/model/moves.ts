@@ -1,7 +1,6 @@
 /** Every move that can be made in a state of the world: by a process, by a watch, by a fault, by the rest of the cluster. */
 import { ATTEMPT_ANNOTATION, RUN_ID_ANNOTATION, NAME_LABEL } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
-import { runsWithClaimAhead } from "../../../src/domain/ledger/ledger.ts";
 import { fenceNamed, serve } from "./api-server.ts";
 import { describe, ledgerOf } from "./describe.ts";
 import { clockMoves, clusterMoves } from "./cluster-moves.ts";
@@ -242,7 +241,7 @@ function heard(cluster: Cluster, i: number, event: WatchEvent): Cluster {
 /** A request of the process's own, still unanswered, has been on its way for longer than it can be. */
 function timeMoves({ cluster, process, i }: Place): Move[] {
   if (process.busy !== undefined) return [];
-  const runs = runsWithClaimAhead(ledgerOf(cluster.record));
+  const runs = ledgerOf(cluster.record)?.runs ?? [];
   const open = (runId: string, n: number): boolean =>
     runs.some(
       (r) =>

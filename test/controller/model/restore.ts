@@ -4,7 +4,7 @@
  */
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
-import { hasUnsettled, runsWithClaimAhead } from "../../../src/domain/ledger/ledger.ts";
+import { hasUnsettled } from "../../../src/domain/ledger/ledger.ts";
 import { isLater } from "../../../src/domain/restore/mark.ts";
 import { parseMark, type Position } from "../../../src/domain/formats/mark.ts";
 import { ledgerOf } from "./describe.ts";
@@ -83,7 +83,7 @@ function restored(cluster: Cluster, backup: Backup, scenario: Scenario, tamper: 
     scenario.declared === true || parseMark(cluster.redis?.mark ?? "")?.succeeded !== undefined;
   const withKnownOutcome = ({ outcome, ...job }: Created): Created =>
     outcome === undefined || (outcome === "Complete" && !isRecognised) ? job : { ...job, outcome };
-  const senders = runsWithClaimAhead(ledgerOf(backup.record)).flatMap(({ attempts }) =>
+  const senders = (ledgerOf(backup.record)?.runs ?? []).flatMap(({ attempts }) =>
     attempts.flatMap(({ by, settled }) => (settled || cluster.past.includes(by) ? [] : [by])),
   );
   return {
@@ -114,7 +114,7 @@ function isInWindow(
   scenario: Scenario,
 ): boolean {
   if (scenario.declared === true) return false;
-  const run = runsWithClaimAhead(ledgerOf(backup.record)).find((one) => one.jobName === job);
+  const run = (ledgerOf(backup.record)?.runs ?? []).find((one) => one.jobName === job);
   if (run === undefined || run.jobUID !== undefined || !hasUnsettled(run)) return false;
   const { redis, record, faults } = cluster;
   const [then, now] = [positionIn(backup.record), positionIn(record)];

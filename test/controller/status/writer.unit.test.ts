@@ -219,12 +219,9 @@ describe("the first in line", () => {
     expect(writes).toHaveLength(1);
   });
 
-  it.each([
-    ["a run that is claimed", { runs: [aRun()] }],
-    ["a run that is claimed ahead of its time", { ahead: aRun() }],
-  ])("waits for the ledger to have the Job of %s, for a limited time", async (_, fields) => {
+  it("waits for the ledger to have the Job of a claimed run, for a limited time", async () => {
     const { time, writes, writerOf } = setUp({
-      ledger: aLedger(fields),
+      ledger: aLedger({ runs: [aRun()] }),
       jobs: [aJobView({ createdAt: NOON })],
     });
     const writer = writerOf(first);

@@ -135,7 +135,7 @@ describe("an owner", () => {
     ...twoAtOnce,
     run: earlier,
     job: earlierJob,
-    stored: { token: 1, coordinated: 1 },
+    stored: { token: 1 },
   };
   const idleAndBusy: Member = { ...busy, ...DRAINED, stored: { ...busy.stored, lastTick: NOON } };
   const annotations = { [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Override" };

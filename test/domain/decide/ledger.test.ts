@@ -1,11 +1,11 @@
-/** What is written into the ledger before any run starts: the ledger itself, an edit, a suspension, a claim ahead. */
+/** What is written into the ledger before any run starts: the ledger itself, an edit, a suspension. */
 import { describe, expect, it } from "vitest";
 import { RESUME_ANNOTATION } from "../../../src/api/names.ts";
 import { clockSkewMessage } from "../../../src/domain/replicas/clock.ts";
 import { decide } from "../../../src/domain/wiring/decide.ts";
 import { ledgerTroubleOf } from "../../../src/domain/decide/ledger.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
-import { aLockedCronJob, aRun, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
 import {
   checkWhole,
   idle,
@@ -155,42 +155,6 @@ describe("a ledger", () => {
     expect(ledgerTroubleOf({ state: "orphan", why: "namesake" })).toBeUndefined();
     expect(ledgerTroubleOf({ state: "absent" })).toBeUndefined();
   });
-});
-
-describe("a claim ahead of time", () => {
-  const ahead = aRun();
-  const adopt = (run = ahead): Want => ({
-    do: "adopt",
-    run,
-    reason: "Due",
-    message: saying("me/1 has claimed"),
-  });
-  const stopped = (reason: "Suspended" | "ScheduleChanged") =>
-    adopt({ ...ahead, stop: { reason, message: expect.any(String) } });
-  checkWhole([
-    [
-      "becomes a run by a later rank later",
-      { stored: { ahead }, standByMs: 75 },
-      adopt(),
-      NOON + 75,
-    ],
-    [
-      "becomes a run while the schedule is invalid",
-      { stored: { ahead }, ...INVALID },
-      adopt(),
-      NOON,
-    ],
-    [
-      "is stopped in a suspension",
-      { stored: { ahead }, spec: { suspend: true } },
-      stopped("Suspended"),
-    ],
-    [
-      "is stopped after an edit",
-      { stored: { ahead }, spec: { schedule: "5 * * * *" } },
-      stopped("ScheduleChanged"),
-    ],
-  ]);
 });
 
 it("a clock is wrong from 30.001 seconds on, and the message says in which direction", () => {

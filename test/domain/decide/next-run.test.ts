@@ -22,7 +22,6 @@ import {
   decideOverTime,
   idle,
   NOW,
-  ONE_PM,
   saying,
   SOON,
   type Given,
@@ -46,7 +45,7 @@ describe("the next try of a failed run", () => {
   const request = { id: "29454480-2", kind: "retry" };
   const tryAt = (ms: number, limit = 1): Given => ({
     spec: { retry: { limit } },
-    stored: { ...decided, coordinated: 1, retries: [{ id: request.id, tick: NOON, at: ms }] },
+    stored: { ...decided, retries: [{ id: request.id, tick: NOON, at: ms }] },
   });
   const starts: Want = {
     do: "launch",
@@ -82,7 +81,7 @@ describe("with spec.after, a time", () => {
     upstream,
     ...more,
     spec: AFTER_LOAD,
-    stored: { coordinated: 1, ...more.stored },
+    stored: { ...more.stored },
   });
   const skipped = { tick: NOON, outcome: "Skipped", reason: "JobAlreadyActive" } as const;
   const failed = { tick: ELEVEN, outcome: "Failed" } as const;
@@ -136,7 +135,7 @@ describe("a trigger", () => {
     ],
     [
       "may run beside one other run with maxActiveRuns 2",
-      { ...asked, spec: { maxActiveRuns: 2 }, stored: { ...decided, coordinated: 1 } },
+      { ...asked, spec: { maxActiveRuns: 2 }, stored: { ...decided } },
       { ...triggered, beside: true },
     ],
     [
@@ -234,7 +233,7 @@ describe("the time of @at that had passed when the operator first saw the schedu
   const follower: Given = {
     owner,
     schedule: parseSpec(spec, "team/load"),
-    stored: { schedule: specText(owner.spec), coordinated: 1 },
+    stored: { schedule: specText(owner.spec) },
   };
   const outvoted = aMember("over", {
     spec,
@@ -265,21 +264,6 @@ describe("the time of @at that had passed when the operator first saw the schedu
       "is recorded only by that job, and not by one that has its times from it",
       follower,
       rests("NeverFires"),
-    ],
-  ]);
-});
-
-describe("the ledger of a job whose runs are coordinated", () => {
-  checkWhole([
-    [
-      "first gets the version that older replicas refuse",
-      { spec: { maxActiveRuns: 2 } },
-      { do: "noteCoordinated", reason: "LedgerVersion" },
-    ],
-    [
-      "keeps it when a rollback of the CRD has removed the fields",
-      { stored: { coordinated: 1 } },
-      idle(ONE_PM, "FieldsPruned"),
     ],
   ]);
 });

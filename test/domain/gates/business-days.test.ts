@@ -2,9 +2,6 @@
 import { describe, expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { dueUpTo, lastDueTime } from "../../../src/client/facts/moved.ts";
-import { withCoordinated } from "../../../src/domain/ledger/coordinated.ts";
-import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
-import { specText } from "../../../src/domain/schedule/index.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
 import { factsOf, statusIn, stepIn, type World } from "./world.ts";
 import { carryOver } from "../../../src/domain/ledger/backlog.ts";
@@ -14,8 +11,6 @@ const [FRIDAY, MONDAY] = [SUNDAY - 48 * HOUR, SUNDAY + 24 * HOUR];
 const LAST = { schedule: "0 18 L * *" };
 const NOTED = {
   anchor: Date.UTC(2027, 0, 15),
-  coordinated: 1,
-  needsVersion: 6,
   moved: true,
 } as const;
 
@@ -56,31 +51,6 @@ describe.each([
     });
     expect(lastDueTime(after)).toBe(at(moved));
     expect(dueUpTo(after, moved + HOUR)).toBe(Math.max(SUNDAY, moved + HOUR));
-  });
-});
-
-describe("older releases", () => {
-  it.each<[LockedCronJobSpec, number]>([
-    [{ businessDays: {} }, 6],
-    [{ after: [{ name: "load", require: "All" }] }, 6],
-    [{ after: [{ name: "load", require: "Latest" }] }, 5],
-    [{}, 1],
-  ])("find the ledger of %j in version %i", (spec, version) => {
-    const { ledger, owner } = factsOf({ spec, ledger: NOTED });
-    expect(JSON.parse(serializeLedger(withCoordinated(ledger, owner))).version).toBe(version);
-  });
-
-  it("are shut out of a ledger that one of them has noted", () => {
-    const spec = { businessDays: {}, retry: { limit: 1 } };
-    expect(stepIn({ spec, ledger: { coordinated: 1 } }).do).toBe("noteCoordinated");
-  });
-
-  it("start no unmoved run by a CRD that prunes only businessDays", () => {
-    const ledger = { ...NOTED, schedule: specText({ ...LAST, businessDays: {} }) };
-    expect(stepIn({ spec: { ...LAST, retry: { limit: 1 } }, ledger, now: SUNDAY })).toMatchObject({
-      do: "nothing",
-      reason: "FieldsPruned",
-    });
   });
 });
 

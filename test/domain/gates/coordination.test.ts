@@ -8,8 +8,6 @@ import { behind, factsOf, statusIn, stepIn, type World } from "./world.ts";
 
 const reasonOf = (world: World, type = "Ready") =>
   statusIn(world).conditions?.find((one) => one.type === type);
-/** The operator has noted that the job has one of the fields. */
-const noted = (world: World): World => ({ ...world, ledger: { ...world.ledger, coordinated: 1 } });
 
 describe("maxActiveRuns", () => {
   it.each([
@@ -18,7 +16,7 @@ describe("maxActiveRuns", () => {
     ["Allow", 2, true],
     ["Allow", 1, false],
   ] as const)("with %s and %i, a second run starts: %s", (concurrencyPolicy, limit, starts) => {
-    const world = noted({ ...behind(), spec: { concurrencyPolicy, maxActiveRuns: limit } });
+    const world = { ...behind(), spec: { concurrencyPolicy, maxActiveRuns: limit } };
     expect(stepIn(world).do === "launch").toBe(starts);
   });
 });
@@ -110,18 +108,4 @@ describe("@manual and @at", () => {
     "%j is refused",
     (schedule) => expect(parseSpec({ schedule }, "team/report").ok).toBe(false),
   );
-});
-
-describe("a replica of an older release", () => {
-  it("is locked out before the first run", () => {
-    expect(stepIn({ spec: { retry: { limit: 1 } } }).do).toBe("noteCoordinated");
-    expect(stepIn(noted({ spec: { retry: { limit: 1 } } })).do).toBe("launch");
-  });
-
-  it("whose CRD has removed the fields stops the job, until somebody edits it", () => {
-    expect(stepIn(noted({})).do).not.toBe("launch");
-    expect(reasonOf(noted({}))).toMatchObject({ status: "False", reason: "FieldsPruned" });
-    const owner = aLockedCronJob({}, { generation: 2 });
-    expect(stepIn(noted({ owner })).do).toBe("noteCoordinated");
-  });
 });

@@ -82,8 +82,6 @@ export function follower(
     owner: own.owner,
     ledger: {
       anchor: NOON - 1,
-      coordinated: 1,
-      ...(spec.after![0]!.require === "All" && { needsVersion: 6 }),
     },
     upstream: { ok: true, jobs: parents },
     now,

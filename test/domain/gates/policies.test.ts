@@ -39,7 +39,7 @@ function waiter(manual?: Manual, tick = NOON): Run {
 function merged(...worlds: World[]): World {
   const all: World = { now: NOON + 5 * MINUTE };
   const spec = { retry: { limit: 1 } };
-  const ledger = { coordinated: 1, lastTick: NOON };
+  const ledger = { lastTick: NOON };
   const annotations = {};
   for (const world of worlds) {
     Object.assign(all, world);

@@ -1,6 +1,5 @@
 /** Each change of the ledger, with all that it changes and nothing else. */
 import { describe, expect, it } from "vitest";
-import { adopt, newestToken, withEarlyClaimIfStarted } from "../../../src/domain/legacy/ahead.ts";
 import { claim, remember } from "../../../src/domain/runs/claim.ts";
 import { backfillCursorOf } from "../../../src/domain/requests/taken.ts";
 import { endRun, nameTaken, releaseKept } from "../../../src/domain/runs/end.ts";
@@ -18,7 +17,6 @@ import { newLedger, type Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { Run, Manual } from "../../../src/domain/formats/run.ts";
 import {
   aDecision,
-  aJobView,
   aLedger,
   anAttempt,
   aRun,
@@ -130,27 +128,6 @@ describe("a claim", () => {
       { id: "b1", cursor: NOON, state: "Open" },
       [b0, b2],
     ]);
-  });
-});
-
-describe("a claim ahead of time", () => {
-  const ahead = aRun({ token: 5 });
-
-  it("decides its time and takes its token when it becomes a run", () => {
-    const before = having(undefined, { ahead, lastTick: other.tick });
-    expect(newestToken(before)).toBe(5);
-    expect(adopt(before, ahead)).toEqual(having(ahead, { token: 5 }));
-  });
-
-  it("takes neither of them back", () => {
-    const later = { lastTick: NOON + HOUR, token: 9 };
-    expect(adopt(having(undefined, { ahead, ...later }), ahead)).toEqual(having(ahead, later));
-  });
-
-  it("is found among other Jobs", () => {
-    const jobs = [aJobView({ runId: "other" }), aJobView()];
-    expect(withEarlyClaimIfStarted(aLedger({ ahead }), jobs).runs).toEqual([ahead]);
-    expect(withEarlyClaimIfStarted(aLedger(), jobs)).toEqual(aLedger());
   });
 });
 
@@ -293,10 +270,6 @@ describe("the end of a run", () => {
     expect(releaseKept(having(aRun(kept)), runId)).toEqual(having(aRun({ ended: true })));
     expect(releaseKept(having(undefined), runId)).toEqual(having(undefined));
   });
-});
-
-it("without a claim ahead, the newest token is that of the ledger", () => {
-  expect(newestToken(aLedger({ token: 7 }))).toBe(7);
 });
 
 it("a token that has to be above all lost ones is the clock, or the next token if that is higher", () => {

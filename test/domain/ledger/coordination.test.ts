@@ -166,12 +166,6 @@ describe("the end of a run", () => {
     expect(ended(aStartedRun(), { past }).decisions).toEqual([{ ...entry, job: "report-1" }]);
   });
 
-  it("does not end the ownership while the next run is claimed ahead", () => {
-    expect(
-      ended(aStartedRun(), {}, { ...inFleet, ahead: aRun({ tick: NOON + HOUR }) }).turn,
-    ).toEqual(inFleet.turn);
-  });
-
   it("gives a cluster that went last its place again only if the run had begun", () => {
     const after = (decision: "Finished" | "Missed") =>
       ended(aStartedRun(), { entry: { ...entry, decision } }, inFleet).handedOver;

@@ -1,11 +1,7 @@
 /** Each field of a stored ledger is checked before anything relies on it. */
 import { describe, expect, it } from "vitest";
-import {
-  parseLedger,
-  parseTerms,
-  serializeLedger,
-} from "../../../src/domain/formats/ledger-json.ts";
-import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { parseTerms } from "../../../src/domain/formats/ledger-schema.ts";
 import { aDecision, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 import { aRequest } from "../../builders/queue.ts";
 
@@ -19,10 +15,8 @@ const requested = {
   args: true as const,
 };
 const full = aLedger({
-  version: 5,
   formerOwners: ["owner-0"],
   retries: [{ id: "1-2", tick: 1, at: 2 }],
-  coordinated: 1,
   passed: ["trigger"],
   done: ["digest"],
   restore: { at: 1, problem: "lost" },
@@ -42,7 +36,6 @@ const full = aLedger({
   past: { count: 1, lines: ["line"] },
   carried: [8],
   requests: [aRequest({ state: "Done" })],
-  ahead: aRun(),
   lastCluster: "east",
   handedOver: { at: 9, count: 1 },
   turn: { n: 1, is: "ours", from: 0 },
@@ -93,7 +86,6 @@ const REQUIRED = [
   ...fields("mayHaveRun.0.", "first last count at"),
   ...fields("runs.0.lock.semaphores.0.", "name slots"),
   "runs.1.waiting",
-  "ahead.tick",
   ...fields("requests.0.", "id kind source state at from to policy periods total"),
 ];
 const OPTIONAL = [
@@ -101,23 +93,20 @@ const OPTIONAL = [
     "",
     "lastLaunched cursor lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
   ),
-  ...fields(
-    "",
-    "triggers backfill backfills past carried ahead lastCluster handedOver turn turn.from",
-  ),
+  ...fields("", "triggers backfill backfills past carried lastCluster handedOver turn turn.from"),
   ...fields(
     "runs.0.",
     "refusal refusal.at stop pending lock keptUntil overruled manual manual.changes",
   ),
   ...fields("runs.0.lock.", "leaseSeconds atLeastSeconds atMostSeconds onLost mutexes"),
-  ...fields("runs.0.", "lockedAt of formerOwner jobUID ended"),
+  ...fields("runs.0.", "lockedAt formerOwner jobUID ended"),
   ...fields("decisions.0.", "job outcome recordedBy"),
-  ...fields("", "suspended formerOwners retries coordinated passed done restore restore.problem"),
+  ...fields("", "suspended formerOwners retries passed done restore restore.problem"),
   ...fields("", "mayHaveRun turn.behind turn.left turn.endedAt runs.0.mayRetry"),
   ...fields("", "runs.0.lock.semaphores runs.1.waiting.on.isExternal"),
   ...fields("runs.0.manual.requested.", "unverifiedUser verifiedUser tool env args"),
   "runs.1.waiting.on",
-  ...fields("", "requests needsVersion moved movedTimes unknownUntil"),
+  ...fields("", "requests moved movedTimes unknownUntil"),
   ...fields("requests.0.", "later remaining token skipped decided upstream downstream"),
 ];
 
@@ -160,36 +149,8 @@ describe("a stored ledger", () => {
     expect(parseLedger(storedWith("runs.0.waiting", waiting))).toMatchObject(corrupt);
   });
 
-  it("is newer from version 8 on", () => {
-    expect(parseLedger(storedWith("version", 8))).toMatchObject({ reason: "newer" });
-  });
-
-  it("calls the former owner of a run `of`, as older releases do", () => {
-    const [own, former] = JSON.parse(serializeLedger(full)).runs;
-    expect([own.of, former.of, former.formerOwner]).toEqual([undefined, "owner-0", undefined]);
-  });
-
-  it.each<[number, string, Partial<Ledger>]>([
-    [1, "a plain run", { runs: [aRun()], version: 4 }],
-    [2, "a run that waits", { runs: [aRun(), aRun({ waiting })] }],
-    [2, "a run that keeps its lock", { runs: [aRun({ keptUntil: 1 })] }],
-    [
-      1,
-      "open times",
-      { openTimes: { lines: 1, ranges: [{ first: 1, ms: 1, count: 1, state: "Failed" }] } },
-    ],
-    [7, "a skip that waits", { openTimes: { lines: 0, skips: [{ tick: 1, by: {} }] } }],
-    [4, "a turn", { turn: { n: 1, is: "over" } }],
-    [5, "fields that coordinate runs", { coordinated: 1 }],
-    [5, "a try that waits", { retries: [{ id: "1-2", tick: 1, at: 2 }] }],
-    [5, "a try that runs", { runs: [aRun({ manual: { id: "1-2", kind: "retry" } })] }],
-    [
-      5,
-      "a run with a semaphore",
-      { runs: [aRun({ lock: { semaphores: [{ name: "team/db", slots: 2 }] } })] },
-    ],
-  ])("has version %d with %s", (version, _, more) => {
-    expect(JSON.parse(serializeLedger(aLedger(more))).version).toBe(version);
+  it("is newer from version 9 on", () => {
+    expect(parseLedger(storedWith("version", 9))).toMatchObject({ reason: "newer" });
   });
 
   it("keeps carried times until a time after the anchor is decided", () => {

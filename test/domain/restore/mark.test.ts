@@ -48,7 +48,6 @@ describe("a mark", () => {
       hour(2) - 1,
       hour(0),
     ],
-    ["an older release has claimed ahead", { ahead: aRun({ tick: hour(1) }) }, hour(0), hour(1)],
   ])("knows how far the times are decided when %s", (_, fields, settled, tried) => {
     expect(markOf(aLedger({ ...ranAtNoon, ...fields }), 2)).toMatchObject({ settled, tried });
   });

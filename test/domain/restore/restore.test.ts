@@ -256,15 +256,6 @@ describe("a LockedCronJob with the name of a deleted one", () => {
     expect(first({ namesake: ranAt(5, { turn }) })).toMatchObject({ turn, lastTick: hour(5) });
   });
 
-  it("does not start a time that an older release has claimed ahead for the predecessor", () => {
-    const ledger = first({ namesake: ranAt(5, { ahead: aRun({ tick: hour(6) }) }) });
-    expect([nextOf(ledger), ledger.ahead, ledger.runs[0]?.formerOwner]).toEqual([
-      7,
-      undefined,
-      "owner-1",
-    ]);
-  });
-
   it("waits for the runs of the predecessor, and for pods whose Job is gone", () => {
     const pods = [aJobView({ name: "old", runId: "old.owner-0", uid: "job-0" }), aJobView()];
     const ledger = first({ namesake: ranAt(4, { runs: [aStartedRun()] }), pods });
