@@ -38,6 +38,9 @@ export function checkLedger(text: string, of: RecordName, limits: Limits): Check
     return { fault: parsed.reason === "newer" ? "its version is unknown" : parsed.message };
   }
   const { ledger } = parsed;
+  const stored = Object.keys(JSON.parse(text) as object);
+  const later = LATER_FIELDS.find((field) => stored.includes(field));
+  if (later !== undefined) return { fault: `no Lease has the field ${later}` };
   const [fault] = faultsOf(ledger, of, limits);
   if (fault !== undefined) return { fault };
   // The prefix may have changed with the upgrade. A run needs no lock to be safe.
@@ -51,7 +54,6 @@ export function checkLedger(text: string, of: RecordName, limits: Limits): Check
 function* faultsOf(ledger: Ledger, of: RecordName, limits: Limits): Generator<string> {
   const { version, runs, decisions } = ledger;
   if (version > 2) yield wrong("version", version, "and Leases have 1 or 2");
-  for (const field of LATER_FIELDS) if (field in ledger) yield `no Lease has the field ${field}`;
   if (runs.length > 2 * MAX_RUNS) yield `it has ${runs.length} runs`;
   for (const { token } of [ledger, ...runs]) {
     if (!isUpTo(token, MAX_TOKEN) || !Number.isInteger(token)) {

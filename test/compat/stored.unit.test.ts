@@ -54,8 +54,25 @@ it("the recordings have the ledger in each released version", () => {
 });
 
 it("a claim that d0ec88d has made ahead of its time keeps its ledger", () => {
-  expect(mustStay({ ...open(recordingOf("d0ec88d"), "often").ledger, runs: [] })).toBe(true);
+  const { ledger, text } = open(recordingOf("d0ec88d"), "often");
+  const { ahead } = JSON.parse(text);
+  expect(ledger).toMatchObject({ lastTick: ahead.tick, token: ahead.token });
+  expect(ledger.runs.at(-1)).toEqual(ahead);
+  expect(mustStay({ ...ledger, runs: [ahead] })).toBe(true);
 });
+
+/** The stored fields that version 8 has in the same form. What becomes of the others has tests of its own. */
+function unchangedIn(text: string) {
+  const old = JSON.parse(text);
+  const converted = ["version", "coordinated", "needsVersion"];
+  if (old.ahead) converted.push("ahead", "lastTick", "token", "runs");
+  old.runs = old.runs.map(({ of, ...run }: Run & { of?: string }) => ({
+    ...run,
+    ...(of && { formerOwner: of }),
+  }));
+  for (const field of converted) delete old[field];
+  return old;
+}
 
 describe.each(recordings())("what $release has stored", (stored) => {
   const names = namesIn(stored);
@@ -65,7 +82,12 @@ describe.each(recordings())("what $release has stored", (stored) => {
 
   it.each(names)("%s: a write loses nothing of the ledger", (name) => {
     const { ledger, text } = open(stored, name);
-    expect(JSON.parse(serializeLedger(ledger))).toMatchObject(JSON.parse(text));
+    const written = serializeLedger(ledger);
+    expect(JSON.parse(written)).toMatchObject(unchangedIn(text));
+    expect(parseLedger(written)).toEqual({
+      ok: true,
+      ledger: { ...ledger, version: LEDGER_VERSION },
+    });
   });
 
   // The status of `often` may be a run behind.
@@ -113,10 +135,11 @@ describe.each(recordings())("what $release has stored", (stored) => {
       const pausedUntil = (id: string): number => (id === stepId(step) ? Infinity : 0);
       return decideAccepted({ ...snapshot, pausedUntil });
     }
-    const first = stepOn(ledger);
+    const migrated = { ...ledger, version: LEDGER_VERSION };
+    const first = stepOn(stepOn(ledger).do === "migrate" ? migrated : ledger);
     const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
     expect(first.do === "endBackfill").toBe(hasFinishedBackfill && !storesEnds);
-    const decision = first.do === "endBackfill" ? stepOn(withEnd(ledger, first)) : first;
+    const decision = first.do === "endBackfill" ? stepOn(withEnd(migrated, first)) : first;
     expect(decision.do).toBe(ledger.runs[0]?.waiting === undefined ? "nothing" : "lockMutexes");
   });
 
@@ -132,7 +155,12 @@ describe.each(recordings())("what $release has stored", (stored) => {
       const edited = timesOf(specText(owner.spec));
       const schedule = { ok: true, schedule: edited } as const;
       const step = decide({
-        ...aSnapshot({ ...opened, owner, schedule, ledger: present(ledger) }),
+        ...aSnapshot({
+          ...opened,
+          owner,
+          schedule,
+          ledger: present({ ...ledger, version: LEDGER_VERSION }),
+        }),
         scheduleOf: timesOf,
       });
       if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);

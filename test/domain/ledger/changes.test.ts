@@ -39,7 +39,7 @@ it("a new ledger has decided nothing", () => {
   const init = { owner: "owner-1", schedule: "s", anchor: 5 };
   expect(newLedger(init)).toEqual({
     ...init,
-    version: 1,
+    version: 8,
     lastTick: 0,
     token: 0,
     runs: [],

@@ -15,15 +15,13 @@ it("what was written is read again", () => {
   expect(parseLedger(serializeLedger(full))).toEqual({ ok: true, ledger: full });
 });
 
-it("only a release that knows the changes of a trigger reads them, until the Job exists", () => {
+it("the ledger has the changes of a trigger until the Job exists", () => {
   const changes = { env: { MONTH: "2026-01" }, args: ["-v"] };
   const run = aRun({ manual: { id: "1", kind: "trigger", changes } });
   const claimed = aLedger({ runs: [run] });
   const text = serializeLedger(claimed);
-  expect(JSON.parse(text)).toMatchObject({ version: 3 });
   expect(parseLedger(text)).toMatchObject({ ok: true, ledger: { runs: [run] } });
   const started = serializeLedger(recordStarted(claimed, run.runId, "job-1", 1, aDecision()));
-  expect(JSON.parse(started)).toMatchObject({ version: 1 });
   expect(started).not.toContain("MONTH");
 });
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import type { LockSpec } from "../../../src/api/types.ts";
-import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
+import { parseLedger } from "../../../src/domain/formats/ledger-json.ts";
 import { endRun, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   activeRuns,
@@ -170,14 +170,6 @@ describe("in the ledger", () => {
     );
     expect(findRun(kept, id)?.waiting).toEqual({ ...waiting, on });
     expect(kept.decisions.map((d) => d.decision)).toEqual(["Waiting"]);
-  });
-
-  it("has a version that an older replica leaves alone, as long as somebody waits", () => {
-    const version = (runs: (typeof waits)[]) =>
-      (JSON.parse(serializeLedger(aLedger({ runs }))) as { version: number }).version;
-    expect(version([waits])).toBe(2);
-    expect(version([aRun({ lock })])).toBe(1);
-    expect(parseLedger(serializeLedger(aLedger({ runs: [waits] })))).toMatchObject({ ok: true });
   });
 
   it.each([
