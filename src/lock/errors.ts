@@ -117,7 +117,6 @@ export class LockLostError extends Error {
     const why = {
       deadline: "its lease ran out before a majority renewed it",
       taken: "a majority of the nodes does not have it any more",
-      maxHold: "it was held for maxHoldMs",
       released: "it was released before",
     }[reason];
     const nodes = perNode.length === 0 ? "" : ` (${describeNodes(perNode)})`;

@@ -2,7 +2,7 @@ import { type Clock, systemTimers } from "../base/clock.ts";
 import { type Contact, watchContact } from "./contact.ts";
 import { deferred } from "./deferred.ts";
 import { healthOf } from "./health.ts";
-import type { NodeContext, Seating } from "./node/context.ts";
+import type { NodeContext } from "./node/context.ts";
 import { createIntervals } from "./node/intervals.ts";
 import { createOtherLeases } from "./node/marker.ts";
 import { isClosed } from "./node/reasons.ts";
@@ -33,28 +33,14 @@ export interface LockNodes {
   close(): Promise<void>;
 }
 
-/** What compat/ does in another way. */
-interface Rules {
-  readonly seating: Seating;
-  /** Leases above `maxLeaseMs` are accepted. */
-  readonly anyLease: boolean;
-}
-
 /** Connects in the background. @throws LockConfigError for a configuration that cannot work */
-export function connectNodes(
-  options: QuorumLockOptions,
-  clock: Clock,
-  { seating, anyLease }: Rules = {
-    seating: createSeating(options.maxLeaseMs !== undefined),
-    anyLease: false,
-  },
-): LockNodes {
+export function connectNodes(options: QuorumLockOptions, clock: Clock): LockNodes {
   const configs = parseNodes(options.nodes);
   const timing = parseTiming(options);
   const maxLeaseMs = checkMs("maxLeaseMs", options.maxLeaseMs ?? DEFAULT_LEASE_MS, MIN_LEASE_MS);
   const { names, retiring: retired, longestMs } = parseLists(options, configs, maxLeaseMs);
   const { observer, timers = systemTimers, fenced = false } = options;
-  const mostMs = fenced || anyLease ? 0 : maxLeaseMs;
+  const mostMs = fenced ? 0 : maxLeaseMs;
   const listeners = new Set<(health: LockHealth) => void>();
 
   const context: NodeContext = {
@@ -64,7 +50,7 @@ export function connectNodes(
     every: createIntervals(),
     names,
     nodeList: createNodeList(names),
-    seating,
+    askSeat: createSeating(options.maxLeaseMs !== undefined),
     otherLeases: createOtherLeases(clock, timing.factsMs),
     mostMs,
     waitMs: longestMs,

@@ -1,7 +1,7 @@
 import { type Clock, systemClock, systemTimers } from "../base/clock.ts";
 import { type CloseOptions, type Closing, createClosing, refusedAsClosed } from "./closing.ts";
 import { refuseMisconfigured } from "./health.ts";
-import { type Alarms, createAlarms } from "./hold/alarms.ts";
+import { createAlarms } from "./hold/alarms.ts";
 import { createCounter } from "./hold/fencing.ts";
 import { createLocker, type Locker } from "./hold/locker.ts";
 import { connectNodes, type LockNodes, waitForQuorum } from "./nodes.ts";
@@ -96,11 +96,11 @@ export function createLockAndNodes(options: QuorumLockOptions): {
 } {
   checkOptions(options, OPTIONS);
   const group = connectNodes(options, options.clock ?? systemClock);
-  return { lock: lockOn(group, options, createAlarms()), group };
+  return { lock: lockOn(group, options), group };
 }
 
-/** The lock owns the nodes and the alarms, and closes them. */
-export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Alarms): QuorumLock {
+/** The lock owns the nodes, and closes them. */
+function lockOn(group: LockNodes, options: QuorumLockOptions): QuorumLock {
   const {
     clock = systemClock,
     timers = systemTimers,
@@ -108,6 +108,7 @@ export function lockOn(group: LockNodes, options: QuorumLockOptions, alarms: Ala
     observer = {},
   } = options;
   const { nodes, health, onHealth } = group;
+  const alarms = createAlarms();
   const closing = createClosing(group, alarms, timers);
   const port = createOperations(group, clock, observer, closing);
   const parts = { port, defaultLeaseMs: group.defaultLeaseMs, clock, alarms, random, observer };

@@ -8,7 +8,6 @@ import { createHash } from "node:crypto";
  *   ARGV[1]            the seat that the client knows
  *   ARGV[2]            the number of evicted keys when the seat was taken; '' when the script need not or cannot look.
  *                      Without OBJECT: the fingerprint of the seat, a space, and that number.
- *                      For a marker (compat/markers.ts): '=', and the replication ID if scripts can read it
  *   ARGV[3]            the longest lease of all clients, milliseconds; 0 when it is not limited
  *   KEYS[i+1]          lock key
  *   ARGV[2i+2], [2i+3] value of the attempt, lease in milliseconds; for `mark`, the scheduled time in place of the lease
@@ -70,9 +69,6 @@ local lost = redis.call('GET', KEYS[1]) ~= ARGV[1]
 local evicted = ARGV[2]
 if evicted == '' or tonumber(evicted) then
   lost = lost or redis.call('OBJECT', 'ENCODING', KEYS[1]) ~= 'raw'
-elseif string.sub(evicted, 1, 1) == '=' then
-  lost = lost or evicted ~= '=' and string.match(redis.call('INFO', 'replication'), 'master_replid:(%x+)') ~= string.sub(evicted, 2)
-  evicted = ''
 else
   ${FINGERPRINT}
   local process, size
@@ -134,8 +130,8 @@ local time = redis.call('TIME')
 local now = time[1] * 1000 + time[2] / 1000`;
 
 /**
- * Since when the server has lost no data: its time at the first look at this seat while the list was in force. A client of 0.3.0
- * or earlier does not store it, so a later look does. A new fingerprint counts as a new seat, because the data may have been
+ * Since when the server has lost no data: its time at the first look at this seat while the list was in force. If that look has
+ * not stored it, as on a full server, a later one does. A new fingerprint counts as a new seat, because the data may have been
  * loaded. `since` is '' if the time is not known.
  */
 const SINCE = `
@@ -251,21 +247,21 @@ ${SINCE}
 return {seat, ARGV[1], counted or '', wait, process and process .. '/' .. size or '', since, written.err}`,
   /**
    * Gives a number that is larger than all before on this server, and than its clock (docs/design/lock.md#fencing-tokens).
-   *   KEYS[1]   the last token of one lock. Releases up to 3fed74e7 know only this key, so it stays until the clock has passed it
-   *   KEYS[2]   the last token of any lock. Without this key the script counts by one, and KEYS[1] stays for ever
-   *   KEYS[3]   the marker of clients that count by one. They have no clock, so beside them KEYS[1] stays for ever, too
+   *   KEYS[1]   the last token of one lock. Clients with a marker (node/marker.ts) know only this key. It stays until the clock has passed it
+   *   KEYS[2]   the last token of any lock
+   *   KEYS[3]   the marker. Its clients count by one and have no clock, so beside them KEYS[1] stays for ever
    *   ARGV[1]   the smallest number to return; '' for the next one
    */
   counter: `
 local time = redis.call('TIME')
-local now = KEYS[2] and time[1] * 1000000 + time[2] or 0
+local now = time[1] * 1000000 + time[2]
 local own = tonumber(redis.call('GET', KEYS[1]) or '0')
 if not own or own >= 2 ^ 53 - 1 then return redis.error_reply('ERR the key holds no token of this lock; use another name') end
-local all = tonumber(KEYS[2] and redis.call('GET', KEYS[2]) or '0')
+local all = tonumber(redis.call('GET', KEYS[2]) or '0')
 local next = ARGV[1] == '' and math.max(own + 1, all + 1, now) or math.max(own, tonumber(ARGV[1]))
 local text = string.format('%.0f', next)
-if KEYS[2] and next > all then redis.call('SET', KEYS[2], text) end
-if not KEYS[2] or redis.call('PTTL', KEYS[1]) == -1 or redis.call('GET', KEYS[3]) then
+if next > all then redis.call('SET', KEYS[2], text) end
+if redis.call('PTTL', KEYS[1]) == -1 or redis.call('GET', KEYS[3]) then
   redis.call('SET', KEYS[1], text)
 else
   local aheadMs = math.min(math.max(0, math.ceil((next - now) / 1000)), ${TOKEN_AHEAD_MS})

@@ -3,11 +3,11 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import type { AcquireOptions, QuorumLockOptions } from "../../src/lock/index.ts";
 import { type SentinelGroup, startSentinelGroup } from "../../tools/redis/sentinel.ts";
 import { until } from "../../tools/until.ts";
-import { bothOn } from "./both.ts";
+import { clientsOn } from "./clients.ts";
 import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
 
 const bed = redisBed(3);
-const open = bothOn(bed);
+const open = clientsOn(bed);
 let group: SentinelGroup;
 beforeAll(async () => {
   group = await startSentinelGroup("main", { replicas: 0 });

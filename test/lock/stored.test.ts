@@ -3,14 +3,13 @@ import { describe, expect, it } from "vitest";
 import { listIdOf } from "../../src/lock/options/list.ts";
 import { parseNodes } from "../../src/lock/options/node-config.ts";
 import { until } from "../../tools/until.ts";
-import { bothOn, MARKER } from "./both.ts";
-import { freshKey, LEASE_MS, redisBed, SEAT, WAIT } from "./fixture.ts";
+import { clientsOn, MARKER } from "./clients.ts";
+import { LEASE_MS, redisBed, SEAT, WAIT } from "./fixture.ts";
 import { type Recording, recordingOf, RELEASES, restore } from "./stored/recording.ts";
 
 const bed = redisBed(3);
-const open = bothOn(bed);
+const open = clientsOn(bed);
 const { time } = open;
-const IMPORTS = ["library", "adapter"] as const;
 
 /** The servers have other ports now. `listId` is the name that we make of the recorded ones. */
 async function load(release: string): Promise<Recording & { listId: string }> {
@@ -24,20 +23,19 @@ async function flush(count: number): Promise<void> {
 }
 
 describe.each(RELEASES)("the keys of %s", (release) => {
-  it.each(IMPORTS)("are kept, with their lock and their token, by the %s", async (name) => {
+  it("are kept, with their lock and their token", async () => {
     const { key, value, token, nodes, listId } = await load(release);
     const stored = () => bed.all("MGET", ...nodes[0]!.keys.map((one) => one.key));
     const before = await stored();
-    const lock = await open[name]({ listId });
+    const lock = await open.library({ listId });
     // The library waits for new seats, as on any node without one.
-    if (name === "library" && release === "75173a8") time.pass(10_001);
+    if (release === "75173a8") time.pass(10_001);
     expect(lock.health().up).toBe(3);
     expect(await stored()).toEqual(before);
 
     expect(await lock.extend(key, value, 10_000)).toMatchObject({ outcome: "renewed" });
     expect(await lock.tryLock(key)).toBeNull();
-    const next = "counter" in lock ? lock.counter().next : lock.nextToken;
-    expect(await next(key)).toBeGreaterThan(BigInt(token));
+    expect(await lock.nextToken(key)).toBeGreaterThan(BigInt(token));
     await lock.release(key, value);
     expect(await lock.tryLock(key)).not.toBeNull();
   });
@@ -48,10 +46,10 @@ describe.each(RELEASES)("the keys of %s", (release) => {
     await expect(lock.check()).rejects.toThrow(/NODELIST.*another list.*delete lockedcron:probe:/);
   });
 
-  it.each(IMPORTS)("stop a %s that starts after two nodes lost them", async (name) => {
+  it("stop a client that starts after two nodes lost them", async () => {
     const { listId } = await load(release);
     await flush(2);
-    const lock = await open[name]({ listId });
+    const lock = await open.library({ listId });
     time.pass(release === "75173a8" ? 29_700 : 9_900);
     expect(lock.health().quorum).toBe(false);
     time.pass(30_000);
@@ -90,11 +88,11 @@ describe("a holder of 75173a8 with its lease of 30 s", () => {
     expect((await waiting).isHeld()).toBe(true);
   });
 
-  it.each(IMPORTS)("is waited for by a new %s that reaches only the empty nodes", async (name) => {
+  it("is waited for by a new client that reaches only the empty nodes", async () => {
     const { key, listId } = await load("75173a8");
     await flush(2);
     await bed.servers[2]!.kill();
-    const lock = await open[name]({ listId });
+    const lock = await open.library({ listId });
     const first = lock.acquire(key);
     await lock.inspect(key);
     time.pass(29_700);
@@ -113,17 +111,6 @@ describe("a holder of 75173a8 with its lease of 30 s", () => {
     expect(lock.health().up).toBe(0);
   });
 
-  it("is waited for by the first call of the adapter when it has marked empty nodes", async () => {
-    await bed.all("SET", MARKER, "a.run.1 list");
-    const lock = await open.adapter({ listId: "list" });
-    const first = lock.acquire(freshKey());
-    await lock.inspect(freshKey());
-    time.pass(29_700);
-    expect(lock.health().up).toBe(0);
-    time.pass(301);
-    expect((await first).isHeld()).toBe(true);
-  });
-
   it("gets no more votes when the library replaces its list", async () => {
     const { listId } = await load("75173a8");
     const lock = await open.library({ listId: "next", previous: { listId } });
@@ -133,13 +120,11 @@ describe("a holder of 75173a8 with its lease of 30 s", () => {
   });
 });
 
-it("new nodes beside one that is away keep to maxLeaseMs and trustNewList", async () => {
+it("new nodes beside one that is away keep to maxLeaseMs", async () => {
   await bed.servers[2]!.kill();
   const library = await open.library({ maxLeaseMs: 1_000 });
   time.pass(1_001);
   expect(library.health().up).toBe(2);
-  await flush(2);
-  expect((await open.adapter({ trustNewList: true })).health().up).toBe(2);
 });
 
 it("a marker of a list that users of seats have left behind does not stop them", async () => {

@@ -1,11 +1,11 @@
 /** What fencing tokens leave on the nodes. */
 import { expect, it } from "vitest";
-import { bothOn } from "./both.ts";
+import { clientsOn, MARKER } from "./clients.ts";
 import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
 
 // One node, so that each call has reached all.
 const bed = redisBed(1);
-const open = bothOn(bed);
+const open = clientsOn(bed);
 const HOUR_MS = 3_600_000;
 const library = () => open.library({ fenced: true });
 const ttlOf = async (key: string) => Number((await bed.all("PTTL", `fence:${key}`))[0]);
@@ -46,22 +46,16 @@ it("a clock that was years ahead does not keep keys for years", async () => {
   expect(await ttlOf(key)).toBeLessThan(25 * HOUR_MS);
 });
 
-it("keys stay beside the adapter, which counts by one and has no clock", async () => {
-  const [adapter, lock] = [await open.adapter(), await library()];
-  const [its, ours] = [freshKey(), freshKey()];
-  const token = await lock.nextToken(ours);
-  expect(await adapter.counter().next(its)).toBe(1n);
-  expect([await ttlOf(its), await ttlOf(ours)]).toEqual([-1, -1]);
-  expect(await adapter.counter().next(ours)).toBe(token + 1n);
+it("keys stay beside a marker, whose clients count by one and have no clock", async () => {
+  const [lock, key] = [await library(), freshKey()];
+  await bed.all("SET", MARKER, "a.run.1 list");
+  await lock.nextToken(key);
+  expect(await ttlOf(key)).toBe(-1);
 });
 
-it("a key that an adapter with its own probeKey has written stays", async () => {
-  const [adapter, lock, key] = [
-    await open.adapter({ probeKey: "own" }),
-    await library(),
-    freshKey(),
-  ];
-  await adapter.counter().next(key);
+it("a key that was stored for ever stays, also without a marker", async () => {
+  const [lock, key] = [await library(), freshKey()];
+  await bed.all("SET", `fence:${key}`, "1");
   await lock.nextToken(key);
   expect(await ttlOf(key)).toBe(-1);
 });

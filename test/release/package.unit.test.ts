@@ -72,7 +72,7 @@ describe("the archive", () => {
       ].toSorted(),
     );
     expect(
-      files.filter((file) => !/\.(js|d\.ts|html|css|bash|zsh|fish|json|yaml|md)$/.test(file)),
+      files.filter((file) => !/\.(js|html|css|bash|zsh|fish|json|yaml|md)$/.test(file)),
     ).toEqual(["LICENSE", "NOTICE"]);
   });
 
@@ -82,27 +82,6 @@ describe("the archive", () => {
 
   it("installs the command", async () => {
     expect(await inEmptyFolder(path.join(bin, "lockedcron"), ...NEXT)).toBe(ANSWER);
-  });
-
-  it("gives programs the operator, the lock and its files, with types", async () => {
-    const cwd = path.join(bin, "../lib");
-    const program = `
-      import { createOperator, type OperatorOptions } from "lockedcron";
-      import { QuorumLock, quorumOf } from "lockedcron/lock";
-      import about from "lockedcron/package.json" with { type: "json" };
-      // @ts-expect-error It is a number.
-      export const workers: OperatorOptions["config"]["workers"] = "many";
-      console.log(typeof createOperator, typeof QuorumLock.create, quorumOf(5), about.name);`;
-    writeFileSync(path.join(cwd, "program.mts"), program);
-    const { stdout } = await run(process.execPath, ["program.mts"], { cwd });
-    expect(stdout).toBe("function function 3 lockedcron\n");
-    const modules = path.resolve(import.meta.dirname, "../../node_modules");
-    const flags = "--noEmit --strict --module nodenext --target esnext --types node".split(" ");
-    const argv = [...flags, "--typeRoots", path.join(modules, "@types"), "program.mts"];
-    const checked = await run(path.join(modules, ".bin/tsc"), argv, { cwd }).catch(
-      (error: unknown) => error,
-    );
-    expect(checked).toEqual({ stdout: "", stderr: "" });
   });
 
   itInAll("runs by npx", async () => {

@@ -13,8 +13,8 @@ import { createHash } from "node:crypto";
 import { cp, mkdir, mkdtemp, readFile, rename, rm, writeFile } from "node:fs/promises";
 import path from "node:path";
 import about from "../../package.json" with { type: "json" };
+import { bundle } from "../image/bundle.ts";
 import { addressesOf, type Addresses } from "./addresses.ts";
-import { buildPackage } from "./build.ts";
 import { makeHeadlampPackage } from "./headlamp.ts";
 import { makeLockPackage } from "./lock.ts";
 import { pack } from "./pack.ts";
@@ -30,7 +30,7 @@ export async function makePackage(dir: string, addresses?: Addresses): Promise<P
   await mkdir(dir, { recursive: true });
   const work = await mkdtemp(path.join(dir, "package-"));
   try {
-    await buildPackage(work);
+    await bundle(work);
     await cp(path.join(ROOT, "README.md"), path.join(work, "README.md"));
     const kustomize = "examples/kustomize";
     await cp(path.join(ROOT, kustomize), path.join(work, kustomize), { recursive: true });

@@ -1,5 +1,5 @@
-// npm runs this before it packs the checkout, also for an installation from git. It builds dist/package, which `bin` and `exports`
-// point to. Plain JavaScript without any package: they may not be installed yet, and the machine's Node may be old.
+// npm runs this before it packs the checkout, also for an installation from git. It builds dist/package, which `bin` points to.
+// Plain JavaScript without any package: they may not be installed yet, and the machine's Node may be old.
 import { spawnSync } from "node:child_process";
 import { existsSync, mkdirSync, realpathSync, unlinkSync } from "node:fs";
 import path from "node:path";
@@ -45,5 +45,5 @@ if (!installsDependencies) {
     const here = ["--no-global", "--location=project", "--no-dry-run", "--include=dev"];
     run(execPath, [env.npm_execpath ?? "", "ci", ...here, "--loglevel=error"]);
   }
-  run(path.resolve("node_modules/node/bin/node"), ["tools/package/build.ts"]);
+  run(path.resolve("node_modules/node/bin/node"), ["tools/image/bundle.ts", "dist/package"]);
 }

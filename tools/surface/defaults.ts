@@ -8,7 +8,7 @@ const NUMBER = String.raw`[\d_]+(?: [-+*/]+ [\w.]+)*`;
 const DEFAULTS: readonly { of: string; files: string; code: Record<string, string> }[] = [
   {
     of: "lockedcron-lock",
-    files: "src/lock/{*,!(compat)/**/*}.ts",
+    files: "src/lock/**/*.ts",
     code: {
       "leaseMs and maxLeaseMs": "DEFAULT_LEASE_MS =",
       "the longest lease": "MAX_LEASE_MS =",
@@ -23,7 +23,6 @@ const DEFAULTS: readonly { of: string; files: string; code: Record<string, strin
       "how late once may be called": "MOST_LATE_MS =",
     },
   },
-  { of: "lockedcron/lock", files: "src/lock/compat/*.ts", code: { waitMs: "waitMs =" } },
   {
     of: "spec",
     files: "src/{domain,client}/**/*.ts",

@@ -47,7 +47,7 @@ const OPTIONS: OptionTypes<AcquireOptions> = {
   object: ["signal"],
 };
 
-export interface AcquirePort extends HoldPort {
+interface AcquirePort extends HoldPort {
   tryAcquire(key: string, value: string, leaseMs: number): Promise<AcquireResult>;
 }
 
@@ -58,9 +58,6 @@ export interface AcquireParts {
   readonly alarms: Alarms;
   readonly random: () => number;
   readonly observer?: LockObserver;
-  /** For compat/: the value of the next try, and when renewals stop. */
-  readonly nextValue?: () => string;
-  readonly maxHoldMs?: number | undefined;
 }
 
 export const DEFAULT_WAIT_MS = 15_000;
@@ -94,7 +91,7 @@ export async function acquireAll(
 ): Promise<LockHandle> {
   checkOptions(options, OPTIONS);
   const keys = parseKeys(given);
-  const { port, clock, alarms, random, observer, maxHoldMs } = parts;
+  const { port, clock, alarms, random, observer } = parts;
   const {
     leaseMs = parts.defaultLeaseMs,
     autoRenew = defaults.autoRenew ?? options.leaseMs === undefined,
@@ -114,7 +111,7 @@ export async function acquireAll(
     if (signal?.aborted === true) throw notAcquired(parts, wait, "aborted", signal.reason);
     wait.tries += 1;
     // A new value for each try, so that the deletes of the last try cannot hit this one.
-    const value = parts.nextValue?.() ?? `${OWNER}/${randomUUID()}`;
+    const value = `${OWNER}/${randomUUID()}`;
     const attempt = tryAll(port, keys, value, leaseMs);
     const got = await (signal === undefined ? attempt : unlessAborted(attempt, signal));
     if (got === "aborted") {
@@ -127,9 +124,7 @@ export async function acquireAll(
     if (isGranted(got)) {
       const { began, tries } = wait;
       observer?.waited?.({ outcome: "acquired", waitMs: clock.monotonic() - began, tries });
-      return new Handle(
-        new Hold({ port, clock, alarms, observer, grants: got, autoRenew, maxHoldMs }),
-      );
+      return new Handle(new Hold({ port, clock, alarms, observer, grants: got, autoRenew }));
     }
     wait.failure = got;
     refuseOtherType(got);
@@ -218,10 +213,7 @@ function reasonOf(result: Failure["result"]): NotAcquiredReason {
 }
 
 /** The result, or "aborted" as soon as the signal aborts. */
-export async function unlessAborted<T>(
-  attempt: Promise<T>,
-  signal: AbortSignal,
-): Promise<T | "aborted"> {
+async function unlessAborted<T>(attempt: Promise<T>, signal: AbortSignal): Promise<T | "aborted"> {
   const aborted = deferred<"aborted">();
   const onAbort = () => aborted.resolve("aborted");
   signal.addEventListener("abort", onAbort, { once: true });

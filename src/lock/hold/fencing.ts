@@ -1,21 +1,22 @@
 import { deferred } from "../deferred.ts";
-import { markerKeyOf, PROBE_KEY } from "../node/keys.ts";
+import { MARKER_KEY, PROBE_KEY } from "../node/keys.ts";
 import type { LockNodes } from "../nodes.ts";
 import { quorumOf } from "../quorum.ts";
 import { scripts } from "../scripts.ts";
 
+/** Of KEYS[1] of the script `counter`. */
+const PREFIX = "fence:";
 /** KEYS[2] and KEYS[3] of the script `counter`. */
-const SHARED_KEYS = [`${PROBE_KEY}:token`, markerKeyOf(PROBE_KEY)];
+const SHARED_KEYS = [`${PROBE_KEY}:token`, MARKER_KEY];
 
 /**
  * A counter on a majority of the nodes. It never goes back while one node of the last majority keeps its data. If all lose them,
  * the clocks of the servers help: a token is at least the time in microseconds.
- * With `byOne` it counts from 1 without the clocks, and only on nodes that vote.
  */
-export function createCounter(
-  { nodes, contact }: Pick<LockNodes, "nodes" | "contact">,
-  { prefix = "fence:", byOne = false }: { prefix?: string | undefined; byOne?: boolean } = {},
-): (key: string) => Promise<bigint> {
+export function createCounter({
+  nodes,
+  contact,
+}: Pick<LockNodes, "nodes" | "contact">): (key: string) => Promise<bigint> {
   const quorum = quorumOf(nodes.length);
 
   /** @param least the smallest answer; '' for the next number. Resolves with the highest answer of a majority */
@@ -23,7 +24,7 @@ export function createCounter(
     const { promise, resolve, reject } = deferred<bigint>();
     const answers: bigint[] = [];
     const failures: string[] = [];
-    const keys = [prefix + key, ...(byOne ? [] : SHARED_KEYS)];
+    const keys = [PREFIX + key, ...SHARED_KEYS];
     const words = ["eval", scripts.counter.source, String(keys.length), ...keys, least];
 
     function answered(reply: unknown): void {
@@ -34,11 +35,10 @@ export function createCounter(
     for (const node of nodes) {
       const failed = ({ message = "it does not vote" }: { message?: string }): void => {
         if (failures.push(`${node.name}: ${message}`) <= nodes.length - quorum) return;
-        const count = `${answers.length} of ${quorum} answers for ${prefix}${key}`;
+        const count = `${answers.length} of ${quorum} answers for ${PREFIX}${key}`;
         reject(new Error(`no fencing token: ${count} (${failures.join("; ")})`));
       };
-      const mayCount = !byOne || node.exclusion() === null;
-      if (!mayCount || !node.ask(words, { answered, failed })) failed(node.health());
+      if (!node.ask(words, { answered, failed })) failed(node.health());
     }
     return promise;
   }

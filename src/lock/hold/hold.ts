@@ -31,8 +31,6 @@ export interface HoldOptions {
   readonly grants: readonly Grant[];
   /** Renew every third of the lease. */
   readonly autoRenew: boolean;
-  /** No automatic renewal after so many milliseconds. */
-  readonly maxHoldMs?: number | undefined;
 }
 
 /** A wall clock that jumps, or a machine that sleeps, moves no timer. So the deadline is checked at least this often. */
@@ -158,9 +156,7 @@ export class Hold {
   #checkDeadline(): void {
     if (this.#state !== "held" || this.#leftMs() > 0) return;
     this.#noteBlock();
-    const { maxHoldMs = Infinity } = this.#options;
-    // Only compat/ gives `maxHoldMs`, and only its types have this reason.
-    this.#lose(this.#heldMs() >= maxHoldMs ? ("maxHold" as LockLostReason) : "deadline");
+    this.#lose("deadline");
   }
 
   #noteBlock(): void {
@@ -173,10 +169,9 @@ export class Hold {
     if (this.#state !== "held") return;
     // A block can also end just before the deadline, and leave no time for the renewal.
     this.#noteBlock();
-    const { autoRenew, alarms, maxHoldMs } = this.#options;
-    const isEnough = maxHoldMs !== undefined && this.#heldMs() >= maxHoldMs;
+    const { autoRenew, alarms } = this.#options;
     let wakeMs = Math.min(this.#leftMs(), LOOK_MS);
-    if (autoRenew && !isEnough && !this.#renewing) {
+    if (autoRenew && !this.#renewing) {
       const dueMs = this.#renewAt - this.#heldMs();
       // ORDER: after the check of the deadline. A process that slept must not renew a lock that others may hold now.
       if (dueMs <= 0) void this.#keepAlive();

@@ -31,15 +31,12 @@ export function createLocker(parts: AcquireParts, { waitFor }: Pick<Closing, "wa
   };
 }
 
-export function nullIfHeld(error: unknown): null {
+function nullIfHeld(error: unknown): null {
   if (error instanceof NotAcquiredError && error.reason === "held") return null;
   throw error;
 }
 
-export async function runAndRelease<T, Held extends Pick<LockHandle, "signal" | "release">>(
-  held: Held,
-  work: (signal: AbortSignal, lock: Held) => Promise<T>,
-): Promise<T> {
+export async function runAndRelease<T>(held: LockHandle, work: Work<T>): Promise<T> {
   try {
     const result = await work(held.signal, held);
     held.signal.throwIfAborted();

@@ -5,6 +5,7 @@ import type { NodeConfig } from "../options/node-config.ts";
 import { scripts } from "../scripts.ts";
 import type { NodeFacts } from "../types.ts";
 import { dial, type DialOptions, discard, type Line } from "./dial.ts";
+import { PROBE_KEY } from "./keys.ts";
 import { parseInfo } from "./facts.ts";
 import { NodeError, replyReason } from "./reasons.ts";
 import { connectSentinels, type Locator, type Master } from "./sentinel.ts";
@@ -21,21 +22,19 @@ export interface ReadyClient extends Line {
 interface ClientContext {
   readonly clock: Clock;
   readonly clientName: string;
-  readonly seating: { readonly probeKey: string; readonly usesEncoding: boolean };
 }
 
 type Words = [name: string, ...args: (string | number)[]];
 
 /** Each command that the scripts need, so that a missing ACL right is found now. It also loads the scripts. */
-function probe(key: string, usesEncoding: boolean): Words[] {
+function probe(key: string): Words[] {
   const { acquire, extend, release, inspect } = scripts;
   const load = ({ source }: { source: string }): Words => ["EVAL", source, 1, key, "", "", 0];
-  // Not OBJECT: `takeSeat` tries it, and has another check without it.
-  const encoding: Words[] = [["APPEND", key, ""]];
   return [
     ["SET", key, "probe", "PX", 1_000],
     ["GET", key],
-    ...(usesEncoding ? encoding : []),
+    // Not OBJECT: `takeSeat` tries it, and has another check without it.
+    ["APPEND", key, ""],
     ["PTTL", key],
     ["PEXPIRE", key, 1_000],
     ["DEL", key],
@@ -71,13 +70,13 @@ async function call(client: Redis, ...words: Words): Promise<unknown> {
 async function greet(
   client: Redis,
   { db }: NodeConfig,
-  { clientName, seating }: ClientContext,
+  { clientName }: ClientContext,
 ): Promise<NodeFacts> {
   if (db !== 0) await call(client, "SELECT", db);
   const facts = parseInfo(String(await call(client, "INFO")));
   client.call("CLIENT", "SETNAME", clientName).catch(() => undefined);
-  const key = `${seating.probeKey}:${randomUUID()}`;
-  await Promise.all(probe(key, seating.usesEncoding).map((words) => call(client, ...words)));
+  const key = `${PROBE_KEY}:${randomUUID()}`;
+  await Promise.all(probe(key).map((words) => call(client, ...words)));
   return facts;
 }
 

@@ -6,6 +6,7 @@ import { type Call, type Outcome, sendCall } from "./command.ts";
 import type { NodeContext } from "./context.ts";
 import { discard } from "./dial.ts";
 import type { Seat } from "./node-list.ts";
+import { SEAT_KEY } from "./keys.ts";
 import { callHead, type EvalBy, isVote, type NodeOp } from "./op.ts";
 import { CLOSED, ENDED, ENDS_CONNECTION, type NodeFailure } from "./reasons.ts";
 import { type Silence, watchSilence } from "./silence.ts";
@@ -85,16 +86,16 @@ export class Connection {
   }
 
   /** From now on votes are for this seat. */
-  useSeat({ name, evicted, fingerprint, proof }: Seat): void {
+  useSeat({ name, evicted, fingerprint }: Seat): void {
     // ORDER: first. These votes were asked for the old seat, and must not count for the new one.
     this.#batcher.flush();
-    const { mostMs, seating } = this.#context;
+    const { mostMs } = this.#context;
     // Without a memory limit Redis evicts nothing, and the scripts need not look. But some providers hide their limit.
     const { maxMemoryBytes, evictionPolicy } = this.#state.health().facts ?? this.#ready.facts;
     const isLimited = maxMemoryBytes > 0 || evictionPolicy !== "noeviction";
     const count = isLimited ? evicted : "";
     const check = fingerprint === undefined ? count : `${fingerprint} ${count}`;
-    this.#head = callHead(seating.seatKey, name, proof ?? check, mostMs);
+    this.#head = callHead(SEAT_KEY, name, check, mostMs);
   }
 
   /** Sends the operation together with all others of this event-loop turn. Operations on one key keep their order. */

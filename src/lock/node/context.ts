@@ -16,18 +16,6 @@ export interface Look {
   readonly stage: number;
 }
 
-/** How seats are stored. compat/ has a second way. */
-export interface Seating {
-  /** Prefix of the keys that are not locks. */
-  readonly probeKey: string;
-  /** The key that each vote compares. */
-  readonly seatKey: string;
-  /** It needs APPEND. */
-  readonly usesEncoding: boolean;
-  /** Asks the server for its seat, and takes one where that is allowed. */
-  ask(look: Look): Promise<Seat>;
-}
-
 /** What all nodes of one lock have in common. */
 export interface NodeContext extends Timing {
   readonly clock: Clock;
@@ -37,7 +25,8 @@ export interface NodeContext extends Timing {
   readonly clientName: string;
   readonly names: ListNames;
   readonly nodeList: NodeList;
-  readonly seating: Seating;
+  /** Asks the server for its seat, and takes one where that is allowed. */
+  readonly askSeat: (look: Look) => Promise<Seat>;
   readonly otherLeases: OtherLeases;
   /** No lease is longer, milliseconds. 0: not limited. */
   readonly mostMs: number;

@@ -1,17 +1,16 @@
 /**
- * Users of `lockedcron/lock` have no seats. They keep a marker on each node, and their leases are not limited. This file reads
- * what they leave, so that their locks are respected (docs/design/lock.md#the-deprecated-import).
+ * Processes that import `lockedcron/lock` of a release up to 0.4.0 have no seats. They keep a marker on each node, and their leases
+ * are not limited. One may hold a lock during a rollout, so this file reads what they leave (docs/design/lock.md#markers).
  */
 import type { Redis } from "ioredis";
 import type { Clock } from "../../base/clock.ts";
-import { markerKeyOf } from "./keys.ts";
+import { MARKER_KEY } from "./keys.ts";
 
 /** Their default lease. */
 export const MARKER_LEASE_MS = 30_000;
 
 /** Stored as `HISTORY LIST`. A `?` follows while the list replaces another one. */
 export interface Marker {
-  readonly key: string;
   /** As it is stored; '' when there is none. */
   readonly text: string;
   /** Changes when data were lost. `f.RUN_ID.…`: the list was new under this server process. `a.RUN_ID.…`: it was not. */
@@ -22,17 +21,19 @@ export interface Marker {
   readonly announcedMs: number;
 }
 
-export async function readMarker(client: Redis, probeKey: string): Promise<Marker> {
-  const key = markerKeyOf(probeKey);
-  const [stored, announced] = await Promise.all([client.get(key), client.get(`${key}:lease`)]);
+export async function readMarker(client: Redis): Promise<Marker> {
+  const [stored, announced] = await Promise.all([
+    client.get(MARKER_KEY),
+    client.get(`${MARKER_KEY}:lease`),
+  ]);
   const text = stored ?? "";
   const [history = "", list = ""] = text.split(" ");
   const [listId, isPending] = [list.replace(/\?$/, ""), list.endsWith("?")];
-  return { key, text, history, listId, isPending, announcedMs: Number(announced) || 0 };
+  return { text, history, listId, isPending, announcedMs: Number(announced) || 0 };
 }
 
 /** This server process has had its data since before the first lock. */
-export function isFounder({ history }: Pick<Marker, "history">, runId: string): boolean {
+export function isFounder({ history }: Marker, runId: string): boolean {
   return history.startsWith(`f.${runId}.`);
 }
 
@@ -40,7 +41,7 @@ const SWAP = `if redis.call('GET', KEYS[1]) == ARGV[1] then redis.call('SET', KE
 
 /** Users of the list that the marker had get no more votes there. */
 export async function changeList(client: Redis, marker: Marker, list: string): Promise<void> {
-  await client.call("EVAL", SWAP, 1, marker.key, marker.text, `${marker.history} ${list}`);
+  await client.call("EVAL", SWAP, 1, MARKER_KEY, marker.text, `${marker.history} ${list}`);
 }
 
 /** Leases of other clients. They are remembered, because the nodes that showed them may lose their data next. */

@@ -1,3 +1,4 @@
+import { MARKER_KEY } from "./keys.ts";
 import type { ListNames } from "../options/list.ts";
 import { quorumOf } from "../quorum.ts";
 import { PROBE_KEY } from "./keys.ts";
@@ -19,10 +20,8 @@ export interface Seat {
   readonly full?: NodeFailure;
   /** What a vote checks instead of the encoding, where scripts may not call OBJECT. */
   readonly fingerprint?: string;
-  /** What a vote checks instead of the encoding and `evicted`: ARGV[2] of a vote. */
-  readonly proof?: string;
-  /** The key of a marker that names an unknown list (marker.ts). */
-  readonly otherMarker?: string;
+  /** Its marker names an unknown list (marker.ts). */
+  readonly hasOtherMarker?: true;
   /** Why it has none. */
   readonly failure?: NodeFailure;
 }
@@ -76,7 +75,7 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     nodes.find((node) => !["", list, previous?.list].includes(listOf(node))) ?? marked();
   /** A marker counts only before the first seat. Users of seats may have changed the list since, and left it behind. */
   const marked = (): string | undefined =>
-    showsNoSeat() ? nodes.find((node) => seats.get(node)?.otherMarker) : undefined;
+    showsNoSeat() ? nodes.find((node) => seats.get(node)?.hasOtherMarker) : undefined;
   /** A list that cannot vote must not replace another one. */
   const isReached = () => nodes.filter((node) => seats.get(node)).length >= quorumOf(nodes.length);
   const isComplete = () => seats.size === all.size;
@@ -122,8 +121,7 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     trouble(node) {
       const other = foreign();
       const seat = seats.get(node);
-      if (other === node && seat?.otherMarker !== undefined && seat.name === "")
-        return hasOtherMarker(node, seat.otherMarker);
+      if (other === node && seat?.hasOtherMarker && seat.name === "") return isMarkedByOther(node);
       if (other === node) return servesOther(node, listOf(node), list);
       if (other !== undefined) return { reason: "NODELIST", message: `see ${other}` };
       if (seat?.failure !== undefined) return seat.failure;
@@ -135,11 +133,11 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   };
 }
 
-function hasOtherMarker(node: string, key: string): NodeFailure {
+function isMarkedByOther(node: string): NodeFailure {
   const message =
     `${node} is used with another list of nodes, by lockedcron/lock: give all processes the same nodes and \`listId\`. ` +
-    "If the nodes have changed, give the old ones in `previous`, or in `previousNodes` for lockedcron/lock. " +
-    `If no process uses the other list, delete ${key} there`;
+    "If the nodes have changed, give the old ones in `previous`. " +
+    `If no process uses the other list, delete ${MARKER_KEY} there`;
   return { reason: "NODELIST", message };
 }
 

@@ -22,7 +22,7 @@ export function keepSeat(
 ): SeatKeeper {
   const { client, explain } = ready;
   const { name } = config;
-  const { nodeList, seating, onNews } = context;
+  const { nodeList, askSeat, onNews } = context;
   let asking = false;
   /** What we were allowed to do at the last look. */
   let stage = -1;
@@ -31,9 +31,10 @@ export function keepSeat(
       if (asking) return;
       asking = true;
       stage = nodeList.stage();
-      const seat = await seating
-        .ask({ ready, config, context, stage })
-        .catch((error: unknown) => ({ ...NONE, failure: explain(error) }));
+      const seat = await askSeat({ ready, config, context, stage }).catch((error: unknown) => ({
+        ...NONE,
+        failure: explain(error),
+      }));
       asking = false;
       if (client.status !== "ready") return;
       nodeList.saw(name, seat);

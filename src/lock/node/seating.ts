@@ -1,36 +1,30 @@
 import { randomInt } from "node:crypto";
 import { splitName } from "../options/list.ts";
 import { scripts } from "../scripts.ts";
-import type { Look, Seating } from "./context.ts";
+import type { Look, NodeContext } from "./context.ts";
 import { CLOCKS_APART_MS } from "./facts.ts";
-import { PROBE_KEY } from "./keys.ts";
+import { PROBE_KEY, SEAT_KEY } from "./keys.ts";
 import { changeList, isFounder, MARKER_LEASE_MS, readMarker } from "./marker.ts";
 import type { Seat } from "./node-list.ts";
 import { TRUST_MS } from "./sentinel.ts";
 
-const SEAT_KEY = `${PROBE_KEY}:seat`;
 const KEYS = ["seat", "wait", "list", "fingerprint", "since"].map((key) => `${PROBE_KEY}:${key}`);
 
 /** As `takeSeat` in scripts.ts documents it. */
 type Answer = [string, string, string, number, string, string, string?];
 
 /** @param knowsLongestLease the user gave `maxLeaseMs` */
-export function createSeating(knowsLongestLease: boolean): Seating {
+export function createSeating(knowsLongestLease: boolean): NodeContext["askSeat"] {
   const firstHistories = new Map<string, string>();
-  return {
-    probeKey: PROBE_KEY,
-    seatKey: SEAT_KEY,
-    usesEncoding: true,
-    ask(look) {
-      const { fenced, nodeList, otherLeases } = look.context;
-      // Fenced users accept that a longer lease is forgotten.
-      if (fenced) return takeSeat(look, 0, 0);
-      // The last marker may be on the node that is away.
-      if (!knowsLongestLease && nodeList.isInDoubt(look.config.name)) {
-        otherLeases.saw(MARKER_LEASE_MS);
-      }
-      return besideMarker(look, firstHistories);
-    },
+  return (look) => {
+    const { fenced, nodeList, otherLeases } = look.context;
+    // Fenced users accept that a longer lease is forgotten.
+    if (fenced) return takeSeat(look, 0, 0);
+    // The last marker may be on the node that is away.
+    if (!knowsLongestLease && nodeList.isInDoubt(look.config.name)) {
+      otherLeases.saw(MARKER_LEASE_MS);
+    }
+    return besideMarker(look, firstHistories);
   };
 }
 
@@ -39,7 +33,7 @@ async function besideMarker(look: Look, firstHistories: Map<string, string>): Pr
   const { client, facts } = look.ready;
   const { names, otherLeases } = look.context;
   const { name } = look.config;
-  const [marker, stored] = await Promise.all([readMarker(client, PROBE_KEY), client.get(SEAT_KEY)]);
+  const [marker, stored] = await Promise.all([readMarker(client), client.get(SEAT_KEY)]);
   if (marker.text !== "") otherLeases.saw(MARKER_LEASE_MS);
   otherLeases.saw(marker.announcedMs);
   if (!firstHistories.has(name)) firstHistories.set(name, marker.history);
@@ -62,7 +56,7 @@ async function besideMarker(look: Look, firstHistories: Map<string, string>): Pr
   if (isChange && votes && marker.isPending && marker.listId === id) {
     await changeList(client, marker, id);
   }
-  return ["", id, previousId].includes(marker.listId) ? seat : { ...seat, otherMarker: marker.key };
+  return ["", id, previousId].includes(marker.listId) ? seat : { ...seat, hasOtherMarker: true };
 }
 
 /**

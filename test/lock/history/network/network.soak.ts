@@ -14,7 +14,7 @@ const ALL_FAULTS = [DNS_FAULTS, SERVER_FAULTS, PROCESS_FAULTS];
 
 let release: ReleasedSource;
 beforeAll(() => {
-  release = sourceOf("3fed74e7");
+  release = sourceOf("182d52b2");
 });
 afterAll(() => release[Symbol.dispose]());
 
@@ -26,25 +26,20 @@ const library = (name: string, root = ROOT): Client => ({
   trustsSignal: true,
   takesTokens: true,
 });
-/** Its tokens count by one, and may go back when nodes lose their data. */
-const adapter: Client = {
-  ...library("adapter"),
-  entry: path.join(ROOT, "src/lock/compat/index.ts"),
+/** `lockedcron/lock` of the release. Its tokens count by one, and may go back when nodes lose their data. */
+const adapter = (): Client => ({
+  ...library("adapter", release.dir),
+  entry: path.join(release.dir, "src/lock/compat/index.ts"),
   takesTokens: false,
-};
-/** It avoids its two known faults, and takes over the locks of others. */
-const released = (): Client => ({
-  ...library("release", release.dir),
-  handsOver: false,
-  trustsSignal: false,
 });
+const released = (): Client => library("release", release.dir);
 
 it.concurrent.each(SEEDS)(
   "names, pauses and hand-overs never give a lock to two, also beside the last release, seed %i",
   async (seed) => {
     const { violations, stays, faults, mostLookUps } = await runNetworkHistory({
       seed,
-      clients: [library("a"), library("b"), released(), seed % 4 === 0 ? adapter : library("c")],
+      clients: [library("a"), library("b"), released(), seed % 4 === 0 ? adapter() : library("c")],
       pods: seed % 2 === 0 ? 4 : 2,
       faults: ALL_FAULTS,
       durationMs: (MINUTES * 60_000) / SEEDS.length,
@@ -82,7 +77,13 @@ it.each([
     /twice: \S+ acquired it/,
   ],
 ])("the histories find in 3fed74e7 that %s", async (_, use, violation) => {
-  const clients = ["a", "b", "c"].map((name) => ({ ...released(), ...use, name }));
+  using faulty = sourceOf("3fed74e7");
+  const avoiding = { handsOver: false, trustsSignal: false };
+  const clients = ["a", "b", "c"].map((name) => ({
+    ...library(name, faulty.dir),
+    ...avoiding,
+    ...use,
+  }));
   const found: string[] = [];
   for (let seed = FIRST; found.length === 0 && seed < FIRST + 10; seed += 1) {
     const history = { seed, clients, pods: 2, faults: ALL_FAULTS, durationMs: 40_000 };
