@@ -195,8 +195,6 @@ monitoring:
     labels: {}
     # -- Address of docs/on-call.md, for the `runbook_url` of each alert. If empty: that of the release. The chart of a clone has none.
     runbookUrl: ""
-    # -- Severity of the deprecated alert `LockedCronTicksMissed`. If empty: the alert is left out.
-    ticksMissedSeverity: none
   dashboards:
     # -- Creates a ConfigMap with a dashboard for Grafana.
     enabled: false

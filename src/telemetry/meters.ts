@@ -1,5 +1,4 @@
 import { Counter, Gauge, Histogram, type Registry } from "prom-client";
-import { DEPRECATED_METRICS } from "./deprecated.ts";
 
 /** A label may have this many different values. Further values count as "other". */
 const MAX_VALUES = 100;
@@ -26,26 +25,13 @@ export function createMeters(registry: Registry) {
     registers: [registry],
   });
 
-  /** The metric, and the same under its deprecated name. */
-  function withAlias<L extends string>(
-    name: string,
-    help: string,
-    labelNames: L[],
-  ): ReturnType<typeof describe<L>>[] {
-    const own = describe(name, help, labelNames);
-    const alias = DEPRECATED_METRICS.get(name);
-    if (alias === undefined) return [own];
-    return [own, describe(alias, `Deprecated. The same as \`${own.name}\`.`, labelNames)];
-  }
-
   function distribution<L extends string = never>(
     name: string,
     buckets: number[],
     help: string,
     ...names: L[]
   ) {
-    const all = withAlias(name, help, names).map((one) => new Histogram({ ...one, buckets }));
-    const { start, observe } = seriesOf(all);
+    const { start, observe } = seriesOf(new Histogram({ ...describe(name, help, names), buckets }));
     starters.set(name, (from) => start(labelsOf(names, from)));
     return (value: number, labels = {} as Labels<L>): void =>
       observe(labelsOf(names, labels), value);
@@ -65,14 +51,14 @@ export function createMeters(registry: Registry) {
     },
     /** Counts its calls. */
     calls(name: string, help: string): () => void {
-      const all = withAlias(name, help, []).map((one) => new Counter(one));
-      return () => all.forEach((metric) => metric.inc());
+      const metric = new Counter(describe(name, help, []));
+      return () => metric.inc();
     },
     counter<L extends string>(name: string, help: string, ...names: L[]) {
-      const all = withAlias(name, help, names).map((one) => new Counter(one));
-      starters.set(name, (from) => all.forEach((metric) => metric.inc(labelsOf(names, from), 0)));
+      const metric = new Counter(describe(name, help, names));
+      starters.set(name, (from) => metric.inc(labelsOf(names, from), 0));
       return (o: Labels<L> & { readonly count?: number }): void =>
-        all.forEach((metric) => metric.inc(labelsOf(names, o), o.count));
+        metric.inc(labelsOf(names, o), o.count);
     },
     gauge<L extends string = never>(name: string, help: string, ...names: L[]) {
       const metric = new Gauge(describe(name, help, names));
@@ -112,18 +98,18 @@ function createLabelLimit() {
 }
 
 /** Remembers which series exist, because `zero` of prom-client would erase what one has counted. */
-function seriesOf(histograms: readonly Histogram[]) {
+function seriesOf(metric: Histogram) {
   const started = new Set<string>();
   function start(labels: Labels<string>): void {
     const key = Object.values(labels).join();
-    if (!started.has(key)) histograms.forEach((metric) => metric.zero(labels));
+    if (!started.has(key)) metric.zero(labels);
     started.add(key);
   }
   return {
     start,
     observe(labels: Labels<string>, value: number): void {
       start(labels);
-      histograms.forEach((metric) => metric.observe(labels, value));
+      metric.observe(labels, value);
     },
   };
 }

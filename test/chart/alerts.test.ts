@@ -1,15 +1,9 @@
 /** When the alerts fire, by Prometheus' own tests of rules. */
-import { readFileSync } from "node:fs";
-import path from "node:path";
 import { expect, test } from "vitest";
 import { PLAIN_RULES } from "../telemetry/queries.ts";
 import { complaintOf, type Case, type Series } from "./promtool.ts";
 import { variants } from "../../tools/ci/scope.ts";
 
-const STATE_RULES = readFileSync(
-  path.resolve(import.meta.dirname, "../../deploy/kube-state-metrics/rules.yaml"),
-  "utf8",
-);
 const POD = 'namespace="lockedcron-system",pod="lockedcron-7d9f8-aaaaa"';
 const LOST = `lockedcron_lock_renewals_total{${POD},outcome="lost"}`;
 const REDIS = (node: string): string => `lockedcron_redis_node_up{${POD},node="${node}"}`;
@@ -21,8 +15,6 @@ const JOB = (gauge: string, labels = ""): string =>
   `lockedcron_job_${gauge}{${POD},job_namespace="team",lockedcronjob="report"${labels}}`;
 const RESTORE = (pod: string): string =>
   `lockedcron_restore_timestamp_seconds{namespace="lockedcron-system",pod="${pod}"}`;
-const STATE = (gauge: string, labels = ""): string =>
-  `kube_lockedcronjob_${gauge}{namespace="team",lockedcronjob="report"${labels}}`;
 
 type Row = [what: string, series: Series, minute: number, firing: readonly string[]];
 
@@ -368,24 +360,6 @@ const ALL_ROWS: Row[] = [
     1,
     ["LockedCronJobSuspended"],
   ],
-  [
-    "the deprecated alert for missed runs fires",
-    { ...FINE, [`lockedcron_ticks_missed_total{${POD},reason="TooLate"}`]: "1x4 2x9" },
-    6,
-    ["LockedCronTicksMissed"],
-  ],
-  [
-    "the deprecated alerts of kube-state-metrics fire, and none of the chart comes twice",
-    {
-      ...FINE,
-      [JOB("not_ready_timestamp_seconds")]: "0x60",
-      [STATE("status_condition", ',type="Ready"')]: "0x60",
-      [STATE("status_condition", ',type="ClockChangeSafe"')]: "0x60",
-      [STATE("status_consecutive_failures")]: "3x60",
-    },
-    20,
-    ["LockedCronJobClockChange", "LockedCronJobFails", "LockedCronJobNotReady"],
-  ],
 ];
 
 const ROWS = variants(ALL_ROWS, (_, index) => index % 6 === 0);
@@ -400,7 +374,7 @@ function caseOf([, series, minute, firing]: Row): Case {
 let ofAllRows: Promise<string | undefined> | undefined;
 
 test.each(ROWS)("%s", async (...row) => {
-  ofAllRows ??= complaintOf([PLAIN_RULES, STATE_RULES], ROWS.map(caseOf));
+  ofAllRows ??= complaintOf([PLAIN_RULES], ROWS.map(caseOf));
   const { series, asked } = caseOf(row);
   expect((await ofAllRows) && (await evaluated(series, asked))).toBeUndefined();
 });
@@ -494,5 +468,5 @@ function evaluated(
   asked: object,
   kind = "promql_expr_test",
 ): Promise<string | undefined> {
-  return complaintOf([PLAIN_RULES, STATE_RULES], [{ series, asked, kind }]);
+  return complaintOf([PLAIN_RULES], [{ series, asked, kind }]);
 }

@@ -280,13 +280,6 @@ describeInAll("what is rendered", () => {
     expect(await kinds({ monitoring: off }, MONITORING)).toEqual([]);
   });
 
-  it("the deprecated alert has the severity of its value, and is left out without one", async () => {
-    const rules = (ticksMissedSeverity: string): Promise<string> =>
-      render(helms.helm, { monitoring: { prometheusRule: { ticksMissedSeverity } } }, MONITORING);
-    expect(await rules("page")).toMatch(/alert: LockedCronTicksMissed\n.*severity: "page"/s);
-    expect((await rules("")).match(/(?<=alert: )\w+/g)?.at(-1)).toBe("LockedCronJobsLeftOut");
-  });
-
   it("only the operator and helm test reach Redis, and all may read the metrics", async () => {
     const policies = async (values: object) =>
       manifests(await textOf("helm", values)).flatMap(({ kind, spec }) =>

@@ -25,7 +25,6 @@ const HEALTHY: Series = {
   'fleet_vote_up{vote="c"}': "1x30",
   'fleet_cluster_silent_seconds{fleet_cluster="eu"}': "0x30",
   "jobs_left_out{}": "0x30",
-  'ticks_missed_total{reason="TooLate"}': "0x30",
 };
 const GONE: Series = Object.fromEntries(
   Object.entries(HEALTHY).map(([name, values]) => [name, values.replace("x30", "x9 stale")]),
@@ -46,7 +45,6 @@ const TROUBLES: readonly [alert: string, series: Series][] = [
     { 'fleet_cluster_silent_seconds{fleet_cluster="eu"}': "0x9 400x20" },
   ],
   ["LockedCronJobsLeftOut", { "jobs_left_out{}": "0x9 5x20" }],
-  ["LockedCronTicksMissed", { 'ticks_missed_total{reason="TooLate"}': "0x19 1x10" }],
 ];
 /** The pause and the API servers are the same for all installations of a namespace. */
 const OF_NAMESPACE = ["LockedCronPaused", "LockedCronApiServerClocks"];

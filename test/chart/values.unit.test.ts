@@ -12,16 +12,20 @@ const text = readFileSync(path.join(CHART, "values.yaml"), "utf8");
 const values = parse(text) as Record<string, unknown>;
 
 interface Schema {
+  /** It is only accepted. */
+  readonly deprecated?: true;
   readonly properties?: Readonly<Record<string, Schema>>;
 }
 
 /** `redis.image.tag` for every property that has no properties of its own. */
 function leaves(schema: Schema, prefix = ""): string[] {
-  return Object.entries(schema.properties ?? {}).flatMap(([name, property]) =>
-    property.properties === undefined || name.endsWith("resources")
-      ? [`${prefix}${name}`]
-      : leaves(property, `${prefix}${name}.`),
-  );
+  return Object.entries(schema.properties ?? {})
+    .filter(([, { deprecated }]) => !deprecated)
+    .flatMap(([name, property]) =>
+      property.properties === undefined || name.endsWith("resources")
+        ? [`${prefix}${name}`]
+        : leaves(property, `${prefix}${name}.`),
+    );
 }
 
 function valueAt(at: string): unknown {

@@ -246,15 +246,3 @@ it("lists every metric for the documentation", async () => {
     ["verb", "resource", "code"],
   );
 });
-
-it("deprecated names have the labels and values of the names that replace them", async () => {
-  const metrics = quiet();
-  metrics.tickLaunched({ latencySeconds: 0.02 });
-  metrics.tickMissed({ reason: "TooLate", count: 3 });
-  expect(await samples(metrics)).toMatchObject({
-    lockedcron_ticks_launched_total: 1,
-    'lockedcron_ticks_missed_total{reason="TooLate"}': 3,
-    'lockedcron_tick_latency_seconds_bucket{le="0.015"}': 0,
-    'lockedcron_tick_latency_seconds_bucket{le="0.025"}': 1,
-  });
-});

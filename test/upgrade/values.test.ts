@@ -1,31 +1,26 @@
-/** With `helm upgrade --reuse-values`, the defaults of the installed release replace those of the chart. values/ has them. */
-import { cpSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
+/** People keep a copy of the values of a release as their own, and Helm refuses a value that the schema lacks. values/ has them. */
+import { readdirSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test } from "vitest";
-import { parseAllDocuments } from "yaml";
+import { expect, test } from "vitest";
 import { CHART, openHelm } from "../../tools/chart/helm.ts";
 
 const VALUES = join(import.meta.dirname, "values");
+const RELEASE = ["lockedcron", CHART, "--set=crds.install=false"];
 
-test.each(readdirSync(VALUES))("the chart needs no value that %s lacks", async (file) => {
-  const chart = mkdtempSync(join(tmpdir(), "lockedcron-chart-"));
-  onTestFinished(() => rmSync(chart, { recursive: true }));
-  cpSync(CHART, chart, { recursive: true });
-  cpSync(join(VALUES, file), join(chart, "values.yaml"));
+test.each(readdirSync(VALUES))("the chart accepts each value of %s", async (file) => {
   const helm = await openHelm();
-  const text = await helm([
-    "template",
-    "lockedcron",
-    chart,
-    "--kube-version=1.36.0",
-    "--set=crds.install=false",
-    // All that a cluster with 75173a8 has.
-    "--api-versions=lockedcron.io/v1alpha1/LockedCronJob",
-  ]);
-  expect(text).not.toMatch(/<nil>|<no value>|- "?--[\w-]+="?$/m);
-  const role = parseAllDocuments(text)
-    .map((document) => document.toJS())
-    .find((object) => object?.kind === "ClusterRole" && object.metadata.name.endsWith("-operator"));
-  expect(role.rules).toContainEqual(expect.objectContaining({ resources: ["leases"] }));
+  const values = `--values=${join(VALUES, file)}`;
+  const text = await helm(["template", ...RELEASE, "--kube-version=1.36.0", values]);
+  expect(text).toContain("kind: Deployment");
+});
+
+test.each([
+  ["", false],
+  ["none", false],
+  ["critical", true],
+])("ticksMissedSeverity %j is accepted, and warned of: %s", async (severity, isWarned) => {
+  const helm = await openHelm();
+  const value = `--set=monitoring.prometheusRule.ticksMissedSeverity=${severity}`;
+  const notes = await helm(["install", ...RELEASE, "--dry-run=client", value]);
+  expect(notes.includes("ticksMissedSeverity has no effect")).toBe(isWarned);
 });

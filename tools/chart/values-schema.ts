@@ -207,7 +207,8 @@ export const valuesSchema: Schema = {
         enabled: auto,
         labels: words,
         runbookUrl: text({ pattern: '^(https?://[^\\s#"$]+)?$' }),
-        ticksMissedSeverity: text(),
+        // The manual of 0.4.0 tells people to set it, and their upgrade must not fail. NOTES.txt warns of a severity.
+        ticksMissedSeverity: text({ deprecated: true, description: "Has no effect. Remove it." }),
       }),
       dashboards: object({ enabled: flag, labels: words }),
     }),

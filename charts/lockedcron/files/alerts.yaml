@@ -255,20 +255,3 @@ groups:
         annotations:
           summary: "{{ $value }} LockedCronJobs have no alerts, because there are too many."
           runbook: docs/on-call.md#lockedcronjobsleftout
-  # Deprecated. It serves routes by its name. Routes by severity get LockedCronJobMissed, and no second message.
-  # This group stays the last one: the chart cuts the file at the line above.
-  - name: lockedcron-deprecated
-    rules:
-      - alert: LockedCronTicksMissed
-        expr: |
-          sum by (namespace, operator, reason) (label_replace(
-            lockedcron_ticks_missed_total > 0 and ignoring (reason) time() - process_start_time_seconds < 900
-            or (lockedcron_ticks_missed_total unless lockedcron_ticks_missed_total offset 15m) and ignoring (reason) process_start_time_seconds offset 15m
-            or increase(lockedcron_ticks_missed_total[15m]),
-            "operator", "$1", "pod", "(.+)-[^-]+-[^-]{5}"
-          )) > 0
-        labels: {severity: none}
-        annotations:
-          summary: Scheduled times passed without a Job ({{ $labels.reason }}).
-          description: This alert is deprecated. LockedCronJobMissed names the LockedCronJob.
-          runbook: docs/on-call.md#lockedcronticksmissed

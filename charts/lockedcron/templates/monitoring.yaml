@@ -54,11 +54,7 @@ spec:
   {{- $link := print (trimSuffix "/" .Values.ui.url) "/#/jobs/{{ $$labels.job_namespace }}/{{ $$labels.lockedcronjob }}" }}
   {{- $alerts = regexReplaceAll `(?m)^( +)summary: .*labels\.lockedcronjob.*$` $alerts (printf "${0}\n${1}dashboard_url: %q" $link) }}
   {{- end }}
-  {{- with ternary $m.prometheusRule.ticksMissedSeverity "none" (hasKey $m.prometheusRule "ticksMissedSeverity") }}
-  {{- $alerts | replace "{severity: none}" (printf "{severity: %q}" .) | nindent 2 }}
-  {{- else }}
-  {{- $alerts | splitList "  # Deprecated." | first | nindent 2 }}
-  {{- end }}
+  {{- $alerts | nindent 2 }}
 {{- end }}
 {{- if $m.dashboards.enabled }}
 ---

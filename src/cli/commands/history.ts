@@ -1,7 +1,7 @@
 /** `lockedcron history`: the runs of one LockedCronJob that are over, also when their Jobs are deleted. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { jobTime, differsFromUtc, spanIn } from "../../client/time/local.ts";
+import { jobTime, differsFromUtc } from "../../client/time/local.ts";
 import type { TypedSpan } from "../../client/time/read.ts";
 import { movedInNote } from "../../client/periods/named-run.ts";
 import { csvText } from "../../client/text/csv.ts";
@@ -49,7 +49,7 @@ With --periods, it shows what has become of the period of each scheduled time, h
 
 In a fleet, each cluster has only its own runs.
 
-${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC.`,
+${TIME_DETAILS} With --days, it is in UTC.`,
   operand: NAME,
   flags: [
     {
@@ -100,9 +100,7 @@ ${TIME_DETAILS} But without --periods, a date such as 2027-01-31 is a day in UTC
     const kept = await reading;
     if (kept.problem !== undefined)
       io.error(`Older runs are left out. ${kept.problem}\n${flagsNote([kept.problem])}`);
-    const chosen = call.switches.has("periods")
-      ? spanIn(kept.object, call.values, io.now())
-      : historySpan(kept.object, call, io.now());
+    const chosen = historySpan(kept.object, call, io.now());
     const code = call.switches.has("periods")
       ? await showPeriods(await requireRecords(reading, ""), chosen, call, io)
       : await showRuns(kept, chosen, call, io);
@@ -147,7 +145,7 @@ async function showRuns(
         : `No run${here(kept.object)} ${isFiltered ? "matches" : "has ended yet"}.\n`,
     );
   } else await io.out(switches.has("days") ? daysTable(lines) : runsTable(kept.object, runs));
-  io.error(utcNote(kept.object, runsOfLines(kept.runs).filter(hasOutcome), call, io.now()));
+  if (switches.has("days")) io.error(utcNote(kept.object, runsOfLines(kept.runs), call));
   return 0;
 }
 

@@ -52,15 +52,14 @@ it("the question of a backfill has the times of the job's zone, and the later jo
     expect(w.times("book")).toHaveLength(3);
   }));
 
-it("the dates of history stay in UTC, and it gives the command for the job's zone where that differs", () =>
+it("a date of history is in the job's zone, and --days says that its days are not", () =>
   withQuarter(async (w) => {
-    const { out, error } = await w.run("history book --from 2027-03-01 --outcome Failed");
-    expect(out).toBe("");
     const row = /\n2027-02-28T23:00:00Z +Failed.* 2027-03-01T00:00:00\+01:00\n$/;
-    expect(await w.ask(/lockedcron (history .*)/.exec(error)![1]!)).toMatch(row);
+    expect(await w.ask("history book --from 2027-03-01 --outcome Failed")).toMatch(row);
     expect(await w.ask("history book --from 2027-03 --to 2027-03")).toMatch(row);
-    expect((await w.run("history book --from 2027-03-10")).error).toBe("");
-    expect((await w.run("history book --days")).error).toContain("--periods");
+    expect((await w.run("history book --days --from 2027-03-01")).error).toContain(
+      "--periods --from 2027-03-01",
+    );
   }));
 
 it("a day with several runs lists them, and each command chooses among the runs that it can act on", () =>

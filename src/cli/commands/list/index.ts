@@ -3,7 +3,7 @@ import { GROUP, keyOf, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { jobTime } from "../../../client/time/local.ts";
-import { conditionOf, healthOf } from "../../../domain/objects/conditions.ts";
+import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
 import { scheduleSpecOf } from "../../../client/facts/schedule.ts";
@@ -49,10 +49,6 @@ With -o wide, it also shows the whole schedule, the concurrency policy, the last
     { ...ALL_NAMESPACES, help: "List those of all namespaces." },
     { ...SELECTOR, help: "List only those that have these labels, such as team=billing." },
     { name: "problems", help: "List only those that have a problem." },
-    {
-      name: "not-ready",
-      help: "Deprecated: use --problems. List only those that are Degraded, or have no status yet.",
-    },
     {
       name: "output",
       short: "o",
@@ -107,7 +103,6 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   });
   const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
-    .filter(({ item }) => !switches.has("not-ready") || healthOf(item)?.status !== "True")
     .toSorted(soonestFirst);
   if (output === "json" || output === "yaml") {
     const objects = shown.map(({ stored }) => stored);
@@ -121,8 +116,7 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     const where = all ? alone.map(({ item }) => item) : [];
     io.error(absenceText(first.presence, "This list may be old.", where));
   }
-  const isOverview =
-    (output ?? "wide") === "wide" && !switches.has("problems") && !switches.has("not-ready");
+  const isOverview = (output ?? "wide") === "wide" && !switches.has("problems");
   const uncovered =
     isOverview && (await uncoveredText(client, { namespace: within, labelSelector: selector }));
   if (uncovered) io.error(uncovered);
@@ -145,11 +139,7 @@ function whyNone(
   count: number,
 ): string {
   const which = selector === undefined ? "" : ` with ${selector}`;
-  if (count > 0) {
-    return switches.has("not-ready")
-      ? `All LockedCronJobs${which} are ready.\n`
-      : `No LockedCronJob${which} has a problem.\n`;
-  }
+  if (count > 0) return `No LockedCronJob${which} has a problem.\n`;
   const place = switches.has("all-namespaces")
     ? "."
     : ` in namespace ${namespace}. To search all namespaces, add -A.`;
