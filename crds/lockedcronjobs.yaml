@@ -3135,7 +3135,6 @@ spec:
             items: {type: string}
             x-kubernetes-list-type: atomic
            renewedBy: {description: A live replica that renews it., type: string}
-           validUntil: {description: "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.", type: string, format: date-time}
          restore:
           description: A restore from a backup, until a person has reviewed it. See lockedcron restored.
           type: object
@@ -3194,13 +3193,13 @@ spec:
           type: array
           maxItems: 10
           items:
+           x-kubernetes-preserve-unknown-fields: true
            description: One decision.
            type: object
            required: [decision, reason, time]
            properties:
             time: {description: When it was made., type: string, format: date-time}
             scheduledTime: {description: The scheduled time that it is about., type: string, format: date-time}
-            tick: {description: Deprecated. The same as scheduledTime., type: string, format: date-time}
             decision: {description: "Launched, Waiting, Finished or Missed.", type: string}
             reason: {description: "Why, in one word.", type: string}
             message: {description: "Why, in a sentence.", type: string}

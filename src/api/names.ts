@@ -40,7 +40,7 @@ export const RESTORE_COMPONENT = "restore";
 export const VELERO_LABEL = "velero.io/restore-name";
 /** With "true", Velero leaves the object out of its backups. */
 export const NO_BACKUP_LABEL = "velero.io/exclude-from-backup";
-/** On Leases of release 75173a8: the ledger, and how far the migration is (upgrade/leases.ts). */
+/** On the Leases that upgrade/ copies: the ledger, and how far the copy is. */
 export const LEDGER_ANNOTATION = `${GROUP}/ledger`;
 export const MIGRATION_LABEL = `${GROUP}/migration`;
 /** What the operator has replaced: the contents of such a Lease, or of a Ledger that it could not read. */

@@ -178,16 +178,8 @@ export const WELL: Rows = {
   Triggered: ["You asked for this run."],
 };
 
-/** The operator does not give these. */
-export const DEPRECATED: Rows = {
-  MutexClash: [
-    "A Lease of another program had the name of a mutex. Mutexes have their own kind, so this cannot happen.",
-  ],
-  MutexesTaken: ["The run holds all its mutexes. The condition says `MutexesFree`."],
-};
-
 const ROWS = new Map(
-  [TROUBLE, LATE, WELL, DEPRECATED]
+  [TROUBLE, LATE, WELL]
     .flatMap((rows) => Object.entries(rows))
     .flatMap(([names, row]) => names.split(" ").map((name) => [name, row] as const)),
 );

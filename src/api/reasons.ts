@@ -2,8 +2,6 @@
  * Every reason of an event, a condition or a decision. The documentation explains each of them, and a test checks that.
  */
 
-export { DeprecatedReason } from "./deprecated.ts";
-
 /** Reasons of events. CronJob has the first block as well, so its alerts still work. */
 export const EventReason = {
   SuccessfulCreate: "SuccessfulCreate",
@@ -92,7 +90,7 @@ export const ConditionType = {
   MutexesAvailable: "MutexesAvailable",
   /** Only with spec.lock.semaphores. */
   SemaphoresInSync: "SemaphoresInSync",
-  /** Only while fields defeat each other. Ready does not depend on it, because earlier releases accepted such a spec. */
+  /** Only while fields defeat each other. Ready does not depend on it, because such a job still runs. */
   FieldsConflict: "FieldsConflict",
   /** Only while a person has something to review after a restore. */
   Restored: "Restored",

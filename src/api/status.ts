@@ -4,17 +4,14 @@ import type { NativePolicy } from "./native-policy.ts";
 /** One entry of status.decisions: what happened to a run, and why. Times are RFC 3339. */
 export interface DecisionRecord {
   time: string;
-  /** A stored status may have only `tick`. `decisionsOf` reads both. */
   scheduledTime?: string;
-  /** @deprecated The same as `scheduledTime`. */
-  tick?: string;
   decision: "Launched" | "Missed" | "Finished" | "Waiting";
   reason: string;
   message: string;
   replica: string;
-  /** Of a run that has started, and of a manual run that was given up. `decisionsOf` adds it to those of older releases. */
+  /** Of a run that has started, and of a manual run that was given up. */
   job?: string;
-  /** With `Finished`. `decisionsOf` adds it too. */
+  /** With `Finished`. */
   outcome?: "Succeeded" | "Failed" | "Stopped";
   /** Of a manual run: the scheduled time whose work it may have done. */
   mayHaveDone?: string;
@@ -36,8 +33,6 @@ export interface LockStatus {
   mutexes?: string[];
   /** A live replica that renews it. */
   renewedBy?: string;
-  /** @deprecated The operator removes it, because each renewal makes it wrong. */
-  validUntil?: string;
 }
 
 /** A restore from a backup that no person has reviewed. Times are RFC 3339. */
@@ -70,7 +65,7 @@ export interface FleetStatus {
   drained?: true;
   /** Another cluster that has the turn: it starts a run, or has an active one. */
   turn?: string;
-  /** The other clusters that have it, and would start its runs. One with an older release is not listed. */
+  /** The other clusters that have it, and would start its runs. */
   active?: string[];
   /** The other clusters that have it, and start no scheduled runs: it is suspended there, or the cluster is paused or drained. */
   inactive?: string[];

@@ -25,7 +25,7 @@ export function owningItself(object: HistoryObject): HistoryObject {
   return { ...object, metadata: { ...object.metadata, ownerReferences: [...others, itself] } };
 }
 
-/** @param owner uid of the LockedCronJob: release d0ec88d reads only a History that it owns. undefined: the owners stay */
+/** @param owner uid of the LockedCronJob, with which the History goes unless it owns itself. undefined: the owners stay */
 export async function objectWith(
   { runs, days, logs }: HistoryContents,
   key: Key,

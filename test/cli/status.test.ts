@@ -213,9 +213,6 @@ it("a list names in one word what is wrong", () => {
   const conditions = [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }];
   expect(block({ conditions })).toBe("Unschedulable");
   const blocked = { conditions: [{ ...READY, reason: "JobAlreadyActive" }] };
-  expect(problemOf({ ...aLockedCronJob(), status: blocked as never }, NOON)).toBe(
-    "JobAlreadyActive",
-  );
   const never = { conditions: [{ ...READY, reason: "NeverFires" }] };
   expect(problemOf({ ...aLockedCronJob(), status: never as never }, NOON)).toBe("NeverFires");
   const failed = { ...blocked, consecutiveFailures: 1 };

@@ -210,9 +210,9 @@ it.each<[string, Scene, boolean]>([
     false,
   ],
   [
-    "a trigger behind a run",
+    "a trigger behind a run, of which the status tells no wait",
     { annotations: { [TRIGGER_ANNOTATION]: "x" }, ledger: { runs: [active(1)] } },
-    false,
+    true,
   ],
   [
     "a trigger in a fleet",

@@ -8,6 +8,7 @@ import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
+import { withMigratedStatus } from "../../src/domain/migrations/status.ts";
 import { decide } from "../../src/domain/wiring/decide.ts";
 import { stepId, type Decision } from "../../src/domain/decide/steps.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
@@ -108,7 +109,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
         nextScheduleTimes: _ns,
         movedTimes: _m,
         ...facts
-      } = status;
+      } = withMigratedStatus({ ...owner, status }).status ?? {};
       const { validUntil: _v, renewedBy: _r, ...held } = { validUntil: "", ...facts.lock };
       const lock = { quorum: true, message: "" };
       const again = buildStatus({

@@ -1,6 +1,6 @@
 /** A pause, a deleted Ledger and a suspended Job, with an operator at work. This cluster has no nodes, so no pod starts. */
 import { describe, expect, test } from "vitest";
-import { decisionsOf } from "../../src/api/deprecated.ts";
+import { decisionsOf } from "../../src/api/decisions.ts";
 import { NAME_LABEL, TICK_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
 import { conditionOf } from "../../src/domain/objects/conditions.ts";

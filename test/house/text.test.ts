@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
-import { ConditionType, DeprecatedReason, EventReason, Reason } from "../../src/api/reasons.ts";
+import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
 import { ProblemReason } from "../../src/client/view/problem-reasons.ts";
 import { JOB_FAILURES } from "../../tools/docs/other-reasons.ts";
 import { machineViolations, paceViolations, reasonViolations } from "../../tools/house/text.ts";
@@ -58,7 +58,7 @@ describe("no test depends on how fast the machine is", () => {
 
 describe("every reason is documented", () => {
   it("in the project", () => {
-    const tables = [EventReason, ConditionType, Reason, DeprecatedReason, ProblemReason];
+    const tables = [EventReason, ConditionType, Reason, ProblemReason];
     const reasons = tables.flatMap((table) => Object.values(table));
     const page = readFileSync(path.join(DOCS, "reference/reasons.md"), "utf8");
     const all = [...reasons, ...Object.keys(JOB_FAILURES)];

@@ -166,16 +166,6 @@ it.each<[string, JobFacts, Record<string, number | undefined>]>([
     { next_run: NOON },
   ],
   [
-    "another cluster has not told how its run ended",
-    inFleet(
-      facts(
-        { lastSuccess: 0, consecutiveFailures: 3 },
-        { ...condition("Suspended", "False", CREATED), lastScheduleTime: at(NOON) },
-      ),
-    ),
-    { last_success: 0 },
-  ],
-  [
     "another cluster has told that its run failed",
     inFleet(
       facts(

@@ -1,10 +1,9 @@
-/** The headline from a status alone, as an older operator writes it, or as people see it who may not read the ledger. */
+/** The headline from a status alone, as people see it who may not read the ledger. */
 import { expect, it } from "vitest";
 import type { DecisionRecord, WaitingStatus } from "../../src/api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
 import { headlineOf } from "../../src/client/view/headline.ts";
 import { stateOf } from "../../src/client/view/state.ts";
-import { difference } from "../../src/controller/status/patch.ts";
 import { aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { aCondition, BUSY, inFleet, READY } from "../builders/in-fleet.ts";
 
@@ -103,11 +102,4 @@ it.each<[string, string, LockedCronJob]>([
   const headline = headlineOf({ object }, stateOf(object, { pods: [], warnings: [] }, NOW), NOW);
   expect(headline.title).toBe(title);
   expect(headline.statements.map((one) => one.sentence).join(" ")).toContain(sentence);
-});
-
-it("the facts of a wait that an older replica or CRD has removed are written again only with news", () => {
-  const wait = { ...WAIT, lacks: LACKS, holders: [{ lockedCronJob: "team/load", job: "load-1" }] };
-  expect(difference({ waiting: [WAIT] }, { waiting: [wait] })).toBeUndefined();
-  const news = { waiting: [{ ...wait, message: "load has started" }] };
-  expect(difference({ waiting: [WAIT] }, news)).toEqual(news);
 });

@@ -110,7 +110,7 @@ it.each([
   },
 );
 
-it("a cookie of 0.2.0 counts until it expires", async () => {
+it("a cookie without the id of a login, which no sign-out could end, does not count", async () => {
   const exp = Math.floor(Date.now() / 1_000) + 3_600;
   const site = await openLoginSite(ann([]));
   const groups = hash("sha256", "ops", "base64url").slice(0, 8);
@@ -119,7 +119,7 @@ it("a cookie of 0.2.0 counts until it expires", async () => {
     .setProtectedHeader({ alg: "dir", enc: "A256GCM" })
     .encrypt(hash("sha256", SECRETS.cookie(), "buffer"));
   site.jar.set("__Host-lockedcron-session", cookie);
-  expect([await site.accessAfter(30), await site.accessAfter(30)]).toEqual(["ops", 401]);
+  expect(await site.accessAfter(1)).toBe(401);
 });
 
 describe("a sign-out", () => {

@@ -6,7 +6,6 @@ import type { Standing } from "../../src/domain/fleet/standing.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
-import { runsOfStatus } from "../../src/ui/runs/from-status.ts";
 import { runIn, runsOf } from "../../src/ui/runs/runs.ts";
 import { aStanding } from "../builders/fleet.ts";
 import {
@@ -116,11 +115,12 @@ it("a cancelled backfill is a miss only of a time that has no other result", () 
 it("without the right to read the ledger, the status tells the newest runs", () => {
   const [job, next] = [`report-${NOON / MINUTE}`, NOON + HOUR];
   const decisions = [
-    aDecision({ message: `created Job ${job}`, at: NOON + 50 }),
+    aDecision({ job, at: NOON + 50 }),
     aDecision({
       decision: "Finished",
       reason: Reason.JobFinished,
-      message: `Job ${job}: Failed`,
+      job,
+      outcome: "Failed",
       replica: "b",
     }),
     aDecision({ tick: next, decision: "Missed", reason: Reason.TooLate, message: "late" }),
@@ -141,10 +141,4 @@ it("without the right to read the ledger, the status tells the newest runs", () 
     { state: "Missed" },
     { state: "Planned" },
   ]);
-});
-
-it("a decision that has only the deprecated tick is a run at that time", () => {
-  const why = { time: at(NOON + MINUTE), reason: Reason.TooLate, message: "", replica: "a" };
-  const status = { decisions: [{ ...why, tick: at(NOON), decision: "Missed" as const }] };
-  expect(runsOfStatus({ ...aLockedCronJob(), status }, [])).toMatchObject([{ tick: NOON }]);
 });

@@ -73,9 +73,6 @@ export function statusFields(document: OpenApiDocument): Fields {
         "x-kubernetes-list-type": "atomic",
       },
       renewedBy: text("A live replica that renews it."),
-      validUntil: time(
-        "Deprecated. The operator removes it, because each renewal makes it wrong. Use lockedcron locks.",
-      ),
     }),
     restore: restoreField(),
     fleet: fleetStatusField(),
@@ -286,20 +283,24 @@ function decisionsField(): Field {
       "The last ten decisions about runs, newest last. They say why a run started, waits or was missed.",
     type: "array",
     maxItems: 10,
-    items: object("One decision.", {
-      time: { ...time("When it was made."), mandatory: true },
-      scheduledTime: time("The scheduled time that it is about."),
-      tick: time("Deprecated. The same as scheduledTime."),
-      decision: { ...text("Launched, Waiting, Finished or Missed."), mandatory: true },
-      reason: { ...text("Why, in one word."), mandatory: true },
-      message: text("Why, in a sentence."),
-      replica: text(
-        "The replica that decided, or from-cronjob for a Job that a person or a tool has created.",
-      ),
-      job: text("The Job of the run."),
-      outcome: text("With Finished: Succeeded, Failed or Stopped."),
-      mayHaveDone: time("Of a manual run: the scheduled time whose work it may have done."),
-    }),
+    items: {
+      // A status from a backup may have its scheduled times under another name, and the rebuild of a ledger needs them
+      // (src/domain/migrations/status.ts). The API server would drop that field on each read.
+      "x-kubernetes-preserve-unknown-fields": true,
+      ...object("One decision.", {
+        time: { ...time("When it was made."), mandatory: true },
+        scheduledTime: time("The scheduled time that it is about."),
+        decision: { ...text("Launched, Waiting, Finished or Missed."), mandatory: true },
+        reason: { ...text("Why, in one word."), mandatory: true },
+        message: text("Why, in a sentence."),
+        replica: text(
+          "The replica that decided, or from-cronjob for a Job that a person or a tool has created.",
+        ),
+        job: text("The Job of the run."),
+        outcome: text("With Finished: Succeeded, Failed or Stopped."),
+        mayHaveDone: time("Of a manual run: the scheduled time whose work it may have done."),
+      }),
+    },
     "x-kubernetes-list-type": "atomic",
   };
 }

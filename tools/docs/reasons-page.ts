@@ -1,4 +1,4 @@
-import { DEPRECATED, LATE, TROUBLE, WELL } from "../../src/api/reason-texts.ts";
+import { LATE, TROUBLE, WELL } from "../../src/api/reason-texts.ts";
 import { JOB_FAILURES, PROBLEMS } from "./other-reasons.ts";
 
 /** docs/reference/reasons.md: every reason, from the texts that the page of `lockedcron ui` shows, too. */
@@ -45,12 +45,6 @@ export function reasonsPage(): string {
     "These conditions are absent unless they are `True`:",
     "",
     ...table(["condition", "meaning"], ONLY_TRUE),
-    "",
-    "## Deprecated",
-    "",
-    "The operator does not give these reasons. A rule that names one stays valid.",
-    "",
-    ...table(["reason", "meaning"], DEPRECATED),
     "",
   ].join("\n");
 }

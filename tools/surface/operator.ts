@@ -1,6 +1,5 @@
 /** What the operator shows: names in the cluster, reasons, metrics, alerts and routes. */
 import { parse } from "yaml";
-import { DeprecatedReason } from "../../src/api/deprecated.ts";
 import * as names from "../../src/api/names.ts";
 import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
 import type { JobFacts } from "../../src/domain/status/job-gauges.ts";
@@ -22,7 +21,7 @@ export function nameEntries(): string[] {
     ...written,
     ...Object.values(ConditionType).map((type) => `condition ${type}`),
     ...Object.values(EventReason).map((reason) => `event ${reason}`),
-    ...Object.values({ ...Reason, ...DeprecatedReason }).map((reason) => `reason ${reason}`),
+    ...Object.values(Reason).map((reason) => `reason ${reason}`),
   ];
 }
 
@@ -35,12 +34,6 @@ export async function monitoringEntries(): Promise<string[]> {
     ...jobMetricRows.map(({ name }) => entry(`metric ${name}`, "gauge")),
     ...(await jobLabels()).map((label) => `metric lockedcron_job_* label ${label}`),
     ...textsOf("charts/*/files/*alerts*.yaml").flatMap(alertsIn),
-    ...[
-      ...textsOf("deploy/kube-state-metrics/rules.yaml").flatMap(alertsIn),
-      ...foundIn("deploy/kube-state-metrics/config.yaml", /- name: (\w+)/g).map(
-        (name) => `metric ${name}`,
-      ),
-    ].map((line) => `kube-state-metrics ${line}`),
   ];
 }
 

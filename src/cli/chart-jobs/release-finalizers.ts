@@ -136,7 +136,7 @@ async function releaseAll({ client }: Cluster, call: Call, io: Io): Promise<Exit
   return failed > 0 ? 1 : 0;
 }
 
-/** A role without rbac.takeover, or of a release up to d0ec88d, may not list CronJobs. */
+/** A role without rbac.takeover may not list CronJobs. */
 async function takenOver(client: KubeClient, io: Io, namespaces: Scopes): Promise<CronJob[]> {
   try {
     return (await listIn(client, cronJobs, namespaces, { metadataOnly: true })).filter(isTakenOver);
@@ -147,14 +147,13 @@ async function takenOver(client: KubeClient, io: Io, namespaces: Scopes): Promis
   }
 }
 
-/** Ledgers and Mutexes, and the Leases of release 75173a8. A role that was written for one release may list only its own kinds. */
+/** Ledgers and Mutexes, and the Leases that upgrade/ has not copied yet. A role without rbac.leaseMigration may not list those. */
 async function heldRecords(
   client: KubeClient,
   io: Io,
   namespaces: Scopes,
   shared: Scopes,
 ): Promise<{ records: StoredRecord[]; old: Lease[] }> {
-  const refusals = new Map<ResourceType, unknown>();
   async function heldOf<T extends KubeObject>(
     type: ResourceType<T>,
     where: Scopes,
@@ -164,8 +163,8 @@ async function heldRecords(
       // Their CRD may be deleted already.
       return (await undefinedIfGone(listIn(client, type, where, selection)))?.filter(isHeld) ?? [];
     } catch (error) {
-      if (!hasReason(error, "Forbidden")) throw error;
-      refusals.set(type, error);
+      if (!hasReason(error, "Forbidden") || type.kind !== leases.kind) throw error;
+      io.error(`Left out: ${messageOf(error)}\n`);
       return [];
     }
   }
@@ -181,11 +180,6 @@ async function heldRecords(
     ...(await heldOf(leases, namespaces, OLD_LEASES)),
     ...(await heldOf(leases, shared, OLD_LEASES)).filter((lease) => isOurs(holderIn(lease))),
   ];
-  const hasOldRole = refusals.size === 2 && !refusals.has(leases);
-  for (const [type, error] of refusals) {
-    if (type !== leases && !hasOldRole) throw error;
-    io.error(`Left out: ${messageOf(error)}\n`);
-  }
   return { records, old };
 }
 

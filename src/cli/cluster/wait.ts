@@ -1,6 +1,6 @@
 /** `--wait`: follows a requested run through all its tries, and ends with its result. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { decisionsOf, withJobAndOutcome } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Job } from "../../api/types.ts";
@@ -101,7 +101,7 @@ async function observe({
 function endText({ object, ledger }: Observed, job: string, end: End): string {
   const { outcome } = end;
   const reason = mayHaveFinished(end) ? Reason.MayHaveFinished : end.reason;
-  const decisions = ledger?.decisions.map(withJobAndOutcome) ?? decisionsOf(object.status);
+  const decisions = ledger?.decisions ?? decisionsOf(object.status);
   const { message } =
     decisions.findLast(
       (one) => one.job === job && [reason, Reason.UnknownWork].includes(one.reason),

@@ -73,7 +73,7 @@ export async function recordWord(
   const isUnheard = await warnIfUnheard(cluster, [object], io, awaitsResolution);
   if (isRecorded && !isUnheard && !isRecorded(await read()))
     throw new Refusal(
-      `the operator has not recorded all of it, because a run or another person came between, or because it is of an older release. ${toListPeriods(object)}`,
+      `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
     );
   await io.out(`${objectKey(object)}: ${text}\n`);
   if (body && object.status?.openTimes?.count)

@@ -1,5 +1,5 @@
 /** `lockedcron status`, and its wide form: next times, lock, conditions, runs, decisions. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { readAllowed } from "../../client/cluster/records.ts";
 import { jobTime } from "../../client/time/local.ts";

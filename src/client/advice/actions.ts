@@ -1,6 +1,6 @@
 /** What a person can do about a reason. The terminal prints each action as a command, and the page shows a link or a button. */
 import { AS_PERSON } from "../../api/commands.ts";
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";

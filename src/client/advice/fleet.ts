@@ -1,9 +1,8 @@
 /**
  * What the commands and the page say of the other clusters of a fleet. They see one cluster, so each speaks for the fleet, or names
- * the cluster to ask. Outside a fleet, there is nothing to say. Releases up to d0ec88d write no `status.fleet`.
+ * the cluster to ask. Outside a fleet, there is nothing to say.
  */
 import { isUnlimited } from "../../domain/ledger/ledger.ts";
-import { decisionsOf } from "../../api/deprecated.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -47,15 +46,8 @@ export function silence(object: LockedCronJob): string | undefined {
 
 /** The other cluster in which the newest scheduled run started. */
 export function lastIn(object: LockedCronJob): string | undefined {
-  const { lastCluster, lastScheduleTime, fleet } = object.status ?? {};
-  const isHere =
-    fleet === undefined
-      ? decisionsOf(object.status).some(
-          ({ decision, scheduledTime }) =>
-            decision === "Launched" && scheduledTime === lastScheduleTime,
-        )
-      : fleet.cluster === lastCluster;
-  return isInFleet(object) && !isHere ? lastCluster : undefined;
+  const [fleet, last] = [fleetOf(object), object.status?.lastCluster];
+  return fleet !== undefined && fleet.cluster !== last ? last : undefined;
 }
 
 /** The cluster that runs this trigger in place of this one. */

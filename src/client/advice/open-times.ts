@@ -1,5 +1,5 @@
 /** The open times of a job, in the words of the commands and the page. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
@@ -146,7 +146,7 @@ export function requireList({ object, ledger }: Seen): OpenTimes {
   const list = currentList(ledger);
   if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
   const why = needsEachTime(object)
-    ? "its operator is of an older release, or has not recorded a run since the upgrade or the edit"
+    ? "the operator has not recorded a run since the job began to need each time"
     : "it has neither concurrencyPolicy Queue nor catchUp.policy All, and its template names no date";
   throw new Refusal(
     `${object.metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,

@@ -1,5 +1,5 @@
 /** The Jobs that people and tools have created from a taken-over CronJob. They and their pods lack our label, so views ask by name. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { JOB_LABEL } from "../../domain/job/pods.ts";
 import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";

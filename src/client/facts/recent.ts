@@ -1,5 +1,5 @@
 /** The newest runs of a job, without its History: from the ledger, or else from the decisions in the status. */
-import { decisionsOf, type Decided } from "../../api/deprecated.ts";
+import { decisionsOf, type Decided } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";

@@ -1,5 +1,5 @@
 /** A run or a suspension that lasts so long that the chart alerts. No condition says so, because only time has passed. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration, parseTime } from "../../base/text.ts";

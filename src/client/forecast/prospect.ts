@@ -2,7 +2,7 @@
  * What becomes of one scheduled time if no person acts, and each run succeeds at once. The limits are those of the gates, which
  * cannot be asked themselves, because they need calendars, Jobs and Histories. test/simulation/forecast compares the two.
  */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";

@@ -12,7 +12,6 @@ import { coverage, mayBeDoneByOther } from "../../domain/periods/coverage.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import { spanOf } from "../../domain/formats/span.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
-import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { isUnlimited, ticksFrom } from "../../domain/ledger/ledger.ts";
 import {
   isExternal,
@@ -189,7 +188,7 @@ const mayRunBeside = (object: LockedCronJob): boolean =>
 
 function elsewhere(object: LockedCronJob): string {
   const hasTurn = (activeIn(object) ?? outsider(object)) !== undefined;
-  if (!hasTurn && !mayRunBeside(object) && !endsElsewhere(object)) return "";
+  if (!hasTurn && !mayRunBeside(object)) return "";
   const newest = newestRun(object);
   return newest === undefined
     ? `${here(object)}. For another cluster of the fleet, add --context`

@@ -1,5 +1,5 @@
 /** How far a run is that a command waits for. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { jobName } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";

@@ -12,7 +12,6 @@ import { countsForHealth } from "../../domain/ledger/health.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
-import { endsElsewhere } from "../../domain/status/last-runs.ts";
 import { NO_WAIT } from "../../domain/status/oldest-waiting.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { isHeldBack, suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
@@ -205,7 +204,7 @@ function waiting(facts: JobFacts): Headline {
 /** The other parts tell these from newer facts. */
 const TOLD: readonly string[] = [Reason.Scheduled, Reason.Suspended, Reason.PodsPending];
 
-/** What only the condition Ready says, such as that the job runs on request, or a wait under a release up to 3fed74e7. */
+/** What only the condition Ready says, such as that the job runs on request. */
 function readiness(facts: JobFacts, isQuiet: boolean): Headline {
   const { object } = facts;
   const { reason = Reason.Scheduled, message = "" } = conditionOf(object, "Ready") ?? {};
@@ -269,8 +268,7 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
   });
   const unknown = `No result of a run is known${here(object)}.`;
   if (activeIn(object) !== undefined) return headline("Running", "Running elsewhere", unknown);
-  if (standsBack(object) !== undefined || endsElsewhere(object))
-    return headline("Idle", "Runs elsewhere", unknown);
+  if (standsBack(object) !== undefined) return headline("Idle", "Runs elsewhere", unknown);
   const outcome =
     isStopped && isDone(newest)
       ? "Stopped"

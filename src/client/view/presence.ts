@@ -3,7 +3,6 @@
  * (docs/design/operator.md#when-no-operator-runs).
  */
 import type { Lease } from "../../api/types.ts";
-import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { queuedBackfills } from "../../domain/requests/queued-request.ts";
 import {
@@ -69,12 +68,10 @@ export const awaitsStop = (seen: Seen): boolean =>
   );
 
 function awaitsStart(seen: Seen): boolean {
-  const { object, ledger } = seen;
+  const { object } = seen;
   const isHeld = whyWaiting(object) !== undefined || object.status?.waiting !== undefined;
   // In a fleet, a run of another cluster may be in the way.
   if (isHeld || isInFleet(object)) return false;
-  // Releases up to 3fed74e7 tell of no wait for an active run.
-  if (openRuns(seen).length > 0 || (ledger && activeRuns(ledger).length > 0)) return false;
   return (
     waitingTriggers(seen).length > 0 ||
     openBackfills(seen).some(

@@ -1,5 +1,5 @@
 /** What is wrong with a LockedCronJob, as data. This is the only ranking: each view shows the problems in this order. */
-import { decisionsOf, type Decided } from "../../api/deprecated.ts";
+import { decisionsOf, type Decided } from "../../api/decisions.ts";
 import { keyOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
@@ -12,12 +12,7 @@ import { namedBackfill } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
-import {
-  endsElsewhere,
-  isCountedEnd,
-  missedAt,
-  runInDoubt,
-} from "../../domain/status/last-runs.ts";
+import { isCountedEnd, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
@@ -205,12 +200,8 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     // After spec.notAfter, people want no runs.
     ready.reason === Reason.NeverFires && object.spec.notAfter === undefined && told(ready),
     success?.reason === Reason.SuccessDeadlineMissed && told(success),
-    isFailing &&
-      !endsElsewhere(object) &&
-      ofRun(object, ProblemReason.Failed, failuresText(failures), failure),
+    isFailing && ofRun(object, ProblemReason.Failed, failuresText(failures), failure),
     success?.status === "True" && told(success),
-    // Releases up to 3fed74e7 do not say whether the active run is within its usual time.
-    success === undefined && ready.reason === Reason.JobAlreadyActive && told(ready),
     told(conditionOf(object, "FallingBehind")),
     missed !== undefined && ofRun(object, ProblemReason.Missed, "a run was missed", miss),
     open > 0 && {

@@ -1,5 +1,5 @@
 /** A problem or a wait in sentences. Where no facts say more, that is the meaning of its reason. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";

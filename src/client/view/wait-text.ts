@@ -1,4 +1,4 @@
-/** Why a run waits, from the facts in status.waiting. Releases up to 0.2.0 give no `holders` and no `lacks`. */
+/** Why a run waits, from the facts in status.waiting. */
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";

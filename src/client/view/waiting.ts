@@ -1,5 +1,5 @@
 /** Which runs wait, and why. The operator says why in status.waiting. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -45,7 +45,7 @@ export function waitOf(
 
 type Wait = Pick<WaitingStatus, "reason" | "message"> & Partial<WaitingStatus>;
 
-/** As waitOf. What stops all runs is in the conditions, and releases up to 3fed74e7 have nothing else. */
+/** As waitOf. What stops all runs is in the conditions. */
 export function whyWaiting(object: LockedCronJob, job?: string): Wait | undefined {
   const told = [conditionOf(object, "MutexesAvailable"), healthOf(object)].find(
     (one) => one?.status === "False" || one?.reason === Reason.ClusterPaused,

@@ -72,8 +72,8 @@ export function keptOfLockedCronJob(
 }
 
 /**
- * With its defaults, in the order of the API server. A fleet compares hashes of specs, and the same manifest has them stored in a
- * cluster where release 0.4.0 has created the job, and not in a newer one.
+ * With its defaults, in the order of the API server. A fleet compares hashes of specs, and a job is the same in a cluster whose
+ * spec has `concurrencyPolicy: Forbid` and in one whose spec leaves it out.
  */
 function withImplied(spec: LockedCronJob["spec"]): LockedCronJob["spec"] {
   if (Object.keys(IMPLIED).every((field) => field in spec)) return spec;

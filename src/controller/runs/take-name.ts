@@ -3,14 +3,12 @@ import { splitKey } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { buildPlaceholder } from "../../domain/job/build.ts";
 import { isAlive } from "../../domain/decide/types.ts";
-import type { JobView } from "../../domain/job/job.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { isKubeError } from "../../kube/errors.ts";
 import type { Needs } from "../context.ts";
 import { warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { hasChanged } from "../ledger/cas.ts";
-import { discard } from "./delete.ts";
 import { putLabel } from "./record.ts";
 
 export const STILL_THERE = "our copy lacks the LockedCronJob, which exists";
@@ -42,10 +40,9 @@ export async function takeName(
   if (await isStillThere(context, input, run, reason)) return againIn(context, 1_000, STILL_THERE);
   // ORDER: by our copy of the ledger, a run that is long over may still be open.
   if (await hasChanged(context, input)) return decideAgain("the ledger has changed");
-  let placeholder: JobView;
   try {
     const owner = input.owner && ((await context.withTemplate?.(input.owner)) ?? input.owner);
-    placeholder = await context.jobs.create(buildPlaceholder(input.key, owner, run, reason));
+    await context.jobs.create(buildPlaceholder(input.key, owner, run, reason));
   } catch (error) {
     if (!isKubeError(error)) throw error;
     const job = await context.jobs.read(splitKey(input.key).namespace, run.jobName);
@@ -57,8 +54,6 @@ export async function takeName(
     }
     return { next: "pause", ms: RETRY_MS, error, outcome: "its name could not be taken" };
   }
-  // ORDER: at once. A replica of a release up to d0ec88d takes it for the Job of the run, and would wait for its end.
   // CRASH WINDOW name taken -> given up: any replica finds the placeholder, and the reason in it.
-  await discard(context, input, { job: placeholder });
   return decideAgain("its name is taken");
 }

@@ -1,6 +1,5 @@
 /**
- * The merge patch from the status that exists to the one that is wanted. Fields and conditions that this version does not know
- * stay as they are. Else replicas of two versions would remove each other's fields for ever.
+ * The merge patch from the status that exists to the one that is wanted. Fields and conditions of other programs stay as they are.
  */
 import { isDeepStrictEqual } from "node:util";
 import { ConditionType } from "../../api/reasons.ts";
@@ -17,10 +16,9 @@ const LOCK = {
   holder: true,
   mutexes: true,
   renewedBy: true,
-  validUntil: true,
 } satisfies Record<keyof LockStatus, true>;
 
-/** All that this version writes. */
+/** All that the operator writes. */
 const FIELDS = {
   observedGeneration: true,
   conditions: true,
@@ -90,21 +88,8 @@ export function difference(
     conditions === undefined
       ? wanted
       : { ...wanted, conditions: withForeign(old.conditions ?? [], conditions) };
-  const [before, after] = [sharedParts(old), sharedParts(wanted)];
-  const told = (["decisions", "waiting"] as const)
-    .filter((list) => isDeepStrictEqual(before[list], after[list]))
-    .map((list) => [list, old[list]] as const);
-  return patchOf({ ...old }, { ...whole, ...Object.fromEntries(told) }, FIELDS);
+  return patchOf({ ...old }, { ...whole }, FIELDS);
 }
-
-/**
- * A replica or CRD of a release up to d0ec88d removes the other fields from `decisions`, and one up to 0.2.0 those from `waiting`. To
- * add them again would start a contest without an end. The message has the same facts, so it changes with them.
- */
-const sharedParts = ({ decisions, waiting }: LockedCronJobStatus) => ({
-  decisions: decisions?.map(({ tick: _tick, job: _job, outcome: _outcome, ...shared }) => shared),
-  waiting: waiting?.map(({ holders: _holders, lacks: _lacks, ...shared }) => shared),
-});
 
 /** A merge patch also merges nested objects, so a field that is gone has to be set to null. */
 function patchOf(
@@ -127,7 +112,7 @@ function patchOf(
   return Object.keys(patch).length === 0 ? undefined : patch;
 }
 
-/** The list is replaced as a whole: in its old order, and with the types that this version does not know. */
+/** The list is replaced as a whole: in its old order, and with the types of other programs. */
 function withForeign(old: readonly Condition[], wanted: readonly Condition[]): Condition[] {
   const fresh = new Map(wanted.map((condition) => [condition.type, condition]));
   const kept = old.flatMap((condition) => {

@@ -2,7 +2,7 @@
  * Whether the API server accepts the Job of this template. A dry run asks once for each generation, long before the first run is
  * due. It checks the schema, quotas and webhooks. Pod Security only warns of a Job, and refuses its pods later.
  */
-import { ConditionType, EventReason } from "../../api/reasons.ts";
+import { ConditionType, EventReason, Reason } from "../../api/reasons.ts";
 import type { Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -113,8 +113,7 @@ export function verdictInStatus(owner: LockedCronJob): TemplateVerdict | undefin
   const told = conditionOf(owner, ConditionType.TemplateAccepted);
   if (told === undefined || told.observedGeneration !== owner.metadata.generation) return undefined;
   if (providerOf(owner)?.isNewerThanStatus === true) return undefined;
-  // A replica of release 0.3.0 keeps the message, and replaces the reason.
-  const hasWarnings = told.message.startsWith(WARNS);
+  const hasWarnings = told.reason === Reason.TemplateDoubtful;
   return {
     accepted: told.status === "True",
     message: told.message,

@@ -60,7 +60,7 @@ export interface JobView {
   shortLived?: true;
   /** It should have a pod that is ready, and has none. */
   unready?: true;
-  /** Of the template that it was made from. Only while it is unready, and not of a Job of a release up to 0.3.0. */
+  /** Of the template that it was made from. Only while it is unready, and only if the Job has the annotation. */
   templateHash?: string;
   /** The number of its active pods, if it has provably had no others. Only while it is unready. */
   firstPods?: number;

@@ -8,6 +8,7 @@ import { LEDGER, RUN } from "../formats/ledger-schema.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { allOf, openObject, text } from "../formats/schema.ts";
+import { withJobAndOutcome } from "./status.ts";
 
 /** Old JSON calls `formerOwner` `of`. */
 type OldRun = Run & { of?: string };
@@ -36,7 +37,11 @@ export const OLD_LEDGER = allOf(
 /** `version` stays as it is stored, so that the operator knows what it has still to write. */
 export function migrateLedger(old: OldLedger): Ledger {
   const { ahead, coordinated: _, needsVersion: __, ...rest } = old;
-  const ledger: Ledger = { ...rest, runs: old.runs.map(withFormerOwner) };
+  const ledger: Ledger = {
+    ...rest,
+    runs: old.runs.map(withFormerOwner),
+    decisions: old.decisions.map(withJobAndOutcome),
+  };
   return ahead === undefined ? ledger : withEarlyClaim(ledger, ahead);
 }
 

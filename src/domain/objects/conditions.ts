@@ -10,18 +10,13 @@ export function conditionOf<C extends { type: string }>(
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/**
- * Whether runs start as they should, and why not: the condition Ready, but false during any trouble.
- *
- * Releases up to bd616cb6 say that by Ready alone, and leave the Degraded of a later release as it was. So Degraded counts only if
- * Ready has the same reason. Otherwise a trouble from before a rollback would never end.
- */
+/** Whether runs start as they should, and why not: the condition Ready, but false during any trouble. */
 export function healthOf(
   object: { status?: { conditions?: readonly Condition[] } } = {},
 ): Condition | undefined {
   const ready = conditionOf(object, ConditionType.Ready);
   const degraded = conditionOf(object, ConditionType.Degraded);
-  return degraded !== undefined && ready?.reason === degraded.reason
+  return degraded !== undefined && ready !== undefined
     ? { ...ready, status: "False", lastTransitionTime: degraded.lastTransitionTime }
     : ready;
 }

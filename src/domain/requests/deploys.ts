@@ -1,5 +1,5 @@
 /** The operator's copy of a LockedCronJob drops most of its managedFields. This file keeps what they say of people and deploys. Pure. */
-import { IMPLIED } from "../../api/implied.ts";
+import { hasStoredDefaults } from "../migrations/spec.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
@@ -41,18 +41,13 @@ export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deplo
 }
 
 /**
- * Whether the author of a reference has written Forbid. The CRDs up to release 0.4.0 stored it by default, always with both history
- * limits, which nobody writes into a reference. Those tell an old reference from a new one. Its age does not, because a restore
- * creates it again.
+ * Whether the author of a reference has written Forbid.
  * @param object with its managedFields, or a copy that has the answer
  */
 export function statesPolicy(object: CopyWithDeploys): boolean {
   const { spec } = object;
   if (spec.cronJobRef === undefined || spec.concurrencyPolicy !== "Forbid") return false;
-  const hasOldDefaults =
-    spec.successfulJobsHistoryLimit === IMPLIED.successfulJobsHistoryLimit &&
-    spec.failedJobsHistoryLimit === IMPLIED.failedJobsHistoryLimit;
-  if (!hasOldDefaults || deploysOf(object).statesPolicy === true) return true;
+  if (!hasStoredDefaults(spec) || deploysOf(object).statesPolicy === true) return true;
   return isStated(object, ["spec", "concurrencyPolicy"]);
 }
 

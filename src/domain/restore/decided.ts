@@ -2,7 +2,7 @@
  * Finds out which scheduled times a lost ledger had decided, and which of them still waited for their Job. Each source (the last
  * version in memory, the checkpoint, the status) is brought into one form, so that rebuild.ts can compare them. Pure.
  */
-import { decisionsOf, type Decided } from "../../api/deprecated.ts";
+import { decisionsOf, type Decided } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";

@@ -29,6 +29,7 @@ import {
 } from "./succession.ts";
 import { withMissedLines } from "../periods/missed-lines.ts";
 import { withCursor } from "../periods/cursor-record.ts";
+import { withMigratedStatus } from "../migrations/status.ts";
 import { isFromVelero } from "../objects/velero.ts";
 
 /** What a first ledger can be made from, beside the LockedCronJob and its Jobs. */
@@ -47,7 +48,8 @@ export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
 }
 
 /** The contents for the Ledger object. Its token is above all earlier ones, even if those are lost. */
-export function firstLedger(o: Origins, scene: RestoreFacts): Ledger {
+export function firstLedger(o: Origins, found: RestoreFacts): Ledger {
+  const scene = { ...found, owner: withMigratedStatus(found.owner) };
   const { owner, now } = scene;
   const { uid, creationTimestamp } = owner.metadata;
   const created = Date.parse(creationTimestamp);

@@ -4,7 +4,7 @@
  * run would never start, and nothing would say so. Pure.
  */
 import { commandFor } from "../../api/commands.ts";
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import type { RestoreFacts } from "./restore.ts";

@@ -2,7 +2,7 @@
  * Rebuilds a lost ledger from what remains: the status, the Jobs, the checkpoint, and the last version that this process saw. A new
  * job has none of these, and gets an empty ledger the same way (docs/design/launch.md#the-ledger). Pure.
  */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import { keyOf, runIdOf } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";

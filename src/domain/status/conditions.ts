@@ -10,7 +10,7 @@ import { editWarningText, standingWarning } from "../periods/edit-warning.ts";
 import { voidSkips, voidSkipText } from "../periods/open-times/skips.ts";
 import { fallingBehind } from "./behind.ts";
 import { calendarHealth } from "./calendar-health.ts";
-import { conditionOf, healthOf } from "../objects/conditions.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
@@ -138,22 +138,13 @@ export function conditions(
   ];
   return [
     ...all.flatMap(([type, verdict]) => (verdict ? toCondition(facts, type, verdict) : [])),
-    ...(health.ok ? [] : [degraded(facts, health)]),
+    ...(health.ok ? [] : [toCondition(facts, ConditionType.Degraded, { ...health, ok: true })]),
     ...(mistake ? [toCondition(facts, kstatusOf(mistake), { ...mistake, ok: true })] : []),
   ];
 }
 
 const kstatusOf = ({ isFinal }: Mistake): ConditionType =>
   isFinal ? ConditionType.Stalled : ConditionType.Reconciling;
-
-/** Alerts count from its time. So it continues a trouble that a release up to bd616cb6 has reported in `Ready`. */
-function degraded(facts: StatusFacts, trouble: Verdict): Condition {
-  const old = healthOf(facts.owner);
-  return {
-    ...toCondition(facts, ConditionType.Degraded, { ...trouble, ok: true }),
-    lastTransitionTime: old?.status === "False" ? old.lastTransitionTime : rfc3339(facts.now),
-  };
-}
 
 function toCondition(
   facts: StatusFacts,

@@ -9,7 +9,6 @@ import { healthOf, statusSince } from "../objects/conditions.ts";
 import {
   countedRunsOf,
   DEFAULT_RUN_SECONDS,
-  endsElsewhere,
   isCounted,
   lastResultOf,
   lastSuccessOf,
@@ -56,7 +55,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "consecutive_failures",
     help: "How many runs have failed since the last success, or since a person resumed the paused job.",
-    of: ({ owner, ledger }) => (endsElsewhere(owner) ? 0 : (ledger?.consecutiveFailures ?? 0)),
+    of: ({ ledger }) => ledger?.consecutiveFailures ?? 0,
   },
   {
     name: "last_failure_info",
@@ -172,8 +171,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
 ];
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {
-  const { owner, ledger } = facts;
-  if (endsElsewhere(owner) || (ledger?.consecutiveFailures ?? 0) === 0) return undefined;
+  if ((facts.ledger?.consecutiveFailures ?? 0) === 0) return undefined;
   return countedRunsOf(facts).findLast(
     ({ outcome, job }) => outcome === "Failed" && job !== undefined,
   );
@@ -221,7 +219,6 @@ function nextRun({
 function neverSucceeded(job: JobFacts): number | undefined {
   const { lastLaunched = 0, missed = 0, anchor = 0 } = job.ledger ?? {};
   if (!job.schedule.ok || lastLaunched + missed === 0 || lastSuccessOf(job) > 0) return undefined;
-  if (endsElsewhere(job.owner)) return undefined;
   const { next, movedAt, unmovedAt } = job.schedule.schedule;
   // As for SuccessOverdue, no success is expected of a time that a person has skipped.
   const { skipped = 0 } = job.ledger ? cursorOfPeriods(job.ledger) : {};

@@ -1,5 +1,5 @@
 /** How the last runs ended and how long they took, for the status, the metrics, the reports and the command line. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
@@ -122,20 +122,6 @@ export function startOf(
   // The scheduled time of a backfill can be long ago. Its launch was before all decisions that are left, except a lost run.
   const oldest = decisions.find(({ decision }) => decision !== "Missed") ?? decisions[0];
   return launch?.at ?? ((run.manual?.kind ?? "trigger") === "trigger" ? run.tick : oldest?.at);
-}
-
-/**
- * In a fleet: the newest run started in another cluster, and how it ended is not known here. An operator that writes
- * `status.fleet` knows the results of all clusters.
- */
-export function endsElsewhere({ spec, status = {} }: LockedCronJob): boolean {
-  if (status.fleet !== undefined) return false;
-  const { lastScheduleTime, lastFailureTime } = status;
-  const isHere = decisionsOf(status).some(
-    ({ decision, scheduledTime }) => decision === "Launched" && scheduledTime === lastScheduleTime,
-  );
-  const isOpen = parseTime(lastFailureTime) < parseTime(lastScheduleTime);
-  return spec.fleet !== undefined && isOpen && !isHere;
 }
 
 /**

@@ -164,7 +164,6 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
       ({ at, tick, decision, reason, message, replica, job, outcome, mayHaveDone }) => ({
         time: new Date(at).toISOString(),
         scheduledTime: rfc3339(tick),
-        tick: rfc3339(tick),
         decision,
         reason,
         message: cut(message),

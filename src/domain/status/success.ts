@@ -129,10 +129,7 @@ function expectedSince({ owner, now }: KnownFacts): number {
 function staysOverdue(facts: RunFacts): boolean {
   const stored = conditionOf(facts.owner, ConditionType.SuccessOverdue);
   if (stored?.reason !== Reason.NoRecentSuccess) return false;
-  const lastSuccess = lastSuccessOf(facts);
-  // A success can be learned late. A replica of a release up to 3fed74e7 stores it, and leaves the condition as it is.
-  const storedTimes = [facts.owner.status?.lastSuccessfulTime, stored.lastTransitionTime];
-  return !storedTimes.some((time) => isNewerThan(lastSuccess, time));
+  return !isNewerThan(lastSuccessOf(facts), facts.owner.status?.lastSuccessfulTime);
 }
 
 /** From when a success is overdue, ms. For a healthy job this is only when to look again, which needs one scheduled time. */

@@ -37,7 +37,7 @@ export type TakeoverStep =
   | { do: "status"; by: string; news: StatusNews; hold: Hold | undefined; isNew: boolean }
   /** undefined: the policy refuses the controller without an end. */
   | { do: "lease"; by: string; lease: ControllerLease | undefined }
-  /** Makes the CronJob the owner of a Job from before the reference, or of a Job that release 3fed74e7 has created. */
+  /** Makes the CronJob the owner of a Job that only the LockedCronJob owns, such as one from before the reference. */
   | { do: "adopt"; by: string; owner: LockedCronJob; job: JobView }
   /** Deletes the Jobs of a deleted reference. The garbage collector does not, because the CronJob owns them. */
   | { do: "collect"; by: string; jobs: JobView[] }

@@ -29,7 +29,7 @@ export const recording =
         )
           return said;
         throw new Refusal(
-          "The operator has not recorded all of it, because a run or another person came between, or because it is of an older release. Look at the calendar.",
+          "The operator has not recorded all of it, because a run or another person came between. Look at the calendar.",
         );
       }
       await new Promise((resolve) => setTimeout(resolve, POLL_MS));

@@ -1,5 +1,5 @@
 /** What one LockedCronJob does in the next 24 hours. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { backlogRuleOf } from "../../domain/gates/lateness.ts";

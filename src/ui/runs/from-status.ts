@@ -1,5 +1,5 @@
 /** Runs as the status of a LockedCronJob tells them. It has the newest ten decisions, and needs no other right. */
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
 import { missedRun } from "../../domain/ledger/lines.ts";

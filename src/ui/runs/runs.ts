@@ -1,6 +1,6 @@
 /** All that is known of the runs of one LockedCronJob, the oldest first: those that are over, active or waiting, and the next one. */
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
-import { decisionsOf } from "../../api/deprecated.ts";
+import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
@@ -308,7 +308,7 @@ function dueRun(object: LockedCronJob, tick: number): Run {
   return { tick, state: why.reason === Reason.OtherCluster ? "Skipped" : "Waiting", ...why };
 }
 
-/** Why a run has not begun. Releases up to 3fed74e7 say that only in the condition Ready. */
+/** Why a run has not begun. What stops all runs, such as a pause of the cluster, is only in the conditions. */
 function waitsFor(
   object: LockedCronJob,
   job?: string,

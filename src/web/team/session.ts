@@ -40,8 +40,8 @@ interface Parts {
   readonly endStreams: (id: string) => void;
 }
 
-/** A cookie of 0.2.0 has only the name and the groups. */
-type Kept = Partial<Omit<Session, "groups">> & { name: string; groups: string };
+/** What the cookie has. The groups are digests, and the end is the cookie's own. */
+type Kept = Omit<Session, "groups" | "endsAt"> & { groups: string };
 
 const COOKIE = "session";
 /** Has the id of the login from which this browser has signed out, until its next login. */
@@ -74,9 +74,9 @@ export function openSessions({ config, cookies, log, endStreams }: Parts): Sessi
     async of(request) {
       const kept = await cookies.read<Kept>(request, COOKIE);
       const groups = (kept?.groups.match(DIGESTS) ?? []).flatMap((one) => listed.get(one) ?? []);
-      if (kept === undefined || groups.length === 0) return undefined;
+      if (kept?.id === undefined || groups.length === 0) return undefined;
       const endsAt = kept.exp * 1_000;
-      const { name, refresh, id = `${endsAt} ${name}`, expiresAt = endsAt } = kept;
+      const { name, refresh, id, expiresAt } = kept;
       // The answer to a refresh can bring the cookie back after a sign-out.
       const signedOut = await cookies.read<{ id?: string }>(request, SIGNED_OUT);
       if (ended.has(id) || signedOut?.id === id) return undefined;

@@ -121,7 +121,9 @@ describe("a template", () => {
     const message = `${ACCEPTED.message}, but warns: a; b`;
     const warned = { accepted: true, hasWarnings: true, message };
     expect(await check.verdict(KEY, aLockedCronJob())).toEqual(warned);
-    expect(await setUp().check.verdict(KEY, told({ message }))).toEqual(warned);
+    expect(await setUp().check.verdict(KEY, told({ message, reason: "TemplateDoubtful" }))).toEqual(
+      warned,
+    );
     server.answer = () => rejected(500, "InternalError");
     await time.pass(600_000);
     expect(await check.verdict(KEY, aLockedCronJob())).toEqual(warned);

@@ -14,7 +14,6 @@ import { troublesOf } from "../../../src/client/facts/troubles.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
 import { aRecord } from "../../builders/context.ts";
 import {
-  aDecision,
   aJobView,
   aLedger,
   aLockedCronJob,
@@ -428,34 +427,16 @@ describe("the difference between two statuses", () => {
 });
 
 it.each([
-  ["tick", "job", "outcome"],
-  ["job", "outcome"],
-])("a replica does not add %s and %s again that another version has removed", async (...gone) => {
-  const result = { job: "report-1", outcome: "Failed" } as const;
-  const { world, writes, writerOf } = setUp({
-    ledger: aLedger({ decisions: [{ ...aDecision(), decision: "Finished", ...result }] }),
-  });
-  await writerOf(first).reconcile(KEY);
-  const { decisions } = world.owner.status ?? {};
-  expect(decisions).toMatchObject([{ tick: at(NOON), scheduledTime: at(NOON), ...result }]);
-  const older = { ...decisions![0]! };
-  for (const field of gone) Reflect.deleteProperty(older, field);
-  world.owner.status = { ...world.owner.status, decisions: [older] };
-  await writerOf(first).reconcile(KEY);
-  expect(writes).toHaveLength(1);
-});
-
-it.each([
-  ["stays while it lives", second, {}],
+  ["stays while it lives", second, undefined],
   ["is replaced when it is gone", "gone", { renewedBy: first }],
-])("the replica that renews a lock %s, and validUntil goes", async (_, renewedBy, change) => {
+])("the replica that renews a lock %s", async (_, renewedBy, change) => {
   const run = aRun();
   const { world, writes, writerOf } = setUp({ ledger: aLedger({ runs: [run] }) });
   world.owner.status = {
-    lock: { key: run.lockKey, holder: run.runId, renewedBy, validUntil: at(NOON) },
+    lock: { key: run.lockKey, holder: run.runId, renewedBy },
   };
   await writerOf(first).reconcile(KEY);
-  expect(writes[0]?.status.lock).toEqual({ ...change, validUntil: null });
+  expect(writes[0]?.status.lock).toEqual(change);
 });
 
 describe("a run that does not start", () => {

@@ -1,6 +1,6 @@
 /** A decision has its Job and its outcome in fields, so that its message can have any words. */
 import { expect, it } from "vitest";
-import { decisionsOf } from "../../../src/api/deprecated.ts";
+import { withJobAndOutcome } from "../../../src/domain/migrations/status.ts";
 import type { DecisionRecord } from "../../../src/api/types.ts";
 import { endRun } from "../../../src/domain/runs/end.ts";
 import { recordStarted } from "../../../src/domain/ledger/ledger.ts";
@@ -63,8 +63,14 @@ it.each<[DecisionRecord["decision"], string, string, string?, string?]>([
   ["Missed", "JobAlreadyActive", "run 2026-01-01T00:00:00Z was missed: Job a-1 is still active"],
   ["Waiting", "MutexBusy", "mutex team/db is held by Job b-1 of team/b"],
 ])("an older release says %s, %s with %j", (decision, reason, message, named?, outcome?) => {
-  const [read] = decisionsOf({ decisions: [{ time: "", replica: "", decision, reason, message }] });
-  expect([read?.job, read?.outcome]).toEqual([named, outcome]);
+  const read = withJobAndOutcome<DecisionRecord>({
+    time: "",
+    replica: "",
+    decision,
+    reason,
+    message,
+  });
+  expect([read.job, read.outcome]).toEqual([named, outcome]);
 });
 
 it.each([

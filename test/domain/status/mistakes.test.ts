@@ -1,12 +1,11 @@
 /** What a deploy tool makes of each trouble, and that people still learn of it. */
 import { describe, expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
-import type { Condition } from "../../../src/api/types.ts";
 import { problemOf } from "../../../src/client/view/problem.ts";
 import { graphTrouble } from "../../../src/domain/after/graph.ts";
 import { MAX_RUNS } from "../../../src/domain/ledger/ledger.ts";
 import { parseSpec, type CalendarResult } from "../../../src/domain/schedule/index.ts";
-import { conditionOf, healthOf } from "../../../src/domain/objects/conditions.ts";
+import { conditionOf } from "../../../src/domain/objects/conditions.ts";
 import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import { buildStatus, type ExtendedFacts } from "../../../src/domain/wiring/status.ts";
 import {
@@ -15,8 +14,6 @@ import {
   aLockedCronJob,
   aRun,
   aStartedRun,
-  at,
-  HOUR,
   NOON,
 } from "../../../tools/samples/objects.ts";
 
@@ -145,30 +142,5 @@ describe("a deploy", () => {
     const { object, ...told } = seen({});
     expect(told).toEqual({ deploy: PASSES, problem: undefined, since: undefined });
     expect(conditionOf(object, "Degraded")).toBeUndefined();
-  });
-});
-
-describe("beside an older operator", () => {
-  const condition = (type: string, status: "True" | "False", reason: string): Condition => ({
-    type,
-    status,
-    reason,
-    message: "",
-    lastTransitionTime: at(NOON - HOUR),
-  });
-
-  it("a trouble keeps its beginning, so that its alert goes on", () => {
-    const status = { conditions: [condition("Ready", "False", "PodsPending")] };
-    const first = seen({ ...PENDING, owner: { ...aLockedCronJob(), status } });
-    const second = seen({ ...PENDING, owner: first.object, now: NOW + 1_000 });
-    expect([first.since, second.since]).toEqual([(NOON - HOUR) / 1000, (NOON - HOUR) / 1000]);
-  });
-
-  it("a Degraded that it has left behind does not count", () => {
-    const conditions = [
-      condition("Ready", "True", "Scheduled"),
-      condition("Degraded", "True", "PodsPending"),
-    ];
-    expect(healthOf({ status: { conditions } })?.status).toBe("True");
   });
 });

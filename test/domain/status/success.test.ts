@@ -152,12 +152,6 @@ describe("scheduled times without a success", () => {
     expect(job.reasonAt(hour(2) + MINUTE)).toBe(FINE);
   });
 
-  it("are no problem any more when an older release has stored a success", () => {
-    const job = overdueJob();
-    job.owner.status = { ...job.owner.status, lastSuccessfulTime: at(hour(3)) };
-    expect(job.reasonAt(hour(3))).toBe(FINE);
-  });
-
   it("are a problem of a monthly job a day after the first one", () => {
     const job = aHistory({ schedule: "0 12 1 * *" });
     job.run(NOON, "Stopped");

@@ -122,7 +122,7 @@ function wholeMove(
   ];
 }
 
-/** A deploy has resumed the copy, or it has no mark: a person or a release up to 0.4.0 has moved it back. */
+/** A deploy has resumed the copy, or it has no mark: a person has moved it back by hand. */
 const keepBack = (move: Move): Step => ({
   text: `CronJob ${move.name} is active, and stays as it is. Suspend LockedCronJob ${move.name}, and mark it as moved back.`,
   effect: "mark the LockedCronJob as moved back",

@@ -50,7 +50,7 @@ function manifestOf(subject: Subject, wish: Wish, now: number): object {
   return wayOf(subject, wish) === "reference" ? referenceTo(cronJob) : asOther(cronJob, now).object;
 }
 
-/** The CRDs up to release 0.4.0 wrote these defaults into a reference. In a manifest, that Forbid would begin to hold. */
+/** What a reference may have stored although its author has not written it. In a manifest, that Forbid would begin to hold. */
 function unwritten(locked: LockedCronJob): object {
   const isDefault = locked.spec.concurrencyPolicy === "Forbid" && !statesPolicy(locked);
   return {

@@ -120,7 +120,7 @@ function refuseUnfit(cronJob: CronJob): void {
     throw new Error(`spec.schedule of CronJob ${name}: ${parsed.message}. Correct it first`);
 }
 
-/** After an interruption, and after a move by release d0ec88d, which kept the fields that it wrote. */
+/** A move that was interrupted still owns the fields that it wrote. */
 function releases(move: Move, { cronJob, locked }: Pair): Step[] {
   const fields = ["jobTemplate", "cronJobRef", ...(isUnderWay(cronJob) ? ["suspend"] : [])];
   return [

@@ -3,5 +3,5 @@
 /** A small manifest needs about 10 kB of memory, so this is more than the default heap of Node holds. */
 export const MAX_JOBS = 500_000;
 
-/** Of all jobs together. Release 0.3.0 printed one string, which has room for 10.4 million of the shortest rows. */
+/** Of all jobs together. */
 export const MAX_RUNS = 11_000_000;
