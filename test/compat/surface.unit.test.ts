@@ -17,9 +17,27 @@ it("the guard names what is gone or has changed, and the way out", () => {
 it("a correction needs a reason, and excuses only its own entries", () => {
   const correction = { why: "It never worked.", entries: ["a"] };
   expect(objectionTo(["a"], [], [correction])).toBeUndefined();
-  expect(objectionTo(["a"], [], [{ entries: ["a"] }])).toContain('add "why"');
+  expect(objectionTo(["a"], [], [{ entries: ["a"] }])).toContain('add "step" or "why"');
   expect(objectionTo(["a", "ab"], [], [correction])).toMatch(/^gone: +ab\n/);
   expect(objectionTo(["a"], ["a"], [correction])).toContain("still has this entry");
+});
+
+it("a line may go together with an upgrade step of the newest version", () => {
+  const changelog = `# Changelog
+## Unreleased
+### Upgrade steps
+1. Use --new for --old.
+### Fixed
+- A fix.
+## 0.1.0
+### Upgrade steps
+1. An earlier step.`;
+  const objection = (step: string, current: string[] = []) =>
+    objectionTo(["--old", "--old can be a"], current, [{ step, entries: ["--old*"] }], changelog);
+  expect(objection("--new for --old")).toBeUndefined();
+  expect(objection("A fix")).toContain("no upgrade step");
+  expect(objection("An earlier step")).toContain("no upgrade step");
+  expect(objection("--new for --old", ["--old"])).toContain("still has this entry");
 });
 
 it.each<[string, boolean, Schema, Schema]>([

@@ -1,5 +1,9 @@
-# Entries of list/ that were removed or changed on purpose. See "Compatibility" in CONTRIBUTING.md.
+# Entries of list/ that were removed or changed since the last release. See "Compatibility" in CONTRIBUTING.md.
 #
-# - why: What was wrong, or why no program is harmed.
+# - step: Words of the upgrade step in CHANGELOG.md.
 #   entries:
 #     - "the old line, as list/ had it"
+#     - "the beginning of several lines*"
+# - why: Why no program that follows the manual is harmed.
+#   entries:
+#     - "the old line"

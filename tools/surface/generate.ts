@@ -45,8 +45,8 @@ const corrections = textsOf("tools/surface/corrections.yaml").flatMap(
 const missing = Object.keys(parts).find((name) => !existsSync(fileOf(name)));
 const objection =
   missing === undefined
-    ? objectionTo(listed, Object.values(parts).flat(), corrections)
-    : `tools/surface/list/${missing}.txt is missing. It has what earlier releases promised. Restore it.`;
+    ? objectionTo(listed, Object.values(parts).flat(), corrections, textsOf("CHANGELOG.md").join())
+    : `tools/surface/list/${missing}.txt is missing. It has what the manual has promised. Restore it.`;
 
 if (objection === undefined) {
   const files = Object.entries(parts).map(
