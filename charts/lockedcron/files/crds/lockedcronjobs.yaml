@@ -3160,7 +3160,7 @@ spec:
            drained: {description: "This cluster is drained. It gets no new runs, also no triggers and backfills.", type: boolean}
            turn: {description: "Another cluster that owns the job: it starts a run, or has an active one.", type: string}
            active:
-            description: The other clusters that have this LockedCronJob, and would start its runs. One with an older release is not listed.
+            description: The other clusters that have this LockedCronJob, and would start its runs.
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic
