@@ -160,7 +160,6 @@ function clustersOf(
     silentMs,
     isGone,
     hasHeard: () => roster.session() !== undefined,
-    hasOlderRelease: roster.hasOlderRelease,
     isDrained: (other) => roster.orderFor(other) !== undefined,
     isLost(other, afterMs = Infinity) {
       const neededMs = isGone(other) ? SURELY_SILENT_MS : afterMs;

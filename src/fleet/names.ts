@@ -32,8 +32,6 @@ export const installationPrefix = (cluster: Cluster, namespaces: readonly string
 /** @param namespaces that an installation watches; none: all */
 const scopeOf = (namespaces: readonly string[]): string =>
   hash32(namespaces.toSorted().join()).toString(16);
-/** The signs of release d0ec88d name no installation. */
-export const isOlderSign = (field: string): boolean => !field.includes("_");
 export const signPrefix = (cluster: string): string => signField(cluster, "");
 export const clusterOfSign = (field: string): Cluster | undefined => clusterBehind(SIGN, field);
 /** The name in the field of an order or a sign. */

@@ -17,7 +17,6 @@ export function someClusters(more: Partial<Clusters> = {}): Clusters {
     known: all,
     live: all,
     ready: all,
-    hasOlderRelease: () => true,
     isDrained: () => false,
     isGone: () => false,
     silentMs: () => 0,

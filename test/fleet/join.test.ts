@@ -23,7 +23,7 @@ import { blocksOf, manifestOf } from "../../tools/docs/blocks.ts";
 import { openShell, type Shell } from "../docs/shell.ts";
 import { startReplica, type Replica } from "../../tools/lab/replica.ts";
 import { until } from "../../tools/until.ts";
-import { deletedInHolder, forbidWatch, podQuota, sharedMutex } from "./installed/ordinary.ts";
+import { deletedInHolder, podQuota, sharedMutex } from "./installed/ordinary.ts";
 import { replaceCluster } from "./installed/replace.ts";
 import { openSites, type Sites } from "./installed/sites.ts";
 
@@ -237,7 +237,7 @@ it("status shows the clusters that live, and a drained one", async () => {
   expect((await fleet("status")).out).toMatch(/^us-1 +live /m);
 });
 
-it("after an upgrade, status asks for a join, which gives the right to watch and stops nothing", async () => {
+it("without the right to watch, status asks for a join, which gives it and stops nothing", async () => {
   const verbs = ["get", "list", "create", "update", "patch", "delete"];
   const patch = JSON.stringify([{ op: "replace", path: "/rules/0/verbs", value: verbs }]);
   const role = ["role/lockedcron-fleet", "-n", "lockedcron-fleet"];
@@ -372,8 +372,7 @@ describe("after eu-1 has returned", () => {
     expect(await podQuota(sites)).toEqual([]);
   });
 
-  it("the commands of the page replace a cluster, also when its account may not watch", async () => {
-    await forbidWatch(sites);
+  it("the commands of the page replace a cluster", async () => {
     expect(await replaceCluster(sites, { leaps: true })).toEqual([]);
   });
 });

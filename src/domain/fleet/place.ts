@@ -68,16 +68,16 @@ export const askingIn = ({ clusters, seen }: Sight): Cluster[] =>
     .map(({ cluster }) => cluster);
 
 /**
- * A cluster without a part does not have the LockedCronJob, unless it has release d0ec88d, or the register is not known.
+ * A cluster without a part does not have the LockedCronJob, unless the register is not known.
  * @param now with it, the clusters that go last are left out
  */
 export function placeOf(sight: Sight, owner: LockedCronJob | undefined, now = Infinity): Place {
-  const { cluster, ready, hasOlderRelease } = sight.clusters;
+  const { cluster, ready } = sight.clusters;
   const able = ableIn(sight).filter(({ lastUntil = 0 }) => lastUntil <= now);
   const counts = (one: Cluster): boolean => {
     const part = partOf(sight.seen?.state, one);
     if (one === cluster || sight.seen === undefined) return true;
-    return part === undefined ? hasOlderRelease(one) : able.includes(part);
+    return part !== undefined && able.includes(part);
   };
   // Jobs that share a mutex go to the same cluster, and so do not wait for it at the votes.
   const [key = sight.key] = owner === undefined ? [] : mutexNames(owner).toSorted();

@@ -15,8 +15,6 @@ export interface Clusters {
   live(): readonly Cluster[];
   /** Those that live, and that no person has drained. */
   ready(): readonly Cluster[];
-  /** It tells nothing of the LockedCronJobs that it has. */
-  hasOlderRelease(cluster: Cluster): boolean;
   isDrained(cluster: Cluster): boolean;
   /** A person has said that it is lost, or a living cluster has its name. */
   isGone(cluster: Cluster): boolean;

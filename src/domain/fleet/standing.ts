@@ -152,12 +152,9 @@ export function standingBehind(
     const message = `cluster ${name} has the newest run, and is silent. ${wayOut}`;
     return { ok: false, reason: Reason.ClusterSilent, message };
   }
-  const { stuck, outside, shared } = seen?.state ?? NEW;
+  const { stuck, shared } = seen?.state ?? NEW;
   const isOutside = shared.parts?.some((part) => part.cluster === holder && part.outside) === true;
-  if (clusters.hasOlderRelease(holder)) {
-    const message = `cluster ${name} has run it without spec.fleet, and now has an older release that cannot release its ownership. Upgrade that cluster, or add spec.fleet there`;
-    if (outside === true) return { ok: false, reason: Reason.ClusterStuck, message };
-  } else if (stuck !== undefined) {
+  if (stuck !== undefined) {
     return { ok: false, reason: Reason.ClusterStuck, message: stuckText(name, stuck, owner) };
   }
   return isOutside

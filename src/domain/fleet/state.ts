@@ -6,7 +6,7 @@
  *   tell.ts    a cluster tells of itself, at any time
  *   learn.ts   a ledger follows the register
  *
- * Release d0ec88d drops each field that it does not know when it ends a turn. So an absent field means "not known".
+ * A register has no version, and a cluster refuses one with a field that it does not know. An absent field means "not known".
  */
 import { hash32 } from "../../base/hash.ts";
 import { lastResult } from "../ledger/ledger.ts";
@@ -91,8 +91,8 @@ export interface Part {
 }
 
 /**
- * As `lastUntil`: a request of this cluster waits for ownership, so it goes before the others. Releases 3fed74e7 and bd616cb6
- * refuse a register with a new field, and read this value as a time that has passed.
+ * As `lastUntil`: a request of this cluster waits for ownership, so it goes before the others. As a time it has passed, so
+ * that cluster does not go last.
  */
 export const GOES_FIRST = -1;
 

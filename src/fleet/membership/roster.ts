@@ -5,7 +5,7 @@
 import { elapsedSince, type Stamp, type Clock } from "../../base/clock.ts";
 import { nameOf, type Cluster } from "../../domain/fleet/state.ts";
 import { createAnswers, type Answer, type Data } from "../paxos/answers.ts";
-import { clusterOfSign, isOlderSign, orderField, signPrefix, type Order } from "../names.ts";
+import { clusterOfSign, orderField, signPrefix, type Order } from "../names.ts";
 
 /** Between two signs, ms. */
 export const SIGN_MS = 10_000;
@@ -23,8 +23,6 @@ interface Lists {
   live: readonly Cluster[];
   /** Those that live and may get new runs. */
   ready: readonly Cluster[];
-  /** Those whose newest sign is from release d0ec88d. */
-  older: readonly Cluster[];
 }
 
 export function createRoster(o: { cluster: Cluster; votes: readonly string[]; clock: Clock }) {
@@ -70,7 +68,7 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     const known = [...clusters()].toSorted();
     const live = known.filter(isLive);
     const ready = inUse().filter((one) => live.includes(one));
-    return (last = { at, known, live, ready, older: olderIn(all()) });
+    return (last = { at, known, live, ready });
   }
 
   return {
@@ -87,7 +85,6 @@ export function createRoster(o: { cluster: Cluster; votes: readonly string[]; cl
     /** The same as long as most votes had a sign of this cluster all the time; undefined while they have none. */
     session: (): number | undefined => (ageMs() <= TRUST_MS ? session : undefined),
     signs: () => signsIn(all()),
-    hasOlderRelease: (cluster: Cluster): boolean => lists().older.includes(cluster),
     known: (): readonly Cluster[] => lists().known,
     live: (): readonly Cluster[] => lists().live,
     ready: (): readonly Cluster[] => lists().ready,
@@ -120,11 +117,6 @@ const signsIn = (answers: readonly Answer[]): (readonly [field: string, sign: nu
     .filter(([field]) => clusterOfSign(field) !== undefined)
     .map(([field, sign]) => [field, Number(sign)] as const)
     .toSorted(([, a], [, b]) => a - b);
-
-function olderIn(answers: readonly Answer[]): Cluster[] {
-  const newest = new Map(signsIn(answers).map(([field]) => [clusterOfSign(field) ?? "", field]));
-  return [...newest].filter(([, field]) => isOlderSign(field)).map(([cluster]) => cluster);
-}
 
 /** All that have given a sign. */
 export function clustersIn(answers: readonly Data[]): Set<Cluster> {

@@ -3,8 +3,7 @@ import type { Key } from "../../api/names.ts";
 import type { ConfigMap } from "../../api/types.ts";
 import type { Clock, Timers } from "../../base/clock.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
-import { errorOfStatus } from "../../kube/errors.ts";
-import { createReflector, hasReason, resources, type KubeClient } from "../../kube/index.ts";
+import { createReflector, resources, type KubeClient } from "../../kube/index.ts";
 import { parseAcceptorState } from "./acceptor-json.ts";
 import type { Stored } from "./copies.ts";
 import { FLEET_NAMESPACE, keyOfRegister, MEMBERS } from "../names.ts";
@@ -31,7 +30,6 @@ export function watchRegisters(
 
   const reflector = createReflector<ConfigMap>({
     ...o,
-    client: listingIfForbidden(o.client),
     type: resources.configMaps,
     namespace: FLEET_NAMESPACE,
     fieldSelector: `metadata.name!=${MEMBERS.name}`,
@@ -44,16 +42,4 @@ export function watchRegisters(
   });
   reflector.start();
   return reflector;
-}
-
-/** The account that release d0ec88d has made may not watch. A watch that is too old makes the reflector list, every few seconds. */
-function listingIfForbidden({ list, watch }: KubeClient): Pick<KubeClient, "list" | "watch"> {
-  return {
-    list,
-    watch: (type, request) =>
-      watch(type, request).catch((error: unknown) => {
-        if (!hasReason(error, "Forbidden")) throw error;
-        throw errorOfStatus({ code: 410, reason: "Expired", message: error.message });
-      }),
-  };
 }

@@ -78,7 +78,6 @@ export function createFleetWorld(o: {
       live,
       ready: () => live().filter((one) => !isDrained(one)),
       isDrained,
-      hasOlderRelease: () => false,
       isGone: () => false,
       silentMs,
       isLost: (other, afterMs = Infinity) => silentMs(other) >= Math.max(afterMs, SURELY_SILENT_MS),

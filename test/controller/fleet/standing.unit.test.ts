@@ -64,25 +64,14 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
   ],
   [
     "that cluster cannot read its ledger",
-    seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "LedgerUnreadable" }),
+    seen(DUE, { holder: EU }, { stuck: "LedgerUnreadable" }),
     "cluster eu-1 owns the job, and is Degraded: LedgerUnreadable. To see why, run there: lockedcron status report -n team --context CONTEXT; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [
     "the job is deleted there, and a pod does not end",
-    seen(DUE, { holder: EU, hasOlderRelease: () => false }, { stuck: "Deleted" }),
+    seen(DUE, { holder: EU }, { stuck: "Deleted" }),
     "cluster eu-1 has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -l lockedcron.io/name=report -n team --context CONTEXT; last run in cluster eu-1",
-    "ClusterStuck",
-  ],
-  [
-    "it was rolled back to a release that cannot take back what it has told",
-    seen(DUE, { holder: EU }, { stuck: "LedgerUnreadable" }),
-    "cluster eu-1 owns the job; last run in cluster eu-1",
-  ],
-  [
-    "it was rolled back while it ran the job without spec.fleet",
-    seen(DUE, { holder: EU }, { outside: true }),
-    "cluster eu-1 has run it without spec.fleet, and now has an older release that cannot release its ownership. Upgrade that cluster, or add spec.fleet there; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [

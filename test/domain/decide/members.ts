@@ -41,7 +41,7 @@ export function newMember(is: Turn["is"], member: Member = {}): Given {
     ...shared,
   });
   return {
-    fleet: aSight({ hasOlderRelease: () => false, ...clusters }, state),
+    fleet: aSight(clusters, state),
     ...given,
     spec: { fleet: { prefer: ["eu-1", "us-1"] }, ...given.spec },
     stored: { turn: { n: 4, is, from: 0, ...turn }, ...given.stored },

@@ -97,7 +97,7 @@ describe("a ledger that follows the register", () => {
     expect(state.shared.calendar).toEqual(calendar);
   });
 
-  it("keeps its own schedule after a turn of release d0ec88d, which tells of none", () => {
+  it("keeps its own schedule if the register tells of none", () => {
     const ledger = over(2, { anchor: NOON, turn: { n: 2, is: "over", behind: true } });
     const next = learn(ledger, aState({ turn: 3 }, { lastTick: NOON + HOUR }), EU);
     expect(next).toMatchObject({ anchor: NOON, lastTick: NOON + HOUR });
@@ -180,14 +180,12 @@ describe("a cluster stands back for the schedule of another one", () => {
 
 describe("the second cluster goes first", () => {
   const { owner } = here({ fleet: { prefer: ["us-1", "eu-1"] } });
-  const without = (isOlder: boolean) => aSight({ hasOlderRelease: () => isOlder }, aState());
   it.each<[string, ReturnType<typeof aSight>, number]>([
     ["not while the first one runs it", sightWith(HOURLY, {}), 1],
     ["when it is suspended in the first one", sightWith(HOURLY, { off: true }), 0],
     ["when the first one has another schedule", sightWith(HOURLY, { schedule: "old" }), 0],
     ["when the first one could not start a run", sightWith(HOURLY, { lastUntil: NOON + 1 }), 0],
-    ["when the first one does not have it", without(false), 0],
-    ["not when the first one is too old to tell", without(true), 1],
+    ["when the first one does not have it", aSight({}, aState()), 0],
   ])("%s", (_, sight, rank) => {
     expect(placeOf(sight, owner, NOON).rank).toBe(rank);
   });

@@ -5,7 +5,7 @@ import { resources } from "../../../src/kube/kinds.ts";
 import { conditionOf } from "../../../tools/lab/lab.ts";
 import { until } from "../../../tools/until.ts";
 import { watchRuns } from "./runs.ts";
-import { SYSTEM, type Site, type Sites } from "./sites.ts";
+import { type Site, type Sites } from "./sites.ts";
 import { brokenIn, overlapsIn, PERIOD_MS } from "./verdict.ts";
 
 const bothOf = ({ site }: Sites): [Site, Site] => [site("eu-1"), site("us-1")];
@@ -112,25 +112,4 @@ export async function sharedMutex(sites: Sites): Promise<string[]> {
   expect(second.token).toBeGreaterThan(first.token);
   await removeAll([eu, us], "mutex");
   return overlapsIn([...runs.of("backup"), ...runs.of("vacuum")]);
-}
-
-/** The operators get the account that release d0ec88d has made, until the next `lockedcron fleet join`. */
-export async function forbidWatch(sites: Sites): Promise<void> {
-  const both = bothOf(sites);
-  const verbs = ["get", "list", "create", "update", "patch", "delete"];
-  const patch = JSON.stringify([{ op: "replace", path: "/rules/0/verbs", value: verbs }]);
-  async function forbid(site: Site): Promise<void> {
-    await site.kubectl(`patch role/lockedcron-fleet -n lockedcron-fleet --type=json -p ${patch}`);
-    const account = "system:serviceaccount:lockedcron-fleet:lockedcron-fleet";
-    const asking = `auth can-i watch configmaps -n lockedcron-fleet --as=${account}`;
-    await until("it may not watch", async () => !(await site.kubectl(asking).catch(() => "")));
-  }
-  await Promise.all([...both, sites.site("witness")].map(forbid));
-  // A watch that is open goes on.
-  await Promise.all(
-    both.map(async (site) => {
-      await site.kubectl(`rollout restart deployment/lockedcron -n ${SYSTEM}`);
-      await site.rollOut();
-    }),
-  );
 }

@@ -85,7 +85,7 @@ export const aheadText = (ms: number): string =>
 const NO_CLUSTER = "no operator uses it yet. Set fleet.cluster in the chart of each cluster";
 
 const NO_WATCH =
-  "the operators may not watch it, so they hear of changes some seconds late. Repeat lockedcron fleet join with the same voters. Runs continue meanwhile";
+  "the operators may not watch it, so runs can start late or not at all. Repeat lockedcron fleet join with the same voters";
 
 const wrongClock = (aheadMs: number): string => `its clock is ${aheadText(aheadMs)}. Check NTP`;
 
