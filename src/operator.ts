@@ -22,7 +22,7 @@ import { createClockWatch } from "./operator/clock.ts";
 import { clusterId } from "./operator/cluster-id.ts";
 import { connectFleet, type FleetConnection } from "./operator/fleet.ts";
 import { createHooks } from "./operator/controller-reports.ts";
-import { runMigration, type Migration } from "./operator/migration.ts";
+import { runMigration } from "./operator/migration.ts";
 import { createNotifier, type Notifier } from "./operator/notifier/index.ts";
 import { lockObserver } from "./operator/redis-lock.ts";
 import { createObserver, createPauseReport, eventsAtLevel } from "./operator/run-reports.ts";
@@ -84,8 +84,6 @@ export function createOperator(o: OperatorOptions): Operator {
       events,
       troubles,
       signal,
-      hasQuorum: () => backend.state().quorum,
-      onChange: writeAllStatuses,
     });
     await clock.settle(signal);
     notifier = createNotifier({ config, cluster, log, metrics, events });
@@ -93,7 +91,7 @@ export function createOperator(o: OperatorOptions): Operator {
     const process = `${config.replica}/${randomBytes(6).toString("hex")}`;
     const specs = () => controller?.fleetSpecs();
     fleet = connectFleet(config, { clusterId: cluster, process, log, metrics, specs });
-    const parts = { process, lockPrefix, migrated, skew, backend, fleet };
+    const parts = { process, lockPrefix, client: migrated, skew, backend, fleet };
     const running = controllerOf(o, { ...parts, events, troubles, notifier });
     controller = running;
     // Also with --job-metrics 0: the alert on restores needs one of them.
@@ -104,7 +102,6 @@ export function createOperator(o: OperatorOptions): Operator {
       running.setGauges();
     }, GAUGE_MS);
     await running.start(signal);
-    if (migrated.hasFailures) writeAllStatuses();
     reportStarted(o, troubles, running);
   }
 
@@ -129,7 +126,7 @@ export function createOperator(o: OperatorOptions): Operator {
 interface ControllerParts {
   process: string;
   lockPrefix: string;
-  migrated: Migration;
+  client: KubeClient;
   skew: SkewMeter;
   backend: Backend;
   fleet: FleetConnection | undefined;
@@ -140,7 +137,7 @@ interface ControllerParts {
 
 function controllerOf(o: OperatorOptions, parts: ControllerParts): Controller {
   const { config, log, metrics, health, onSuperseded } = o;
-  const { migrated, backend, troubles } = parts;
+  const { backend, troubles } = parts;
   const { localClock, correctedClock } = createClocks(systemClock, parts.skew.skewMs);
   const markStore = backend.markStore(log);
   return createController({
@@ -163,8 +160,7 @@ function controllerOf(o: OperatorOptions, parts: ControllerParts): Controller {
     correctedClock,
     timers: systemTimers,
     random: Math.random,
-    client: migrated.client,
-    whyBlocked: migrated.whyBlocked,
+    client: parts.client,
     locks: backend.locks,
     markStore: markStore && (o.wrapMarkStore?.(markStore) ?? markStore),
     lockBackend: backend.state,

@@ -216,7 +216,6 @@ export const Reason = {
   LedgerMissing: "LedgerMissing",
   LedgerOfNamesake: "LedgerOfNamesake",
   LedgerUnreadable: "LedgerUnreadable",
-  MigrationFailed: "MigrationFailed",
   LedgerBlocked: "LedgerBlocked",
   ScheduleChanged: "ScheduleChanged",
   LedgerVersion: "LedgerVersion",

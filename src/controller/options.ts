@@ -19,8 +19,6 @@ export interface ControllerOptions {
   /** Absent without Redis. Then only the living replicas remember. */
   markStore?: MarkStore | undefined;
   lockBackend(): LockBackend;
-  /** Why the client does not write this ledger, or one of these mutexes. */
-  whyBlocked?: ((key: Key, mutexes: readonly string[]) => string | undefined) | undefined;
   events: EventSink;
   observe: Observer;
   metrics: Metrics;

@@ -34,7 +34,7 @@ interface Copy {
   fault?: string | undefined;
 }
 
-/** Replicas of release 75173a8 write the Lease until it is sealed, and other replicas of this release move it too. */
+/** Forgotten replicas of release 75173a8 write the Lease until it is sealed, and other replicas of this release move it too. */
 const MAX_TRIES = 10;
 
 /** When it resolves, no replica of 75173a8 can use this ledger or mutex, and its object has all that the Lease had. */

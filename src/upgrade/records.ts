@@ -2,22 +2,23 @@
 import { isHeld, otherFinalizers } from "../api/finalizer.ts";
 import { API_VERSION, KIND, LAUNCH_FINALIZER } from "../api/names.ts";
 import type { Lease, StoredRecord } from "../api/types.ts";
-import { parseLedger, serializeLedger } from "../domain/formats/ledger-json.ts";
-import { mustStay } from "../domain/ledger/ledger.ts";
+import { parseLedger } from "../domain/formats/ledger-json.ts";
+import { hasUnsettled } from "../domain/ledger/ledger.ts";
 import type { Ledger } from "../domain/formats/ledger.ts";
 import { present } from "../base/present.ts";
 import { parseTime } from "../base/text.ts";
 import type { RecordName } from "./leases.ts";
+import type { OldJson } from "./validate.ts";
 
 /** Without a ledger it has only the token. The operator then treats it as a ledger that was lost. */
-export function ledgerObject(lease: Lease, of: RecordName, ledger?: Ledger): StoredRecord {
+export function ledgerObject(lease: Lease, of: RecordName, ledger?: OldJson): StoredRecord {
   const ownerReferences = (lease.metadata.ownerReferences ?? [])
     .filter(({ kind, name }) => kind === KIND && name === of.name)
     .slice(0, 1)
     .map(({ kind, name, uid }) => ({ apiVersion: API_VERSION, kind, name, uid, controller: true }));
-  const held = ledger === undefined ? isHeld(lease) : mustStay(ledger);
+  const held = ledger === undefined ? isHeld(lease) : ledger.runs.some(hasUnsettled);
   const object = objectOf(lease, of, ledger?.runs.at(-1)?.runId, held);
-  const contents = ledger && { token: ledger.token, contents: serializeLedger(ledger) };
+  const contents = ledger && { token: ledger.token, contents: JSON.stringify(ledger) };
   return {
     ...object,
     metadata: { ...object.metadata, ownerReferences },
@@ -76,8 +77,8 @@ function laterLedger(stored: Spec, copy: Spec): Spec | undefined {
     decidedAt(b.ledger) > decidedAt(a.ledger);
   if (b.ledger.lastTick <= a.ledger.lastTick && !ranOnRequest) return undefined;
   const token = Math.max(stored.token ?? 0, b.ledger.token);
-  const ledger = { ...b.ledger, ...present({ past: a.ledger.past }), token };
-  return { ...copy, token, contents: serializeLedger(ledger) };
+  const old = JSON.parse(copy.contents ?? "") as OldJson;
+  return { ...copy, token, contents: JSON.stringify({ ...old, past: a.ledger.past, token }) };
 }
 
 /** A holder whose run is over does no harm: the operator frees such a mutex. */

@@ -7,9 +7,8 @@ import {
   WATCH_NAMESPACES_ANNOTATION,
 } from "../api/names.ts";
 import type { Lease, LockedCronJob } from "../api/types.ts";
-import { isLive, REPLICAS, runsIn } from "../domain/replicas/replica.ts";
+import { REPLICAS, runsIn } from "../domain/replicas/replica.ts";
 import { present } from "../base/present.ts";
-import { parseTime } from "../base/text.ts";
 import { undefinedIfForbidden } from "../kube/errors.ts";
 import {
   hasReason,
@@ -75,7 +74,7 @@ async function withRoles(scope: Scope): Promise<Scope | undefined> {
     const hasRole =
       !(await isRefused(resources.mutexes)) ||
       !(await isRefused(resources.lockedCronJobs)) ||
-      (await mayUseLeases(scope, "list", namespace));
+      (await mayListLeases(scope, namespace));
     if (!hasRole) closed.add(namespace);
   }
   const isOpen = (namespace: string): boolean => !closed.has(namespace);
@@ -101,18 +100,9 @@ async function surveyOf(
     return left === undefined ? { phase: "none", left: [] } : { phase: "done", left };
   }
   if (marker === undefined && !hasRun) return { phase: "none", left: left ?? [] };
-  // ORDER: before the first seal. Until then the replicas of 75173a8 go on.
-  await checkInstallation(scope);
-  if (left === undefined) throw lacks("list", "every namespace that it serves");
+  if (left === undefined) throw mayNotList();
   await mark(scope, "begun");
   return { phase: "begun", left };
-}
-
-/** Replicas of release 75173a8 are alive, and no Lease is sealed yet. */
-export async function oldReplicasWork({ client, namespace }: Scope): Promise<boolean> {
-  const { items } = await client.list(resources.leases, { ...REPLICAS, namespace });
-  if (!items.some((lease) => isOldReplica(lease) && isLive(lease, Date.now()))) return false;
-  return !(await undefinedIfGone(client.get(resources.leases, { namespace, name: MARKER })));
 }
 
 export async function mark({ client, namespace }: Scope, phase: "begun" | "done"): Promise<void> {
@@ -133,36 +123,29 @@ const ofJobs = ({ watchNamespaces }: Scope): Scopes => scopesOf(watchNamespaces)
 const ofLeases = ({ watchNamespaces, sharedMutexNamespaces }: Scope): Scopes =>
   scopesOf(watchNamespaces, sharedMutexNamespaces);
 
-/**
- * undefined when the operator may not list them.
- *
- * ORDER: those that were written last come last. A job stands from its seal until all are moved, and these run most often.
- */
+/** undefined when the operator may not list them. */
 async function leasesLeft(scope: Scope): Promise<RecordName[] | undefined> {
   // A new installation lacks this right. To try it would put a refused request into the audit log at each start.
   for (const namespace of ofLeases(scope)) {
-    if (!(await mayUseLeases(scope, "list", namespace))) return undefined;
+    if (!(await mayListLeases(scope, namespace))) return undefined;
   }
   // Tenants can write such Leases, so only these short texts are kept.
-  const map = ({ metadata: { namespace, name, labels }, spec }: Lease): Lease =>
+  const map = ({ metadata: { namespace, name, labels } }: Lease): Lease =>
     ({
       metadata: {
         namespace,
         name,
         labels: present({ [COMPONENT_LABEL]: labels?.[COMPONENT_LABEL] }),
       },
-      spec: present({ renewTime: spec?.renewTime }),
     }) as Lease;
   const lists = [...ofLeases(scope)].map((namespace) =>
     scope.client.list(resources.leases, { ...NOT_RETIRED, namespace, map }),
   );
-  const writtenAt = ({ spec }: Lease): number => parseTime(spec?.renewTime ?? undefined);
   // The ledgers beside shared mutexes may be those of another installation.
   const isOurs = ({ component, namespace }: RecordName): boolean =>
     component === "mutex" || runsIn(scope.watchNamespaces, namespace);
   return (await undefinedIfForbidden(Promise.all(lists)))
     ?.flatMap(({ items }) => items)
-    .toSorted((a, b) => writtenAt(a) - writtenAt(b))
     .flatMap((lease) => recordNameOf(lease) ?? [])
     .filter(isOurs);
 }
@@ -191,27 +174,12 @@ async function hasOldJobs(scope: Scope, left: RecordName[] | undefined): Promise
   return false;
 }
 
-/** What the controller and the migration need beyond the installation of release 75173a8. */
-async function checkInstallation(scope: Scope): Promise<void> {
-  const { client } = scope;
-  await client.list(resources.configMaps, { ...ONE, namespace: scope.namespace });
-  for (const namespace of ofJobs(scope))
-    await client.list(resources.ledgers, { ...ONE, namespace });
-  for (const namespace of ofLeases(scope)) {
-    await client.list(resources.mutexes, { ...ONE, namespace });
-    for (const verb of LEASE_VERBS) {
-      if (await mayUseLeases(scope, verb, namespace)) continue;
-      throw lacks(verb, namespace === undefined ? "all namespaces" : `namespace ${namespace}`);
-    }
-  }
-}
+const mayListLeases = ({ client }: Scope, namespace = ""): Promise<boolean> =>
+  isAllowed(client, { verb: "list", group: "coordination.k8s.io", resource: "leases", namespace });
 
-const mayUseLeases = ({ client }: Scope, verb: string, namespace = ""): Promise<boolean> =>
-  isAllowed(client, { verb, group: "coordination.k8s.io", resource: "leases", namespace });
-
-function lacks(verb: string, where: string): KubeError {
+function mayNotList(): KubeError {
   const message =
-    `an earlier release keeps ledgers and mutexes in Leases, and the operator may not ${verb} Leases in ${where}. ` +
+    `an earlier release keeps ledgers and mutexes in Leases, and the operator may not list Leases in every namespace that it serves. ` +
     `Set the chart value rbac.leaseMigration to true, apply deploy/lease-migration.yaml, or allow it these verbs: ${LEASE_VERBS.join(", ")}`;
   return new KubeError({ status: 403, reason: "Forbidden", outcome: "rejected", message });
 }

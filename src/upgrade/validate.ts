@@ -17,7 +17,12 @@ export interface Limits {
   sharedMutexNamespaces: readonly string[];
 }
 
-export type Checked = { ledger: Ledger; fault?: undefined } | { ledger?: undefined; fault: string };
+/** The JSON of a Lease. It is copied in its own version, and so is migrated like any old Ledger. Only these fields are read here. */
+export type OldJson = Pick<Ledger, "runs" | "token">;
+
+export type Checked =
+  | { ledger: OldJson; fault?: undefined }
+  | { ledger?: undefined; fault: string };
 
 /** Fields that release 75173a8 does not write. The operator would act on them. */
 const LATER_FIELDS = ["ahead", "past", "turn", "handedOver", "lastCluster", "suspendedUntil"];
@@ -38,17 +43,17 @@ export function checkLedger(text: string, of: RecordName, limits: Limits): Check
     return { fault: parsed.reason === "newer" ? "its version is unknown" : parsed.message };
   }
   const { ledger } = parsed;
-  const stored = Object.keys(JSON.parse(text) as object);
-  const later = LATER_FIELDS.find((field) => stored.includes(field));
+  const stored = JSON.parse(text) as OldJson;
+  const later = LATER_FIELDS.find((field) => field in stored);
   if (later !== undefined) return { fault: `no Lease has the field ${later}` };
   const [fault] = faultsOf(ledger, of, limits);
   if (fault !== undefined) return { fault };
   // The prefix may have changed with the upgrade. A run needs no lock to be safe.
   const key = keyOf(of.namespace, of.name);
-  const runs = ledger.runs.map((run) =>
+  const runs = stored.runs.map((run) =>
     isLockKeyOf(run.lockKey, limits.lockPrefix, key) ? run : { ...run, lockKey: "" },
   );
-  return { ledger: { ...ledger, runs } };
+  return { ledger: { ...stored, runs } };
 }
 
 function* faultsOf(ledger: Ledger, of: RecordName, limits: Limits): Generator<string> {
@@ -96,7 +101,10 @@ function* faultsOfRun(run: Run, uid: unknown, of: RecordName, limits: Limits): G
 }
 
 /** @param isMember whether the replica of a process has a Lease in the namespace of the operator */
-export function withKnownProcesses(ledger: Ledger, isMember: (process: string) => boolean): Ledger {
+export function withKnownProcesses(
+  ledger: OldJson,
+  isMember: (process: string) => boolean,
+): OldJson {
   const known = <T extends { by: string }>(step: T): T =>
     isMember(step.by) ? step : { ...step, by: UNKNOWN_PROCESS };
   const runs = ledger.runs.map((run) => ({

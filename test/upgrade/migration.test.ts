@@ -4,7 +4,6 @@ import type { Lease } from "../../src/api/types.ts";
 import { namespaces, undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { migrate } from "../../src/upgrade/index.ts";
-import { survey } from "../../src/upgrade/survey.ts";
 import { useCrd } from "../crd/suite.ts";
 import { until } from "../../tools/until.ts";
 import { addOldReplicas, CLUSTER_ID, ledgerText, paddingFor, restore } from "./stored.ts";
@@ -42,7 +41,6 @@ async function oldCluster(names?: string[], options?: { withStatus: boolean }) {
         lockPrefix: `lockedcron:${CLUSTER_ID}`,
         signal: stop.signal,
         onUnreadable: ({ name }, fault) => said.push(`${name}: ${fault}`),
-        onMoved: () => undefined,
         onNoTombstone: ({ name }) => said.push(`${name} has no Lease`),
         onFailed: ({ name }) => said.push(`${name} failed`),
       }),
@@ -119,16 +117,6 @@ test("after a crash before any of its writes, the next replica completes it", as
   expect(writes).toBeGreaterThan(6);
 });
 
-test("the Lease that was written last is moved last", async () => {
-  const { edit, namespace, system } = await oldCluster(["active", "holder", "kept"]);
-  await edit(
-    "lockedcron-active",
-    (lease) => (lease.spec!.renewTime = "2099-01-01T00:00:00.000000Z"),
-  );
-  const scope = { namespace: system, watchNamespaces: [namespace], sharedMutexNamespaces: [] };
-  expect((await survey({ ...scope, client: admin() })).left[2]?.name).toBe("active");
-});
-
 test("what an old replica writes just before the seal is in the copy", async () => {
   const site = await oldCluster(["holder"]);
   let claim: Promise<unknown> | undefined;
@@ -161,7 +149,11 @@ test("a Lease that cannot be moved holds back its ledger and the mutex of its ru
 
   await site.edit("lockedcron-holder", (lease) => delete lease.metadata.annotations!.x);
   await expect(client.create(mutexes, empty("db"))).rejects.toThrow(/already exists/);
+  await expect(client.create(ledgers, empty("holder"))).rejects.toThrow(/already exists/);
   await expectWhole(site);
+  expect((await admin().get(leases, marker.metadata)).metadata.labels).toEqual({
+    "lockedcron.io/migration": "done",
+  });
 });
 
 test("a Lease that cannot be read keeps its text and its token, and is reported once", async () => {

@@ -1,6 +1,6 @@
 /** A real replica, and the command line, in a cluster that release 75173a8 has left. */
 import { readFileSync } from "node:fs";
-import { expect, inject, onTestFinished, test } from "vitest";
+import { expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { conditionOf, healthOf } from "../../src/domain/objects/conditions.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
@@ -11,9 +11,8 @@ import { openCluster } from "../../tools/cluster/cluster.ts";
 import { clientOf, lockedCronJobs, manifest, objectOf, RBAC } from "../../tools/lab/fixture.ts";
 import { useCrd } from "../crd/suite.ts";
 import { startReplica } from "../../tools/lab/replica.ts";
-import { startRedisNodes } from "../../tools/redis/server.ts";
 import { until } from "../../tools/until.ts";
-import { addOldReplicas, CLUSTER_ID, paddingFor, restore } from "./stored.ts";
+import { CLUSTER_ID, paddingFor, restore } from "./stored.ts";
 
 const admin = useCrd();
 const objectsIn = (file: string) =>
@@ -57,11 +56,11 @@ async function oldCluster(names: string[]) {
         async () => (await isAllowed(client, right)) === mayMigrate,
       );
     },
-    start: (redis: string[] = []) =>
+    start: () =>
       startReplica({
         name: "new",
         kubeconfig: user.path,
-        redis,
+        redis: [],
         namespace: system,
         // It has no role in the second one.
         flags: [`--watch-namespaces=${namespace},deleted`, `--cluster-id=${CLUSTER_ID}`],
@@ -114,38 +113,6 @@ test("a replica waits for its rights, then keeps held mutexes and tokens, and go
   await using next = await site.start();
   await next.ready();
 });
-
-test.each(["Redis accepts it", "they are gone"])(
-  "a replica without locks leaves the runs to old replicas until %s",
-  async (end) => {
-    const site = await oldCluster(["holder"]);
-    const redis = (await startRedisNodes(1))[0]!;
-    onTestFinished(() => redis.stop());
-    await redis.command("ACL", "SETUSER", "default", "-append");
-    const alive = { renewTime: "2099-01-01T00:00:00.000000Z", leaseDurationSeconds: 15 };
-    await addOldReplicas(admin(), site.system, alive);
-    await site.grant(true);
-    await using replica = await site.start([redis.url]);
-    await replica.line("is refused", ({ reason }) => /NOPERM/.test(reason ?? ""));
-    await replica.line("says why it waits", ({ reason }) => /leaves the runs/.test(reason ?? ""));
-    expect(await replica.readyz()).toMatch(/\[-\]migration.*no Redis majority/);
-    const { items } = await admin().list(resources.leases, { namespace: site.namespace });
-    expect(items.map(({ metadata }) => metadata.resourceVersion)).toEqual(
-      site.leases.map(({ metadata }) => metadata.resourceVersion),
-    );
-
-    if (end === "Redis accepts it") await redis.command("ACL", "SETUSER", "default", "+append");
-    else {
-      const old = await admin().list(resources.leases, { namespace: site.system });
-      const renewTime = "2020-01-01T00:00:00.000000Z";
-      for (const lease of old.items) {
-        await admin().update(resources.leases, { ...lease, spec: { ...lease.spec, renewTime } });
-      }
-    }
-    await replica.line("migrates", ({ event }) => event === "Migrated");
-    expect(await site.ledgerOf("holder")).toBeDefined();
-  },
-);
 
 test("a job that waits for a mutex with an unreadable holder is Degraded, and says what to do", async () => {
   const site = await oldCluster(["free"]);
@@ -205,7 +172,7 @@ test("with the roles of d0ec88d a replica works, and keeps the text of a Ledger 
   expect(event.message).toMatch(/spec.contents.*lockedcron.io\/original/);
 });
 
-test("a job whose Lease cannot be moved is Degraded, and a quota of Leases stops no new job", async () => {
+test("an event tells of a Lease that cannot be moved, its job goes on later, and a quota of Leases stops no new job", async () => {
   const site = await oldCluster(["schedules", "failed"]);
   const { namespace } = site;
   const key = { namespace, name: "lockedcron-schedules" };
@@ -224,18 +191,21 @@ test("a job whose Lease cannot be moved is Degraded, and a quota of Leases stops
   );
   await site.grant(true);
   await using replica = await site.start();
-  const ready = async () =>
-    healthOf(await admin().get(resources.lockedCronJobs, { namespace, name: "schedules" }));
-  expect(await until("it is Degraded", ready, (now) => now?.status === "False")).toMatchObject({
-    reason: "MigrationFailed",
+  const event = await until("an event tells of it", async () => {
+    const fieldSelector = "reason=MigrationFailed";
+    return (await admin().list(resources.events, { namespace, fieldSelector })).items[0];
+  });
+  expect(event).toMatchObject({
+    involvedObject: { name: "schedules" },
     message: expect.stringContaining("Too long"),
   });
+  expect(await site.ledgerOf("schedules")).toBeUndefined();
 
   await site.addJob("new");
   await until("the new job runs", () => site.jobOf("new"));
   await replica.line("warns of a rollback", ({ event }) => event === "NoRollbackGuard");
   await pad(null);
-  await until("it is well", ready, (now) => now?.status === "True");
+  await until("its Lease is moved", () => site.ledgerOf("schedules"));
 });
 
 test("release-finalizers frees Leases, and needs no --operator-namespace", async () => {

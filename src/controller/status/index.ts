@@ -33,7 +33,7 @@ export interface StatusReports {
 export function createStatusReports(
   o: Pick<
     SharedOptions,
-    "client" | "correctedClock" | "timers" | "random" | "lockBackend" | "whyBlocked" | "hooks"
+    "client" | "correctedClock" | "timers" | "random" | "lockBackend" | "hooks"
   >,
   context: WriterContext & Pick<Context, "jobs">,
   more: {
@@ -54,7 +54,6 @@ export function createStatusReports(
   const { reconcile, standsBy } = createStatusWriter(context, {
     client,
     lockBackend: o.lockBackend,
-    whyBlocked: o.whyBlocked,
     pods,
     schedules: more.schedules,
     setbacks: more.setbacks,

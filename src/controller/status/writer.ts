@@ -28,7 +28,6 @@ import type { Jobs, LedgerRecord, Ledgers, Members, PodEnds } from "../interface
 import type { JobState } from "../job-state.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
-import type { SharedOptions } from "../options.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
 import { createConflictCheck } from "./conflicts.ts";
@@ -65,7 +64,6 @@ export interface StatusWriterOptions {
   jobState: JobState;
   schedules: ScheduleCache;
   lockBackend(): LockBackend;
-  whyBlocked?: SharedOptions["whyBlocked"];
   templates: TemplateCheck;
   setbacks: Pick<Setbacks, "of" | "electionWait">;
   pods: LingeringPods;
@@ -142,8 +140,7 @@ export function createStatusWriter(
     const ledger = ledgerOf({ ledger: ledgerFor(owner, record) });
     if (isStarting(ledger, jobs, now)) return again(now + STARTING_MS);
     const recheckAt = rank > 0 ? undefined : options.templates.recheckAt(key);
-    const ledgerTrouble =
-      blockOf(context, options, key, owner) ?? (record && ledgerTroubleOf(record.contents));
+    const ledgerTrouble = record && ledgerTroubleOf(record.contents);
     const known = { owner, ledger, ledgerTrouble, jobs, now, template };
     const facts = withRequestAge(key, factsOf(context, options, key, known, rank));
     const stillAt = standsStillAt(facts);
@@ -233,17 +230,6 @@ async function isBehind(
 ): Promise<boolean> {
   const live = await ledgers.read(key).catch(() => cached);
   return live?.resourceVersion !== cached?.resourceVersion;
-}
-
-function blockOf(
-  context: WriterContext,
-  options: StatusWriterOptions,
-  key: Key,
-  owner: LockedCronJob,
-): ExtendedFacts["ledgerTrouble"] {
-  const wanted = mutexesOf(owner, context.sharedMutexNamespaces);
-  const message = options.whyBlocked?.(key, wanted.ok ? wanted.mutexes : []);
-  return message === undefined ? undefined : { reason: Reason.MigrationFailed, message };
 }
 
 /** The Job of a run exists, and the ledger will have it in a moment. Then one write of the status tells of both. */

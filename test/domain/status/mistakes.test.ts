@@ -130,7 +130,6 @@ describe("a deploy", () => {
     ["a failing step", "ReconcileFailed", PASSES, { setback: { message: "no", since: NOON } }],
     ["a corrupt ledger", "LedgerUnreadable", PASSES, ledgerTrouble(Reason.LedgerUnreadable)],
     ["a blocked ledger", "LedgerBlocked", PASSES, ledgerTrouble(Reason.LedgerBlocked)],
-    ["a failed migration", "MigrationFailed", PASSES, ledgerTrouble(Reason.MigrationFailed)],
   ])("with %s (%s) sees %s, and people are told", (_, reason, deploy, given) => {
     const { object, ...told } = seen(given);
     expect(told).toEqual({ deploy, problem: reason, since: NOW / 1000 });
