@@ -9,11 +9,13 @@ import { createCaches, withAttemptsOf, type Caches } from "./caches/caches.ts";
 import { createJobState, type JobState } from "./job-state.ts";
 import { lockLost } from "./locks/lost.ts";
 import { createWatchdog } from "./locks/watchdog.ts";
+import { createRollout } from "./membership/rollout.ts";
+import type { MarkStore } from "./interfaces.ts";
 import type { Controller, ControllerStats, InstanceOptions, SharedOptions } from "./options.ts";
 import { watchProgress } from "./health/progress.ts";
 import { startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
-import { createScheduler, type Scheduler } from "./scheduler.ts";
+import { createScheduler, type Phase, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
 import { statusExtensions } from "./extensions.ts";
 
@@ -21,8 +23,6 @@ export interface Instance extends Controller {
   /** Ends at once, and finishes nothing. Its marks go to the memory. */
   abandon(): void;
 }
-
-type Phase = "starting" | "running" | "stopping";
 
 type Parts = ReturnType<typeof createParts>;
 
@@ -83,16 +83,38 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
       part.beat(),
     );
   const facts = () => jobFacts(context, caches, schedules, status.hasPods, extensions);
-  return { caches, scheduler, watchdog, status, deploys, progress, beat, changed, facts };
+  const rollout = createRollout(options, caches);
+  return { caches, scheduler, watchdog, status, deploys, progress, rollout, beat, changed, facts };
+}
+
+/** A replica writes a checkpoint when it sees the deletion of a ledger. Before it runs, the sweep of checkpoints does so later. */
+function writingOnceBegun(store: MarkStore, hasBegun: () => boolean): MarkStore {
+  return {
+    read: store.read,
+    raise: (...args) => (hasBegun() ? store.raise(...args) : Promise.resolve()),
+  };
 }
 
 export function createInstance(options: SharedOptions, own: InstanceOptions): Instance {
   let phase: Phase = "starting";
   let stopPulse = async (): Promise<void> => undefined;
-  const parts = createParts(options, own, () => phase);
-  const { caches, scheduler, watchdog, status, progress, beat } = parts;
+  let hasBegun = false;
+  const markStore = options.markStore && writingOnceBegun(options.markStore, () => hasBegun);
+  const parts = createParts({ ...options, markStore }, own, () => phase);
+  const { caches, scheduler, watchdog, status, progress, rollout, beat } = parts;
   const { watches, calendars, members, mutexSweep, markSweep } = caches;
   const { queue } = scheduler;
+
+  function begin(): void {
+    if (phase === "stopping") return;
+    phase = "running";
+    hasBegun = true;
+    attachFleet(options, caches, parts.changed);
+    queue.resume();
+    caches.takeovers.start();
+    mutexSweep.start();
+    markSweep.start();
+  }
 
   return {
     async start(signal) {
@@ -102,13 +124,12 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
       await scheduler.priorities.start();
       signal.throwIfAborted();
       if (phase === "stopping") return;
-      phase = "running";
-      attachFleet(options, caches, parts.changed);
-      queue.resume();
-      caches.takeovers.start();
+      if (rollout.mustWait()) {
+        phase = "waiting";
+        rollout.wait(begin);
+      } else begin();
+      // Also while it waits: the last older replica may die with active runs, whose locks would expire.
       watchdog.start();
-      mutexSweep.start();
-      markSweep.start();
     },
     async stop(graceMs) {
       phase = "stopping";
@@ -157,7 +178,7 @@ interface Ending {
  * the reports still have the Lease, the renewal of locks and the watches.
  */
 function teardown(
-  { caches, scheduler, status, deploys, watchdog }: Parts,
+  { caches, scheduler, status, deploys, watchdog, rollout }: Parts,
   stopPulse: () => Promise<void>,
   { leftMs, endLaunches, mayResign }: Ending,
 ): (() => unknown)[] {
@@ -165,6 +186,7 @@ function teardown(
     Promise.all(all.map((part) => part[Symbol.asyncDispose]()));
   const reports = [status, deploys, scheduler.context.history];
   return [
+    rollout.stop,
     caches.calendars.close,
     caches.relations.close,
     caches.markSweep.stop,

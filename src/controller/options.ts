@@ -53,6 +53,8 @@ export interface ControllerOptions {
     membershipHealth(trouble: string | undefined): void;
     membershipTrouble(what: string, error: unknown): void;
     superseded(by: string): void;
+    /** Each second, while this replica leaves all jobs to these, which have an older ledger format. None: that wait is over. */
+    waitsFor?(replicas: readonly string[]): void;
     /** The API server has older versions than before. The replica reads everything again. */
     rewound?(): void;
     queue: NonNullable<WorkQueueOptions["hooks"]>;
@@ -105,7 +107,7 @@ export interface ControllerStats {
 }
 
 export interface Controller {
-  /** Starts the watches. Resolves when every cache is complete; from then on runs start. */
+  /** Starts the watches. Resolves when every cache is complete. From then on runs start, unless it waits for older replicas. */
   start(signal: AbortSignal): Promise<void>;
   /** Starts no more runs, finishes what is in flight, and leaves the rest to the other replicas. */
   stop(graceMs: number): Promise<{ unfinished: Key[] }>;

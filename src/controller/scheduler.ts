@@ -33,7 +33,7 @@ export interface Scheduler {
   reconciler: Reconciler;
   setbacks: Setbacks;
   priorities: Priorities;
-  /** Runs of this namespace are due and have to start first. Without one: the replica still starts. */
+  /** Runs of this namespace are due and have to start first. Without one: the replica still starts, or waits. */
   busy(namespace?: string): boolean;
   /** How much longer everything takes, because many runs were due at once, ms. */
   burstMs(key: Key): number;
@@ -41,8 +41,11 @@ export interface Scheduler {
   changed(key: Key): void;
 }
 
+/** `waiting`: its caches are complete, and it leaves all jobs to replicas of an older ledger format. */
+export type Phase = "starting" | "waiting" | "running" | "stopping";
+
 interface SchedulerHooks {
-  phase(): "starting" | "running" | "stopping";
+  phase(): Phase;
   /** There is nothing more to do for this key now: its status may have changed. */
   settled(key: Key): void;
 }
@@ -83,6 +86,7 @@ export function createScheduler(
   const elections = createElections(options, earlyMarks);
   const busy = (namespace?: string): boolean =>
     on.phase() === "starting" ||
+    on.phase() === "waiting" ||
     (namespace !== undefined && queue.hasWaiting(namespace, PRIORITY.dueLater));
   const context = contextOf(options, caches, { process, elections, busy });
   const setbacks = createSetbacks(correctedClock, jobState);

@@ -29,6 +29,7 @@ export function createHooks(
       });
     },
     membershipTrouble: createLastingTrouble("MembershipTrouble", log),
+    waitsFor: createWaitReport(o),
     rewound: () =>
       log.warn("the API server has older objects than before: etcd was restored", {
         event: "Rewound",
@@ -80,6 +81,44 @@ export function createHooks(
       logTrouble(key, error, "the history may keep failed runs without their logs"),
     calendarFailed: (calendar, reason, next) =>
       log.warn("calendar not read", { event: "CalendarTrouble", calendar, reason, next }),
+  };
+}
+
+/** A rollout takes less time, ms. */
+const LONG_ROLLOUT_MS = 300_000;
+
+/** Tells of the wait for older replicas in /readyz, and in the log: when they change, and as a warning each five minutes. */
+export function createWaitReport(
+  { log, health }: Pick<Telemetry, "log" | "health">,
+  clock: Pick<Clock, "monotonic"> = systemClock,
+): (replicas: readonly string[]) => void {
+  let last = { reason: "", at: 0 };
+  return (replicas) => {
+    if (replicas.length === 0) {
+      health.remove("rollout");
+      if (last.reason !== "")
+        log.info(
+          "this replica now starts runs, and older ones cannot read the ledgers that it writes",
+          {
+            event: "RolloutDone",
+          },
+        );
+      last = { reason: "", at: 0 };
+      return;
+    }
+    const reason = `replicas with an older ledger format are live: ${replicas.toSorted().join(", ")}`;
+    const at = clock.monotonic();
+    if (reason === last.reason && at - last.at < LONG_ROLLOUT_MS) return;
+    health.set("rollout", { ok: true, reason });
+    log[reason === last.reason ? "warn" : "info"](
+      "this replica leaves all runs to older replicas",
+      {
+        event: "RolloutWaits",
+        reason,
+        next: "it takes over when they have ended. Until then you can undo the upgrade",
+      },
+    );
+    last = { reason, at };
   };
 }
 

@@ -336,9 +336,7 @@ function fleetStatusField(): Field {
       type: "boolean",
     },
     turn: text("Another cluster that owns the job: it starts a run, or has an active one."),
-    active: clusters(
-      "The other clusters that have this LockedCronJob, and would start its runs.",
-    ),
+    active: clusters("The other clusters that have this LockedCronJob, and would start its runs."),
     inactive: clusters(
       "The other clusters that have it, and start no scheduled runs. It is suspended there, or has a schedule that does not count. Or the cluster is paused or drained.",
     ),

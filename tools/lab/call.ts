@@ -10,10 +10,11 @@ export async function call(
   now = () => NOW,
   connect?: Io["connect"],
   ask?: Io["ask"],
+  run = runCli,
 ) {
   let out = "";
   let error = "";
-  const code = await runCli(argv, {
+  const code = await run(argv, {
     stdin: (async function* () {
       yield* typeof stdin === "string" ? [stdin] : stdin;
     })(),

@@ -9,6 +9,7 @@ import {
   WATCH_NAMESPACES_ANNOTATION,
 } from "../../api/names.ts";
 import type { Lease } from "../../api/types.ts";
+import { formatText, LEDGER_FORMAT_ANNOTATION } from "../../domain/replicas/format.ts";
 import { FENCED, processOf } from "../../domain/replicas/replica.ts";
 
 /** 128 bits of SHA-256: names of replicas may be longer than those of Leases. */
@@ -58,6 +59,7 @@ export function leaseFor(
     annotations: {
       ...current?.metadata.annotations,
       [PROCESS_ANNOTATION]: process,
+      [LEDGER_FORMAT_ANNOTATION]: formatText(process),
       [WATCH_NAMESPACES_ANNOTATION]: watchNamespaces.join(),
       ...(podName === undefined ? {} : { [POD_ANNOTATION]: podName }),
       ...(healthText === undefined ? {} : { [HEALTH_ANNOTATION]: healthText }),

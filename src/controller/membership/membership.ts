@@ -7,6 +7,7 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import type { Lease } from "../../api/types.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
+import { NO_NAMESPACE } from "../../domain/replicas/format.ts";
 import { processOf } from "../../domain/replicas/replica.ts";
 import { hasReason, resources } from "../../kube/index.ts";
 import type { Members } from "../interfaces.ts";
@@ -27,11 +28,17 @@ export interface MembershipOptions extends OwnLeaseOptions {
 export interface Membership extends Members, AsyncDisposable {
   /**
    * How many replicas go before this one for a key. A replica that could not renew its Lease goes last: it could not use an
-   * election that it wins.
+   * election that it wins. So does one that waits.
    */
   rank(key: Key): number;
   /** How many replicas are alive; 0 when this one could not renew its Lease. */
   count(): number;
+  /** There is a Lease of a replica with an older ledger format, which may be alive or not. */
+  knowsOlderFormat(): boolean;
+  /** While it waits (rollout.ts), its renewals tell the others that it runs no LockedCronJobs. */
+  setWaiting(isWaiting: boolean): void;
+  /** Rejects if the Lease cannot be renewed now. */
+  renew(): Promise<void>;
   observe(lease: Lease): void;
   observeDeleted(lease: Lease): void;
   /** Starts to renew; resolves after the first try, even if that failed. */
@@ -49,9 +56,13 @@ export function createMembership(options: MembershipOptions): Membership {
   const ownName = memberLeaseName(options.replica);
   const roster = createRoster(options);
   const fencing = createFencing(options, roster);
-  const own = createOwnLease(options, (lease) => {
-    roster.note(lease);
-    void collect(options, roster);
+  let isWaiting = false;
+  const own = createOwnLease(options, {
+    namespaces: () => (isWaiting ? NO_NAMESPACE : options.watchNamespaces),
+    onRenewed(lease) {
+      roster.note(lease);
+      void collect(options, roster);
+    },
   });
 
   function stateOf(process: string): ReturnType<Members["stateOf"]> {
@@ -85,9 +96,12 @@ export function createMembership(options: MembershipOptions): Membership {
     stateOf,
     confirm: own.confirm,
     start: own.start,
+    renew: own.renew,
+    setWaiting: (next) => void (isWaiting = next),
+    knowsOlderFormat: () => [...roster.all()].some(([, one]) => one.hasOlderFormat && !one.deleted),
     rank(key) {
       const live = roster.live(splitKey(key).namespace);
-      return isConnected() ? rankOf(options.replica, live, key) : live.length;
+      return isConnected() && !isWaiting ? rankOf(options.replica, live, key) : live.length;
     },
     observe(lease) {
       const isOwn = lease.metadata.name === ownName;

@@ -10,7 +10,7 @@ import { messageOf } from "../../base/text.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import { isNewer } from "../caches/latest.ts";
 import { localAgeMs, localStamp, type LocalClock } from "../clocks.ts";
-import { leaseFor, memberLeaseName, replicaOf } from "./lease.ts";
+import { leaseFor, memberLeaseName, replicaOf, type Holder } from "./lease.ts";
 
 export interface OwnLeaseOptions {
   client: KubeClient;
@@ -47,6 +47,8 @@ export interface OwnLease extends AsyncDisposable {
   held(): boolean;
   /** True when this process held the Lease within the last `trustMs`; renews it first when that is longer ago. */
   confirm(): Promise<boolean>;
+  /** Renews it now; rejects if that fails. */
+  renew(): Promise<void>;
   /** From the watch. */
   observe(lease: Lease): void;
   observeDeleted(lease: Lease): void;
@@ -63,7 +65,13 @@ const GONE_FOR_GOOD_MS = 1_800_000;
 const TRUST_MS = 15_000;
 const RESIGN = { timeoutMs: 5_000, priority: "high" } as const;
 
-export function createOwnLease(o: OwnLeaseOptions, onRenewed: (lease: Lease) => void): OwnLease {
+interface Owner {
+  /** Those that the Lease names now. */
+  namespaces(): readonly string[];
+  onRenewed(lease: Lease): void;
+}
+
+export function createOwnLease(o: OwnLeaseOptions, { namespaces, onRenewed }: Owner): OwnLease {
   const key = { namespace: o.namespace, name: memberLeaseName(o.replica) };
   const pauseMs = (o.leaseSeconds * 1000) / 3;
   const licence = createLicence(o);
@@ -86,9 +94,7 @@ export function createOwnLease(o: OwnLeaseOptions, onRenewed: (lease: Lease) => 
     if (licence.isLost() || stopped) return;
     // ORDER: before it is sent. A replica that takes the Lease away does so after this renewal, so after this instant.
     const at = localStamp(o.localClock);
-    const { process, podName, leaseSeconds, watchNamespaces } = o;
-    const holder = { process, podName, leaseSeconds, watchNamespaces, healthText: textFor(o) };
-    const body = leaseFor(holder, o.namespace, at.wall, current);
+    const body = leaseFor(holderOf(o, namespaces()), o.namespace, at.wall, current);
     const write = current === undefined ? o.client.create : o.client.update;
     // After an error the next renewal reads the Lease again.
     current = undefined;
@@ -119,6 +125,7 @@ export function createOwnLease(o: OwnLeaseOptions, onRenewed: (lease: Lease) => 
   };
   return {
     start,
+    renew: renewOnce,
     held: licence.isHeld,
     observe: licence.observe,
     async confirm() {
@@ -141,6 +148,11 @@ export function createOwnLease(o: OwnLeaseOptions, onRenewed: (lease: Lease) => 
     },
     [Symbol.asyncDispose]: async () => stop(),
   };
+}
+
+function holderOf(o: OwnLeaseOptions, watchNamespaces: readonly string[]): Holder {
+  const { process, podName, leaseSeconds } = o;
+  return { process, podName, leaseSeconds, watchNamespaces, healthText: textFor(o) };
 }
 
 /** The licence must not depend on what is only for people. */

@@ -4,6 +4,7 @@
  */
 import type { Lease } from "../../api/types.ts";
 import type { Clock } from "../../base/clock.ts";
+import { hasOlderFormat } from "../../domain/replicas/format.ts";
 import { isFence, namespacesOf, podOf, processOf, runsIn } from "../../domain/replicas/replica.ts";
 import { isNewer } from "../caches/latest.ts";
 import { memberLeaseName, replicaOf } from "./lease.ts";
@@ -14,6 +15,7 @@ export interface Member {
   podName: string | undefined;
   /** The namespaces whose LockedCronJobs it runs; none: all. */
   namespaces: readonly string[];
+  hasOlderFormat: boolean;
   renewTime: string;
   /** Monotonic time of the last change of renewTime, ms. */
   changedAt: number;
@@ -101,6 +103,7 @@ export function createRoster(o: {
         process,
         podName: podOf(lease) ?? old?.podName,
         namespaces: namespacesOf(lease),
+        hasOlderFormat: hasOlderFormat(lease),
         renewTime,
         changedAt: renewed ? o.localClock.monotonic() : old.changedAt,
         durationMs: (lease.spec?.leaseDurationSeconds ?? o.leaseSeconds) * 1000,

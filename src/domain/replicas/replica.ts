@@ -100,7 +100,7 @@ const HEALTH = v.object({
   clockSkewSeconds: v.fallback(number, 0),
 } satisfies Entries<ReplicaHealth>);
 
-/** undefined when the replica does not say it, because it is of release 75173a8. */
+/** undefined when the Lease does not say it. */
 export function healthIn({ metadata }: Lease): ReplicaHealth | undefined {
   const said = parseJson(metadata.annotations?.[HEALTH_ANNOTATION] ?? "");
   const { success, output } = v.safeParse(HEALTH, said);

@@ -12,7 +12,7 @@ import { resources } from "../../../src/kube/kinds.ts";
 import { MINUTE } from "../../../tools/samples/objects.ts";
 import { sourceOf } from "../../lock/stored/source.ts";
 import { jobTemplate } from "../requests/world.ts";
-import { personAt, runUntilSettled } from "../world/command-line.ts";
+import { loadAll, personAt, runUntilSettled } from "../world/command-line.ts";
 import { BEGIN } from "../world/time.ts";
 import type { FleetPlan, Loss } from "./plan.ts";
 import { build, createWorld, take, THIS_RELEASE } from "./world.ts";
@@ -32,7 +32,10 @@ export async function releaseOf(commit: string): Promise<Release> {
   writeFileSync(join(src, "kube/errors.ts"), `export * from "${errors.href}";`);
   const { createController } = await import(join(src, "controller/controller.ts"));
   const { createFleet } = await import(join(src, "fleet/member.ts"));
-  return { createController, createFleet };
+  const { COMMANDS } = await import(join(src, "cli/commands/index.ts"));
+  await loadAll(COMMANDS);
+  const cli = await import(join(src, "cli/framework/run.ts"));
+  return { createController, createFleet, runCli: cli.runCli };
 }
 
 function siteOf(world: ReturnType<typeof createWorld>, index: number, periods: string[]) {
@@ -50,6 +53,7 @@ function siteOf(world: ReturnType<typeof createWorld>, index: number, periods: s
     command(verb, KEY.name, "--from", timeOf(from), "--to", timeOf(to), ...flags);
   return {
     api,
+    site,
     ask,
     command,
     edit: (spec: object) => api.patch("lockedcronjobs", KEY, { spec }),

@@ -1,5 +1,6 @@
 /** Plays the plan of a fleet, and returns what was seen in each cluster. */
 import { lendTime } from "../world/stand-ins.ts";
+import { runCli } from "../../../src/cli/framework/run.ts";
 import { createController } from "../../../src/controller/controller.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";
@@ -17,7 +18,7 @@ import { createVotes, type Server } from "./votes.ts";
 const AGAIN_MS = 3_000;
 const ignore = (): void => undefined;
 
-export const THIS_RELEASE = { createController, createFleet };
+export const THIS_RELEASE = { createController, createFleet, runCli };
 
 interface Site extends Server, ReturnType<typeof createCluster> {
   orders: SiteSeen["orders"];

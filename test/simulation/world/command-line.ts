@@ -3,6 +3,7 @@ import type { Io } from "../../../src/cli/framework/command.ts";
 import { lendTime } from "./stand-ins.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { COMMANDS } from "../../../src/cli/commands/index.ts";
+import type { runCli } from "../../../src/cli/framework/run.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
 import { call } from "../../../tools/lab/call.ts";
 import type { Seen } from "../judge/seen.ts";
@@ -35,14 +36,20 @@ const ENDLESS: Work = { lastsMs: Infinity, stopsMs: 100, fails: false };
 const PERSON_SLOT = -1;
 const STEP_MS = 100;
 
-// Node takes real time to load a command, during which virtual time would pass by chance.
-for (const entry of COMMANDS) {
-  const loaded = await entry.load();
-  Object.assign(entry, { load: async () => loaded });
+/** Node takes real time to load a command, during which virtual time would pass by chance. */
+export async function loadAll(commands: typeof COMMANDS): Promise<void> {
+  for (const entry of commands) {
+    const loaded = await entry.load();
+    Object.assign(entry, { load: async () => loaded });
+  }
 }
+await loadAll(COMMANDS);
 
-/** The client and the commands of a person. */
-export function personAt(stage: Stage, namespace: string) {
+/**
+ * The client and the commands of a person.
+ * @param run the command line of another release
+ */
+export function personAt(stage: Stage, namespace: string, run?: typeof runCli) {
   const { client } = createClient(stage, createHost(stage.time, "person", PERSON_SLOT), () => {});
   // Commands ask for the name and the rights of their user.
   client.raw = async ({ path }) => {
@@ -67,6 +74,7 @@ export function personAt(stage: Stage, namespace: string) {
         };
       },
       ask,
+      run,
     );
     stage.time.pauseFor(Promise.race([connected.promise, result]));
     return result;

@@ -1,0 +1,245 @@
+/** Rollouts from the controller of release 0.4.0 to this one, on virtual time. The verdict comes from the Jobs. */
+import { expect, it } from "vitest";
+import { NAME_LABEL } from "../../../src/api/names.ts";
+import type { Job } from "../../../src/api/types.ts";
+import { healthOf } from "../../../src/domain/objects/conditions.ts";
+import { LEDGER_VERSION } from "../../../src/domain/formats/ledger.ts";
+import { faultsOf, startOf, type Start } from "../../upgrade/verdict.ts";
+import { releaseOf, timeOf, untilMinute, withBilling, type Billing } from "../fleet/billing.ts";
+import { THIS_RELEASE } from "../fleet/world.ts";
+import type { Crash } from "../plan.ts";
+import { withJobs, type World } from "../requests/world.ts";
+import { personAt } from "../world/command-line.ts";
+
+const released = await releaseOf("182d52b2");
+const STEP_MS = 10_000;
+/** A Job that is gone cannot keep a second one of its name out. */
+const OFTEN = {
+  schedule: "*/10 * * * * *",
+  catchUp: { policy: "All" },
+  successfulJobsHistoryLimit: 0,
+};
+const JOBS = {
+  queue: OFTEN,
+  allow: { ...OFTEN, concurrencyPolicy: "Allow" },
+  mutex: { ...OFTEN, lock: { mutexes: ["db"] } },
+  rival: { ...OFTEN, lock: { mutexes: ["db"] } },
+};
+const NAMES = Object.keys(JOBS);
+
+function rolloutIn(w: World, count: number) {
+  const starts: Start[] = [];
+  const lockStates = new Set<string>();
+  w.api.on<Job>("jobs", ({ before, after }) => {
+    if (!before && after!.metadata.labels![NAME_LABEL] !== "long") starts.push(startOf(after!));
+  });
+  let slots = 0;
+  /** @returns its slot */
+  async function add({ createController }: typeof THIS_RELEASE): Promise<number> {
+    w.replicas.release.createController = ({ locks, ...o }) =>
+      createController({
+        ...o,
+        locks: {
+          ...locks,
+          async extendMany(entries) {
+            const states = await locks.extendMany(entries);
+            for (const [i, { key }] of entries.entries())
+              if (key.endsWith("/long")) lockStates.add(states[i]!);
+            return states;
+          },
+        },
+      });
+    w.replicas.start(slots++);
+    await w.wait(4);
+    return slots - 1;
+  }
+  const end = (slot: number, crash: Partial<Crash> = {}) =>
+    w.replicas.crash({ do: "stop", at: 0, slot, podGoes: true, ...crash });
+  return {
+    add,
+    end,
+    starts,
+    lockStates,
+    versions: () => new Set(NAMES.map((name) => JSON.parse(w.ledgerText(name)).version)),
+    faults: () => faultsOf(starts, { names: NAMES, stepMs: STEP_MS, until: w.stage.time.now }),
+    /** As the Deployment of the chart does: one more, and then one less. The last old one stays. */
+    async upToTheLast(): Promise<void> {
+      for (let slot = 0; slot < count; slot++) {
+        await add(THIS_RELEASE);
+        if (slot < count - 1) end(slot);
+      }
+    },
+  };
+}
+
+type Rollout = ReturnType<typeof rolloutIn>;
+
+/** So many old replicas have run the jobs for a minute, and the run of `long` is active. */
+const withOld = (count: number, seed: number, play: (w: World, r: Rollout) => Promise<unknown>) =>
+  withJobs(
+    {},
+    async (w) => {
+      w.replicas.crash({ do: "stop", at: 0, slot: 0, podGoes: true });
+      await w.wait(1);
+      const rollout = rolloutIn(w, count);
+      for (let i = 0; i < count; i++) await rollout.add(released);
+      w.pods("long", { seconds: 3_600 });
+      w.create("long", { schedule: "1 12 * * *", lock: { leaseSeconds: 10 } });
+      for (const [name, spec] of Object.entries(JOBS)) w.create(name, spec);
+      await w.wait(60 + seed);
+      await play(w, rollout);
+    },
+    { seed },
+  );
+
+const degraded = (w: World): string[] =>
+  NAMES.map((name) => healthOf(w.get(name)))
+    .filter((health) => health?.status !== "True")
+    .map((health) => health!.reason);
+
+const ENDS: Record<string, Partial<Crash>> = {
+  stops: {},
+  "is killed": { do: "kill" },
+  "is killed after a claim": { do: "kill", point: "claimed" },
+  "is frozen, and wakes": { do: "freeze", backMs: 45_000 },
+  "is frozen after a claim, and wakes": { do: "freeze", point: "claimed", backMs: 45_000 },
+};
+const CASES = Object.keys(ENDS).flatMap((how) =>
+  [1, 3].flatMap((count) => [1, 4, 8].map((seed) => ({ how, count, seed }))),
+);
+
+it.each(CASES)("the last of $count old replicas $how, seed $seed", ({ how, count, seed }) =>
+  withOld(count, seed, async (w, r) => {
+    await r.upToTheLast();
+    await w.wait(30);
+    expect(r.versions()).not.toContain(LEDGER_VERSION);
+    expect(degraded(w)).toEqual([]);
+    r.end(count - 1, ENDS[how]);
+    await w.wait(120);
+    r.end(count - 1);
+    await w.wait(60);
+    expect(r.versions()).toEqual(new Set([LEDGER_VERSION]));
+    expect(r.faults()).toEqual([]);
+    expect(r.lockStates).toEqual(new Set(["renewed"]));
+    expect(degraded(w)).toEqual([]);
+  }),
+);
+
+it("a rollout that is stuck for ten minutes is undone", () =>
+  withOld(3, 1, async (w, r) => {
+    await r.upToTheLast();
+    await w.wait(600);
+    for (const slot of [3, 4, 5]) {
+      await r.add(released);
+      r.end(slot);
+    }
+    await w.wait(60);
+    expect(r.versions()).not.toContain(LEDGER_VERSION);
+    expect(r.faults()).toEqual([]);
+    expect(degraded(w)).toEqual([]);
+  }));
+
+it("after a rollback 0.4.0 starts nothing and says why, and the next upgrade loses nothing", () =>
+  withOld(1, 1, async (w, r) => {
+    await r.upToTheLast();
+    r.end(0);
+    await w.wait(30);
+    const old = await r.add(released);
+    await w.wait(60);
+    expect(r.faults()).toEqual([]);
+
+    r.end(1);
+    await w.wait(2);
+    const count = r.starts.length;
+    await w.wait(60);
+    expect(r.starts).toHaveLength(count);
+    expect(degraded(w)).toEqual(NAMES.map(() => "LedgerUnreadable"));
+    expect(healthOf(w.get("queue"))!.message).toMatch(/newer release.*Upgrade this replica/);
+
+    await r.add(THIS_RELEASE);
+    await w.wait(10);
+    expect(r.starts.length).toBeGreaterThan(count);
+    r.end(old);
+    await w.wait(180);
+    expect(r.faults().filter((fault) => !fault.includes("late"))).toEqual([]);
+    expect(degraded(w)).toEqual([]);
+  }));
+
+/** A new replica joins the old one, which ends ten seconds later. */
+function upgrade({ site }: Billing["eu"], how: Crash["do"]): void {
+  site.release = THIS_RELEASE;
+  site.replicas.start(1);
+  setTimeout(() => site.replicas.crash({ do: how, at: 0, slot: 0, podGoes: true }), 10_000);
+}
+
+/** With the command line of the cluster's release. */
+async function ask({ site }: Billing["eu"], line: string): Promise<void> {
+  const result = await personAt(site.stage, "team", site.release.runCli).command(
+    ...line.split(" "),
+  );
+  expect(result.code === 0 ? "" : result.error).toBe("");
+}
+
+const FLEETS = (["eu", "us"] as const).flatMap((first) =>
+  (["eu", "us"] as const).flatMap((skips) =>
+    (["stop", "kill"] as const).map((how) => ({ first, skips, how })),
+  ),
+);
+
+it.each(FLEETS)(
+  "a fleet is upgraded with $first first ($how). A time that $skips skips gives its period to the other cluster",
+  ({ first, skips, how }) =>
+    withBilling(
+      {},
+      async (b) => {
+        const other = skips === "eu" ? "us" : "eu";
+        const starts: Start[] = [];
+        for (const { api } of [b.eu, b.us])
+          api.on<Job>("jobs", ({ before, after }) => before ?? starts.push(startOf(after!)));
+        await untilMinute(1.8);
+        upgrade(b[first], how);
+        await untilMinute(3.3);
+        b[other].order("drained");
+        await untilMinute(4.3);
+        await ask(b[skips], `skip bill --run ${timeOf(5)}`);
+        await untilMinute(5.3);
+        b[other].order(null);
+        b[skips].order("drained");
+        await untilMinute(6.3);
+        b[skips].order(null);
+        await untilMinute(6.8);
+        upgrade(b[first === "eu" ? "us" : "eu"], how);
+        await untilMinute(9.6);
+        expect(b.periods).toContain(`${other} 4-6`);
+        expect(b.periods.slice(1).map((period) => period.slice(3))).toEqual(
+          "1-2 2-3 3-4 4-6 6-7 7-8 8-9".split(" "),
+        );
+        expect(starts.filter(({ time, created }) => created - time > 30_000)).toEqual([]);
+        for (const site of [b.eu, b.us]) expect(await site.faults(2, 9)).toEqual([]);
+      },
+      released,
+    ),
+);
+
+it.each(["eu", "us"] as const)("a backfill goes on while a fleet is upgraded, %s first", (first) =>
+  withBilling(
+    {},
+    async (b) => {
+      await untilMinute(1.2);
+      b.work.lastsMs = 15_000;
+      await ask(b.eu, `backfill bill --from ${timeOf(-12)} --to ${timeOf(-1)} --yes`);
+      await untilMinute(1.8);
+      upgrade(b[first], "stop");
+      await untilMinute(2.5);
+      b.eu.order("drained");
+      await untilMinute(3.2);
+      b.eu.order(null);
+      upgrade(b[first === "eu" ? "us" : "eu"], "stop");
+      await untilMinute(12.6);
+      const times = b.periods.map((period) => Number(/\d-(-?[\d.]+)$/.exec(period)![1]));
+      const all = Array.from({ length: 25 }, (_, i) => i - 12).filter((minute) => minute !== 0);
+      expect(times.toSorted((x, y) => x - y)).toEqual(all);
+    },
+    released,
+  ),
+);
