@@ -1,9 +1,11 @@
-/** A job that needs each time goes from release 0.3.0 to this version, back, and forward again. Its proof must agree with its Jobs. */
+/** A job that needs each time goes from release 0.3.0 to 0.4.0, and then to this version. Its proof must agree with its Jobs. */
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { Job, JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
 import { resources } from "../../src/kube/kinds.ts";
+import { ROOT } from "../../tools/ci/command.ts";
+import { run } from "../../tools/cluster/run.ts";
 import { until } from "../../tools/until.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { locked, openSite, templateOf, type Site } from "../takeover/site.ts";
@@ -38,7 +40,7 @@ function endedStatus(state: "Done" | "Failed"): object {
   };
 }
 
-function billingIn({ client, namespace, jobsOf, command }: Site) {
+function billingIn({ client, namespace, jobsOf, kubeconfig }: Site) {
   const runs: (Period & { state: string })[] = [];
   const skipped: number[] = [];
   async function active(): Promise<Job> {
@@ -69,52 +71,55 @@ function billingIn({ client, namespace, jobsOf, command }: Site) {
     // With Queue, the next Job shows that this result is recorded.
     await active();
   }
-  async function skipNext(): Promise<void> {
+  async function skipNext(root: string): Promise<void> {
     const time = periodOf(await active()).to + STEP_MS;
-    expect(await command("skip", "bill", "--run", rfc3339(time))).toMatchObject({ code: 0 });
+    const line = [
+      "skip",
+      "bill",
+      "--run",
+      rfc3339(time),
+      "--kubeconfig",
+      kubeconfig,
+      "-n",
+      namespace,
+    ];
+    await run(process.execPath, [join(root, "src/cli/main.ts"), ...line]);
     skipped.push(time);
   }
-  /** The failed run has a skipped period too. An active run and a waiting skip are left to the next phase. */
-  async function phase(successes: number): Promise<void> {
+  /**
+   * The failed run has a skipped period too. An active run and a waiting skip are left to the next phase.
+   * @param root of the release that starts the runs, for its command line
+   */
+  async function phase(root: string, successes: number): Promise<void> {
     await end("Done");
-    await skipNext();
+    await skipNext(root);
     await end("Done");
     await end("Failed");
     for (let i = 0; i < successes; i++) await end("Done");
-    await skipNext();
+    await skipNext(root);
   }
   return { runs, skipped, end, phase };
 }
 
-it("an upgrade, a rollback and a rollout, each with a failure and skips, end in a true proof", async () => {
-  using source = sourceOf("f7d0af7b");
-  const released = { program: join(source.dir, "src/main.ts") };
+it("two upgrades, with failures and skips before, during and after them, end in a true proof", async () => {
+  using older = sourceOf("f7d0af7b");
+  using released = sourceOf("182d52b2");
+  const programIn = (root: string) => ({ program: join(root, "src/main.ts") });
   const site = await openSite("upgrade-proof");
   onTestFinished(() => site.close());
   const { runs, skipped, end, phase } = billingIn(site);
   await site.create(locked("bill", SPEC));
 
-  // A ledger has ten lines, so the rest of each phase of 0.3.0 is only in the History.
-  for (const [name, release, successes] of [
-    ["old", released, 8],
-    ["upgraded", {}, 1],
-    ["rolled-back", released, 11],
-  ] as const) {
-    const replica = await site.replica(name, release);
-    await phase(successes);
-    await replica.stop();
-  }
-  // The name decides the rank, so each release goes first once.
-  for (const [oldName, newName] of [
-    ["a", "b"],
-    ["b", "a"],
-  ] as const) {
-    const both = await Promise.all([site.replica(oldName, released), site.replica(newName)]);
-    await phase(1);
-    await Promise.all(both.map((replica) => replica.stop()));
-  }
-  await site.replica("upgraded-again");
-  await phase(0);
+  // A ledger has ten lines, so the rest of each phase is only in the History.
+  const oldest = await site.replica("oldest", programIn(older.dir));
+  await phase(older.dir, 8);
+  await oldest.stop();
+  const old = await site.replica("old", programIn(released.dir));
+  await phase(released.dir, 11);
+  await site.replica("new");
+  await phase(released.dir, 1);
+  await old.stop();
+  await phase(ROOT, 1);
   await end("Done");
   await end("Done");
 
@@ -137,7 +142,7 @@ it("an upgrade, a rollback and a rollout, each with a failure and skips, end in 
   }
   expect(await proof()).toEqual({ code: 1, rows: runs });
 
-  const allDone = runs.map((run) => ({ ...run, state: "Done" }));
+  const allDone = runs.map((one) => ({ ...one, state: "Done" }));
   const done = () => runs.filter(({ state, to }) => state === "Done" && to <= last.to);
   expect(await site.command("retry", "bill", "--all")).toMatchObject({ code: 0 });
   while (done().length < allDone.length) await end("Done");

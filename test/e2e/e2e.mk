@@ -12,7 +12,7 @@ e2e-rights: setup ## a replica without each of its rights, one by one: what it i
 	@vitest run --project e2e test/e2e/rights
 
 .PHONY: e2e-upgrade
-e2e-upgrade: setup ## from each release and back, by Helm and kubectl; and two versions side by side: [LOCKEDCRON_PREVIOUS=vX.Y.Z or commit]
+e2e-upgrade: setup ## from each release, by Helm and kubectl; and beside a next version
 	@vitest run --project e2e test/e2e/upgrade
 
 KUBERNETES_VERSIONS := 1.30 1.37

@@ -1,7 +1,6 @@
 /**
- * Another version of the product beside this one, as an image and a chart of its own: the newest release (a tag vX.Y.Z), or
- * what LOCKEDCRON_PREVIOUS names (a tag, a commit). Before the first release there is none; then it is the next one, made of
- * this tree: it writes into ledgers, statuses and conditions what this version does not know, as a next version may.
+ * Another version of the product beside this one, as an image and a chart of its own: a release, or the next version. That one
+ * is made of this tree and has its ledger format. It writes into ledgers, statuses and conditions what this version does not know.
  */
 import { cp, mkdtemp, readFile, rm, symlink, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
@@ -12,9 +11,6 @@ import { run } from "../../tools/cluster/run.ts";
 import { buildImage } from "../../tools/release/build.ts";
 
 export interface Release extends AsyncDisposable {
-  readonly what: string;
-  /** Whether it comes after this version; else it comes before it. */
-  readonly isNewer: boolean;
   readonly chart: string;
   readonly tag: string;
   /** Archive. */
@@ -45,13 +41,10 @@ export const NEXT: readonly (readonly [file: string, after: string, more: string
 ];
 const NEXT_VERSION = "0.999.0";
 
-export async function otherRelease(
-  log: (line: string) => void,
-  wanted = process.env["LOCKEDCRON_PREVIOUS"],
-): Promise<Release> {
+/** @param ref the commit of a release; default: the next version */
+export async function otherRelease(log: (line: string) => void, ref?: string): Promise<Release> {
   const dir = await mkdtemp(join(tmpdir(), "lockedcron-release-"));
   try {
-    const ref = wanted ?? (await newestTag());
     if (ref === undefined) await makeNext(dir);
     else await checkOut(ref, dir);
     await symlink(join(ROOT, "node_modules"), join(dir, "node_modules"));
@@ -67,8 +60,6 @@ export async function otherRelease(
       log,
     });
     return {
-      what: ref ?? `the next version, ${NEXT_VERSION}`,
-      isNewer: ref === undefined,
       chart: join(dir, "charts/lockedcron"),
       tag,
       image,
@@ -78,12 +69,6 @@ export async function otherRelease(
     await rm(dir, { recursive: true, force: true });
     throw error;
   }
-}
-
-async function newestTag(): Promise<string | undefined> {
-  const tags = ["tag", "--list", "v*", "--sort=-version:refname", "--no-contains=HEAD"];
-  const [newest] = (await run("git", tags, { cwd: ROOT })).split("\n");
-  return newest === "" ? undefined : newest;
 }
 
 export async function checkOut(ref: string, dir: string): Promise<void> {

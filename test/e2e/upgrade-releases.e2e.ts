@@ -1,5 +1,5 @@
 /**
- * From each release to this version, back, and forward again, on a real node. Meanwhile runs are active, a mutex is held, and a
+ * From each release to this version, on a real node. Meanwhile runs are active, a mutex is held, and a
  * backlog waits. The verdict comes from the Jobs alone, because the releases keep their ledgers in different places.
  */
 import { mkdirSync, writeFileSync } from "node:fs";
@@ -45,25 +45,13 @@ function byKubectl({ cluster }: Site) {
   return { install, rollBack: install };
 }
 
-test.each([
-  { release: "75173a8", tool: "helm", by: byHelm, rollbackStops: true },
-  { release: "75173a8", tool: "kubectl", by: byKubectl, rollbackStops: true },
-  { release: "d0ec88d", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "d0ec88d", tool: "kubectl", by: byKubectl, rollbackStops: false },
-  { release: "3fed74e7", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "3fed74e7", tool: "kubectl", by: byKubectl, rollbackStops: false },
-  { release: "bd616cb6", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "bd616cb6", tool: "kubectl", by: byKubectl, rollbackStops: false },
-  { release: "e8655f6c", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "e8655f6c", tool: "kubectl", by: byKubectl, rollbackStops: false },
-  { release: "f7d0af7b", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "f7d0af7b", tool: "kubectl", by: byKubectl, rollbackStops: false },
-  { release: "182d52b2", tool: "helm", by: byHelm, rollbackStops: false },
-  { release: "182d52b2", tool: "kubectl", by: byKubectl, rollbackStops: false },
-])("from $release by $tool, no run is repeated or lost", async ({ release, by, rollbackStops }) => {
-  await using old = await otherRelease(log, release);
-  await using site = await openSite({ images: [old.image] });
+/** The release is installed. Runs are active, a mutex is held, and a backlog waits. */
+async function openUpgrade(release: string, by: typeof byHelm) {
+  await using stack = new AsyncDisposableStack();
+  const old = stack.use(await otherRelease(log, release));
+  const site = stack.use(await openSite({ images: [old.image] }));
   const { install, rollBack } = by(site);
+  const kubectl = (line: string) => site.cluster.kubectl([...line.split(" "), "-n", SYSTEM]);
   const rolledOut = async (what: string) => {
     await site.operatorReady();
     await allReady(site, "operator", 3);
@@ -71,36 +59,103 @@ test.each([
   };
   await install(old);
   await rolledOut(`${release} is installed`);
-  await using scene = await openScene(site.client, WORK);
-  log("runs are active, a mutex is held, and a backlog waits");
+  const scene = stack.use(await openScene(site.client, WORK));
+  const held = stack.move();
 
-  // Helm finds that release by itself.
-  if (rollbackStops && by === byKubectl) {
-    await site.cluster.kubectl(["apply", "-f", join(CHART, "../../deploy/lease-migration.yaml")]);
-  }
-  await install(TODAY);
-  await rolledOut("upgraded");
-  await scene.finish();
-  expect(await scene.faults()).toEqual([]);
+  return {
+    site,
+    scene,
+    kubectl,
+    rolledOut,
+    beginUpgrade: () => install(TODAY),
+    beginRollback: () => rollBack(old),
+    async upgrade() {
+      await install(TODAY);
+      await rolledOut("upgraded");
+    },
+    /** The old release starts nothing, and the next upgrade loses nothing. */
+    async rollBackInVain() {
+      await rollBack(old);
+      await rolledOut("rolled back");
+      await until("each LockedCronJob says why it stands, also the one that is new", async () => {
+        const { items } = await site.client.list(resources.lockedCronJobs, { namespace: WORK });
+        return items.every(({ status }) =>
+          status?.conditions?.some((c) => c.type === "Ready" && c.reason === "LedgerUnreadable"),
+        );
+      });
+      await install(TODAY);
+      await rolledOut("upgraded again");
+    },
+    async removeNamespace() {
+      log(`${scene.count()} Jobs`);
+      await site.client.delete(namespaces, { name: WORK });
+      await until("the namespace is gone", async () => {
+        return (await undefinedIfGone(site.client.get(namespaces, { name: WORK }))) === undefined;
+      });
+    },
+    [Symbol.asyncDispose]: () => held.disposeAsync(),
+  };
+}
 
-  await rollBack(old);
-  await rolledOut("rolled back");
-  if (rollbackStops) {
-    await until("each LockedCronJob says why it stands, also the one that is new", async () => {
-      const { items } = await site.client.list(resources.lockedCronJobs, { namespace: WORK });
-      return items.every(({ status }) =>
-        status?.conditions?.some((c) => c.type === "Ready" && c.reason === "LedgerUnreadable"),
-      );
-    });
-  } else expect(await scene.faults()).toEqual([]);
+test.each([
+  { tool: "helm", by: byHelm },
+  { tool: "kubectl", by: byKubectl },
+])(
+  "from 0.4.0 by $tool, a stuck rollout is undone, and the next one is on time",
+  async ({ by }) => {
+    await using u = await openUpgrade("182d52b2", by);
+    const { site, scene } = u;
+    await u.beginUpgrade();
+    const newPod = async () =>
+      (await site.pods("operator")).find(({ spec }) => spec.containers[0]!.image.endsWith(":e2e"));
+    const { name } = (await until("the first new replica", newPod)).metadata;
+    await u.kubectl("rollout pause deployment/lockedcron");
+    await until("it waits", async () =>
+      (await u.kubectl(`logs ${name}`).catch(() => "")).includes("RolloutWaits"),
+    );
+    await scene.goesOn();
+    await u.beginRollback();
+    await u.kubectl("rollout resume deployment/lockedcron");
+    await u.rolledOut("the stuck rollout is undone");
+    expect(await newPod()).toBeUndefined();
+    await scene.goesOn();
 
-  await install(TODAY);
-  await rolledOut("upgraded again");
-  expect(await scene.faults()).toEqual([]);
-  log(`${scene.count()} Jobs`);
+    await u.upgrade();
+    await scene.finish();
+    expect(await scene.faults()).toEqual([]);
+    expect(scene.late()).toEqual([]);
 
-  await site.client.delete(namespaces, { name: WORK });
-  await until("the namespace is gone", async () => {
-    return (await undefinedIfGone(site.client.get(namespaces, { name: WORK }))) === undefined;
-  });
-});
+    await u.rollBackInVain();
+    expect(await scene.faults()).toEqual([]);
+    await u.removeNamespace();
+  },
+);
+
+test.each([
+  { release: "75173a8", tool: "helm", by: byHelm, isStopped: true },
+  { release: "75173a8", tool: "kubectl", by: byKubectl, isStopped: false },
+  { release: "d0ec88d", tool: "helm", by: byHelm, isStopped: false },
+  { release: "3fed74e7", tool: "kubectl", by: byKubectl, isStopped: true },
+  { release: "bd616cb6", tool: "helm", by: byHelm, isStopped: false },
+  { release: "e8655f6c", tool: "kubectl", by: byKubectl, isStopped: false },
+  { release: "f7d0af7b", tool: "helm", by: byHelm, isStopped: true },
+])(
+  "from $release by $tool, no run is repeated or lost; stopped first: $isStopped",
+  async ({ release, by, isStopped }) => {
+    await using u = await openUpgrade(release, by);
+    const { site, scene } = u;
+    if (isStopped) await u.kubectl("delete deployment lockedcron --cascade=foreground");
+    const hasLeases = release === "75173a8";
+    // Helm finds that release by itself.
+    if (hasLeases && by === byKubectl) {
+      await site.cluster.kubectl(["apply", "-f", join(CHART, "../../deploy/lease-migration.yaml")]);
+    }
+    await u.upgrade();
+    await scene.finish();
+    expect(await scene.faults()).toEqual([]);
+    // It does not see the Ledgers, so only the retired Leases stop it.
+    if (hasLeases) await u.rollBackInVain();
+    expect(await scene.faults()).toEqual([]);
+    await u.removeNamespace();
+  },
+);

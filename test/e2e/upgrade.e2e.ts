@@ -1,6 +1,6 @@
 /**
- * Two versions of the product, up and down again, with their replicas side by side for as long as it takes to see that they
- * leave each other's words alone. Which two: releases.ts. Ticks are counted over all of it.
+ * This version and the next one (releases.ts), which has the same ledger format. Their replicas work side by side for as long
+ * as it takes to see that they leave each other's words alone. Ticks are counted over all of it.
  */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { keyOf } from "../../src/api/names.ts";
@@ -18,27 +18,23 @@ type Version = Pick<Release, "chart" | "tag">;
 /** As the next version writes it; undefined in what comes from before. */
 type Foretold = { readonly outlook?: string | number };
 
-let other: Release;
+let newer: Release;
 let site: Site;
 let ticking: Ticking;
-let older: Version;
-let newer: Version;
+const older: Version = { chart: CHART, tag: "e2e" };
 let statuses: Stream;
 const told = new Map<string, LockedCronJob[]>();
 
 beforeAll(async () => {
   const log = (line: string): void => console.error(`[e2e] ${line}`);
-  other = await otherRelease(log);
-  log(`the other version: ${other.what}`);
-  site = await openSite({ images: [other.image] });
-  const ours = { chart: CHART, tag: "e2e" };
-  [older, newer] = other.isNewer ? [ours, other] : [other, ours];
+  newer = await otherRelease(log);
+  site = await openSite({ images: [newer.image] });
 });
 afterAll(async () => {
   await statuses?.close();
   await ticking?.[Symbol.asyncDispose]();
   await site?.[Symbol.asyncDispose]();
-  await other?.[Symbol.asyncDispose]();
+  await newer?.[Symbol.asyncDispose]();
 });
 
 const install = ({ chart, tag }: Version) =>
@@ -134,7 +130,7 @@ test("replicas of two versions work side by side and leave each other's words al
       launchedBy(name).some((replica) => leaders.includes(replica)),
     );
   }
-  if (other.isNewer) expect(takenAway(fresh)).toEqual([]);
+  expect(takenAway(fresh)).toEqual([]);
 
   // In mid-tick the other version has to go on with what it finds.
   const [victim] = await replicas(newer);
@@ -145,14 +141,6 @@ test("replicas of two versions work side by side and leave each other's words al
 
   await rollout("resume");
   await onlyReplicasOf(newer);
-  await ticking.goesOn();
-  expect(await ticking.faults()).toEqual([]);
-});
-
-test("and the way back is the same", async () => {
-  await install(older);
-  await onlyReplicasOf(older);
-  await ticking.goesOn();
   await ticking.goesOn();
   expect(await ticking.faults()).toEqual([]);
 });

@@ -7,6 +7,7 @@ import { lockedCronJobs, type Manifest } from "../../tools/lab/fixture.ts";
 import { workload } from "../e2e/site.ts";
 import { until } from "../../tools/until.ts";
 import { WAITING } from "../../tools/lab/minutes.ts";
+import { MOST_LATE_MS } from "./verdict.ts";
 
 const PERIODS = { each: 10, strict: 10, queue: 20, later: 20 };
 /** A Job that is gone cannot keep a second one of its name out. */
@@ -19,6 +20,7 @@ interface Seen {
   name: string;
   of: string;
   tick: number;
+  created: number;
   token: number;
   isOver: boolean;
   /** The LockedCronJobs that had an active Job when this one was created. */
@@ -37,11 +39,12 @@ export async function openScene(client: KubeClient, namespace: string) {
   const seen = new Map<string, Seen>();
   const jobs = (...names: string[]) => [...seen.values()].filter(({ of }) => names.includes(of));
   const stream = await openStream(client, resources.jobs, namespace, (change, job) => {
-    const { uid, name, labels, annotations } = job.metadata;
+    const { uid, name, labels, annotations, creationTimestamp } = job.metadata;
     const known = seen.get(uid) ?? {
       name,
       of: labels?.[NAME_LABEL] ?? "",
       tick: Date.parse(annotations?.["lockedcron.io/tick"] ?? ""),
+      created: Date.parse(creationTimestamp),
       token: Number(annotations?.["lockedcron.io/token"]),
       beside: [...seen.values()].filter(({ isOver }) => !isOver).map(({ of }) => of),
     };
@@ -87,6 +90,9 @@ export async function openScene(client: KubeClient, namespace: string) {
 
   return {
     count: () => seen.size,
+    /** The Jobs of a job that nothing holds up, and that came more than 30 seconds after their time. */
+    late: () => jobs("each").filter(({ tick, created }) => created - tick > MOST_LATE_MS),
+    goesOn: () => reaches("each", Date.now()),
     /** Repeats an old request, adds a LockedCronJob, and ends the two endless runs. */
     async finish() {
       await trigger("often", "id-1");

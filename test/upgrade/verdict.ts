@@ -9,7 +9,7 @@ export interface Start {
   created: number;
 }
 
-const MOST_LATE_MS = 30_000;
+export const MOST_LATE_MS = 30_000;
 
 export const startOf = ({ metadata }: Job): Start => ({
   owner: metadata.labels![NAME_LABEL]!,

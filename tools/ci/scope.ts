@@ -116,4 +116,5 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/spans.test.ts": "test/simulation/requests/spans.sim.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
+  "test/upgrade/rollout.test.ts": "test/simulation/rollout/waiting.sim.test.ts",
 };

@@ -243,3 +243,24 @@ it.each(["eu", "us"] as const)("a backfill goes on while a fleet is upgraded, %s
     released,
   ),
 );
+
+const older = await releaseOf("f7d0af7b");
+
+it("a cluster with 0.3.0 that was forgotten in a fleet repeats no time", () =>
+  withBilling(
+    {},
+    async (b) => {
+      await untilMinute(1.8);
+      upgrade(b.eu, "stop");
+      for (const [minute, order] of [
+        [3.3, "drained"],
+        [5.3, null],
+      ] as const) {
+        await untilMinute(minute);
+        b.eu.order(order);
+      }
+      await untilMinute(7.6);
+      expect(b.periods.slice(1)).toEqual("eu 1-2,eu 2-3,us 3-4,us 4-5,eu 5-6,eu 6-7".split(","));
+    },
+    older,
+  ));
