@@ -45,8 +45,6 @@ data:
           local os = require("os")
           local annotations = obj.metadata.annotations or {}
           annotations["lockedcron.io/trigger"] = os.date("!%Y-%m-%dT%H:%M:%SZ")
-          -- An earlier request may have left it.
-          annotations["lockedcron.io/trigger-policy"] = nil
           obj.metadata.annotations = annotations
           return obj
       - name: suspend

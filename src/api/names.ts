@@ -60,16 +60,15 @@ export const LOCK_KEY_ANNOTATION = `${GROUP}/lock-key`;
 export const LOCK_VALUE_ANNOTATION = `${GROUP}/lock-value`;
 /** On Jobs: spec.lock as the run has it, to rebuild a lost ledger. */
 export const LOCK_TERMS_ANNOTATION = `${GROUP}/lock`;
-/** On a LockedCronJob, set by people: start one run now, once for each id; `Override`: beside any active run. */
+/** On a LockedCronJob, set by people: start one run now, once for each id. */
 export const TRIGGER_ANNOTATION = `${GROUP}/trigger`;
-export const TRIGGER_POLICY_ANNOTATION = `${GROUP}/trigger-policy`;
 /** The same with any ending, for requests that wait side by side. The operator removes each one when it has taken it. */
 export const QUEUED_TRIGGER_PREFIX = `${TRIGGER_ANNOTATION}.`;
 /** On a LockedCronJob, set by people: run a past range again, once for each id. JSON. */
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
 /** On a LockedCronJob, set by the commands and the page: one backfill, retry, cancellation, confirmation or skip, or who stops a run. The operator removes it when the ledger has it. */
 export const QUEUED_REQUEST_PREFIX = `${GROUP}/request.`;
-/** On a LockedCronJob, set by the commands and the page: the id of the request, and the name of its user. JSON. */
+/** On a LockedCronJob, set by people: the id of the request in `trigger` or `backfill`, and the name of its user. JSON. */
 export const TRIGGER_BY_ANNOTATION = `${GROUP}/trigger-by`;
 export const BACKFILL_BY_ANNOTATION = `${GROUP}/backfill-by`;
 /** On a LockedCronJob, set by the operator: digests of the trigger and the backfill that it has taken. A copy does not run them. */

@@ -161,7 +161,7 @@ export const WELL: Rows = {
     "A person has confirmed, given up or skipped scheduled times, or has taken a skip back.",
   ],
   RequestDone: [
-    "A request starts no run, or none for one time. It was carried out before, another run has taken its place, or the schedule has no time in its range.",
+    "A request starts no run, or none for one time. It was carried out before, or another run has taken its place.",
   ],
   Resumed: ["The job is not paused any more."],
   Retry: ["The run has failed before, and `retry` starts another try."],

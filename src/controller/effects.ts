@@ -31,7 +31,7 @@ import { noteSuspend, recordMiss, releaseLedger, resetFailures, resume } from ".
 import { rebase } from "./ledger/edit.ts";
 import { initLedger } from "./ledger/make.ts";
 import { migrate } from "./ledger/migrate.ts";
-import { dropRequest, endBackfill, passRequest, skipRun } from "./ledger/requests.ts";
+import { dropRequest, passRequest, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
 import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
@@ -125,7 +125,6 @@ const EFFECTS: {
   endRequest,
   resolve,
   noteLines,
-  endBackfill,
   rebase,
   noteSuspend,
   resume,

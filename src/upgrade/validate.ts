@@ -65,8 +65,9 @@ function* faultsOf(ledger: Ledger, of: RecordName, limits: Limits): Generator<st
       yield wrong("token", token, `not a whole number from 0 to ${MAX_TOKEN}`);
     }
   }
-  const { anchor, lastTick, lastLaunched, lastSuccess, lastFailure, backfill } = ledger;
-  const times = [anchor, lastTick, lastLaunched, lastSuccess, lastFailure, backfill?.cursor].concat(
+  const { anchor, lastTick, lastLaunched, lastSuccess, lastFailure, requests = [] } = ledger;
+  const times = [anchor, lastTick, lastLaunched, lastSuccess, lastFailure].concat(
+    requests.map(({ reached }) => reached),
     decisions.flatMap(({ at, tick }) => [at, tick]),
     runs.flatMap((r) => [r.tick, r.keptUntil, r.lockedAt, r.waiting?.since, r.waiting?.until]),
   );

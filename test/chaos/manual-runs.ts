@@ -6,7 +6,6 @@ import {
   INSTANTIATE_ANNOTATION,
   SCHEDULED_TIMESTAMP_ANNOTATION,
   TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
 } from "../../src/api/names.ts";
 import type { PodTemplate } from "../../src/api/types.ts";
 import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
@@ -67,11 +66,10 @@ describe.concurrent("a trigger", () => {
     await annotate("busy", { [TRIGGER_ANNOTATION]: "one" });
     const [first] = await lab.seen.created("busy", 1);
     await annotate("busy", {
-      [TRIGGER_ANNOTATION]: "two",
-      [TRIGGER_POLICY_ANNOTATION]: "Override",
+      [TRIGGER_ANNOTATION]: JSON.stringify({ id: "two", policy: "Override" }),
     });
     await lab.seen.created("busy", 2);
-    await annotate("busy", { [TRIGGER_ANNOTATION]: "three", [TRIGGER_POLICY_ANNOTATION]: "Obey" });
+    await annotate("busy", { [TRIGGER_ANNOTATION]: "three" });
     await lab.seen.settled("busy");
     const both = lab.seen.jobs("busy");
     expect(both).toHaveLength(2);

@@ -20,6 +20,7 @@ import {
   NOON,
 } from "../../tools/samples/objects.ts";
 import { call } from "../../tools/lab/call.ts";
+import { begunUpTo, requestIn } from "../builders/queue.ts";
 
 const hour = (n: number): number => NOON + n * HOUR;
 const RESTORE = hour(9) + 1_234;
@@ -87,18 +88,18 @@ describe("the list", () => {
     ["knows a backfill that waits", { annotations: pending(4, 7) }, "1-3 Open, 4-5 Requested"],
     [
       "knows what it has started, also when the history does not",
-      { ledger: { ...LONG, backfills: [{ id: restoredId(range(2, 5)), cursor: hour(3) }] } },
+      { ledger: { ...LONG, ...begunUpTo(restoredId(range(2, 5)), hour(3)) } },
       "1-1 Open, 2-3 Started, 4-5 Open",
     ],
     [
       "does not guess what a forgotten backfill has started",
-      { ledger: { ...LONG, backfill: { id: "x", cursor: hour(2) } } },
+      { ledger: { ...LONG, ...begunUpTo("x", hour(2)) } },
       "1-2 Unknown, 3-5 Open",
     ],
     [
       "trusts a history that reaches back to the restore",
       {
-        ledger: { ...LONG, backfill: { id: "x", cursor: hour(2) } },
+        ledger: { ...LONG, ...begunUpTo("x", hour(2)) },
         past: [line(5, "Missed", { reason: Reason.MayHaveRun }), backfilled(2)],
       },
       "1-1 Open, 2-2 Started, 3-5 Open",
@@ -116,7 +117,7 @@ describe("the list", () => {
     ],
     [
       "does not count what was started for an earlier restore",
-      { ledger: { backfill: { id: restoredId(range(1, 5, hour(6))), cursor: hour(5) } } },
+      { ledger: begunUpTo(restoredId(range(1, 5, hour(6))), hour(5)) },
       "1-5 Open",
     ],
     ["joins ranges in a row", { ledger: { mayHaveRun: [range(3, 5), range(1, 2)] } }, "1-5 Open"],
@@ -157,7 +158,7 @@ describe("--start", () => {
     startRequested(records(scene), { from: hour(from), to: hour(to), policy: "Forbid" }, hour(100));
 
   function asked({ body }: Change) {
-    const { from, to } = JSON.parse(body?.annotations[BACKFILL_ANNOTATION] ?? "") as {
+    const { from, to } = JSON.parse(requestIn(body)) as {
       from: string;
       to: string;
     };
@@ -187,15 +188,15 @@ describe("--start", () => {
   it("asks for nothing when it is repeated, before and after the runs", () => {
     const annotations = start({}).body?.annotations as Record<string, string>;
     expect(start({ annotations }).body).toBeUndefined();
-    const backfill = { id: restoredId(range(1, 5)), cursor: hour(5) };
-    expect(start({ ledger: { backfill } }).body).toBeUndefined();
+    const ledger = begunUpTo(restoredId(range(1, 5)), hour(5));
+    expect(start({ ledger }).body).toBeUndefined();
   });
 
   it("starts a time once that two restores list", () => {
     const mayHaveRun = [range(1, 3, hour(6)), range(3, 5)];
     const { body } = start({ ledger: { mayHaveRun } });
-    const { id } = JSON.parse(body?.annotations[BACKFILL_ANNOTATION] ?? "") as { id: string };
-    const ledger = { mayHaveRun, backfill: { id, cursor: hour(5) } };
+    const { id } = JSON.parse(requestIn(body)) as { id: string };
+    const ledger = { mayHaveRun, ...begunUpTo(id, hour(5)) };
     expect(asked(start({ ledger }))).toEqual([1, 2, true]);
   });
 

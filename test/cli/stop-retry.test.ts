@@ -16,6 +16,7 @@ import {
   HOUR,
   NOON,
 } from "../../tools/samples/objects.ts";
+import { begunUpTo, requestIn } from "../builders/queue.ts";
 
 const hour = (n: number): number => NOON + n * HOUR;
 const NOW = hour(9);
@@ -59,27 +60,6 @@ describe("retry", () => {
     expect(retry({ spec, past: [...past, failed] }).tick).toBe(hour(1));
   });
 
-  it("replaces no open backfill under an older operator, and takes from the ledger how far that is", () => {
-    const retryAt = (cursor: number) => {
-      const records = seen({
-        spec: { after: [{ name: "load" }] },
-        annotations: backfillOf(1, 2),
-        ledger: { backfill: { id: "old", cursor: hour(cursor) } },
-        past: [failed],
-      });
-      delete records.object.spec.schedule;
-      Object.assign(records.object.status, {
-        token: 1,
-        resolvedSchedules: [{ schedule: "0 * * * *" }],
-        waiting: [{ source: "Backfill", request: "old", job: "j1", scheduledTime: at(hour(1)) }],
-      });
-      return retryRequested(records, { id: "a" }, NOW).text;
-    };
-    expect(retryAt(0)).toContain("is requested already");
-    expect(() => retryAt(1)).toThrow("0.2.0 or older, which takes one at a time");
-    expect(retryAt(2)).toContain(`retry requested for the run of ${at(hour(1))}`);
-  });
-
   it("does not replace a backfill that waits for the end of a suspension", () => {
     const scene = { spec: { suspend: true }, ledger: { lastTick: hour(1) }, past: [failed] };
     const { body } = retry({ ...scene, annotations: backfillOf(2, 4) });
@@ -108,7 +88,7 @@ describe("retry", () => {
   ])("takes %s", (_, scene, n) => {
     const { body } = retry(scene);
     const time = new Date(hour(n)).toISOString();
-    expect(JSON.parse(body?.annotations[BACKFILL_ANNOTATION] ?? "")).toEqual({
+    expect(JSON.parse(requestIn(body))).toMatchObject({
       id: "a",
       from: time,
       to: time,
@@ -166,14 +146,13 @@ describe("retry", () => {
   it("asks only once for a time, until that run has ended too", () => {
     const scene = { past: [failed], annotations: backfillOf(1, 1) };
     expect(retry(scene).body).toBeUndefined();
-    const ledger = { backfill: { id: "old", cursor: hour(1) } };
+    const ledger = begunUpTo("old", hour(1));
     expect(retry({ ...scene, ledger }).body).toBeDefined();
   });
 
   it("with Allow starts beside other runs, but never beside the same time", () => {
     const spec = { concurrencyPolicy: "Allow" } as const;
-    const policyOf = (scene: Scene) =>
-      retry({ spec, ...scene }).body?.annotations[BACKFILL_ANNOTATION];
+    const policyOf = (scene: Scene) => requestIn(retry({ spec, ...scene }).body);
     expect(policyOf({ past: [failed], ledger: { runs: [active(2)] } })).toContain("Allow");
     expect(policyOf({ ledger: { runs: [ending(1)] } })).toContain("Forbid");
   });

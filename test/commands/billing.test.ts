@@ -4,7 +4,7 @@ import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
 import { rfc3339 } from "../../src/base/text.ts";
-import { isOpenRequest } from "../../src/domain/ledger/request-queue.ts";
+import { isOpenRequest, requestsIn } from "../../src/domain/ledger/request-queue.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
@@ -228,8 +228,8 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
           });
           return (
             ledger?.runs.length === 0 &&
-            !ledger.requests?.some(isOpenRequest) &&
-            (!object.metadata.annotations?.["lockedcron.io/backfill"] || ledger.backfill)
+            !requestsIn(ledger).some(isOpenRequest) &&
+            (!object.metadata.annotations?.["lockedcron.io/backfill"] || ledger.lastBackfill)
           );
         });
         expect(await runsOf(name, ...only)).toMatchObject([{ outcome: "Succeeded" }]);

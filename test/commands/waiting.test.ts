@@ -1,7 +1,6 @@
 /** Runs that wait, with an operator at work. A Job stays active, unless it needs no pod. */
 import { describe, expect, test, it } from "vitest";
 import {
-  BACKFILL_ANNOTATION,
   MANUAL_ANNOTATION,
   NAME_LABEL,
   QUEUED_TRIGGER_PREFIX,
@@ -107,12 +106,7 @@ describe.concurrent("no request is lost", () => {
       );
     expect(await command("cancel", "ranges", "--id=2")).toMatchObject({ code: 0 });
     await statesAre("Cancelled Open Open");
-    const body = { metadata: { annotations: { [BACKFILL_ANNOTATION]: null } } };
-    await site.client.patch(
-      resources.lockedCronJobs,
-      { namespace: site.namespace, name: "ranges" },
-      { type: "merge", body },
-    );
+    expect(await command("cancel", "ranges", "--all")).toMatchObject({ code: 0 });
     await statesAre("Cancelled Cancelled Cancelled");
   });
 

@@ -9,7 +9,6 @@ import { createClocks } from "../../src/controller/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { withMigratedStatus } from "../../src/domain/migrations/status.ts";
-import { decide } from "../../src/domain/wiring/decide.ts";
 import { stepId, type Decision } from "../../src/domain/decide/steps.ts";
 import { learn } from "../../src/domain/fleet/learn.ts";
 import { turnTaken } from "../../src/domain/fleet/turns.ts";
@@ -19,7 +18,7 @@ import { viewOf } from "../../src/domain/job/job.ts";
 import { backlogOf } from "../../src/domain/ledger/backlog.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
 import { parseSpec, specOfText, specText } from "../../src/domain/schedule/index.ts";
-import { digestOf, withEnd } from "../../src/domain/requests/taken.ts";
+import { digestOf } from "../../src/domain/requests/taken.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { activeRuns, mustStay } from "../../src/domain/ledger/ledger.ts";
 import { LEDGER_VERSION, type Ledger } from "../../src/domain/formats/ledger.ts";
@@ -32,7 +31,7 @@ import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
 import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
 import { descendsFrom, isAhead } from "../../src/domain/restore/mark.ts";
-import { markText, parseMark, parseToken, type Mark } from "../../src/domain/formats/mark.ts";
+import { markText, parseMark, parseToken } from "../../src/domain/formats/mark.ts";
 import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
 import { clustersIn } from "../../src/fleet/membership/roster.ts";
 import { storedIn } from "../../src/fleet/paxos/vote.ts";
@@ -44,7 +43,9 @@ import { aSnapshot, present } from "../builders/snapshot.ts";
 import { NAMESPACE } from "./scenes.ts";
 import { recordingOf, recordings } from "./stored.ts";
 import { jobFor, namesIn, open, usesLeases } from "./open.ts";
-import { decideAccepted } from "../builders/queue.ts";
+import { accepted, decideAccepted } from "../builders/queue.ts";
+import { ledgerOf as ledgerIn } from "../../src/domain/decide/types.ts";
+import { closedUpTo, requestsIn } from "../../src/domain/ledger/request-queue.ts";
 
 it("the recordings have the ledger in each released version", () => {
   const versions = recordings().flatMap((stored) =>
@@ -65,12 +66,21 @@ it("a claim that d0ec88d has made ahead of its time keeps its ledger", () => {
 /** The stored fields that version 8 has in the same form. What becomes of the others has tests of its own. */
 function unchangedIn(text: string) {
   const old = JSON.parse(text);
-  const converted = ["version", "coordinated", "needsVersion"];
+  const converted = [
+    "version",
+    "coordinated",
+    "needsVersion",
+    "backfill",
+    "backfills",
+    "done",
+    "passed",
+  ];
   if (old.ahead) converted.push("ahead", "lastTick", "token", "runs");
   old.runs = old.runs.map(({ of, ...run }: Run & { of?: string }) => ({
     ...run,
     ...(of && { formerOwner: of }),
   }));
+  converted.push("requests");
   for (const field of converted) delete old[field];
   return old;
 }
@@ -89,6 +99,17 @@ describe.each(recordings())("what $release has stored", (stored) => {
       ok: true,
       ledger: { ...ledger, version: LEDGER_VERSION },
     });
+  });
+
+  it.each(names)("%s: each request has one record, which is as far as it was", (name) => {
+    const { ledger, text } = open(stored, name);
+    const { requests = [], backfills = [], backfill = [], done, passed } = JSON.parse(text);
+    expect(requestsIn(ledger)).toMatchObject(requests);
+    for (const { id, cursor, last = cursor } of [...backfills, backfill].flat()) {
+      const records = ledger.requests?.filter((record) => record.id === id) ?? [];
+      expect(records.map((one) => [one.reached, closedUpTo(one)])).toEqual([[last, cursor]]);
+    }
+    expect([ledger.taken, ledger.yielded]).toEqual([done, passed]);
   });
 
   // The status of `often` may be a run behind.
@@ -137,10 +158,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
       return decideAccepted({ ...snapshot, pausedUntil });
     }
     const migrated = { ...ledger, version: LEDGER_VERSION };
-    const first = stepOn(stepOn(ledger).do === "migrate" ? migrated : ledger);
-    const hasFinishedBackfill = ["backfill", "fleet-free", "overdue", "upstream"].includes(name);
-    expect(first.do === "endBackfill").toBe(hasFinishedBackfill && !storesEnds);
-    const decision = first.do === "endBackfill" ? stepOn(withEnd(migrated, first)) : first;
+    const decision = stepOn(stepOn(ledger).do === "migrate" ? migrated : ledger);
     expect(decision.do).toBe(ledger.runs[0]?.waiting === undefined ? "nothing" : "lockMutexes");
   });
 
@@ -155,7 +173,7 @@ describe.each(recordings())("what $release has stored", (stored) => {
       };
       const edited = timesOf(specText(owner.spec));
       const schedule = { ok: true, schedule: edited } as const;
-      const step = decide({
+      const after = accepted({
         ...aSnapshot({
           ...opened,
           owner,
@@ -164,9 +182,8 @@ describe.each(recordings())("what $release has stored", (stored) => {
         }),
         scheduleOf: timesOf,
       });
-      if (step.do !== "endBackfill") throw new Error(`the step is ${step.do}`);
       expect(pendingBackfills(owner, ledger, edited)).toHaveLength(1);
-      expect(pendingBackfills(owner, withEnd(ledger, step), edited)).toEqual([]);
+      expect(pendingBackfills(owner, ledgerIn(after)!, edited)).toEqual([]);
     });
 
   it.each(["active", "holder", "kept", "replaced", "in-doubt"])(
@@ -300,17 +317,20 @@ describe.each(recordings().filter((one) => !usesLeases(one)))(
     });
 
     it("another cluster learns from a register what has run", () => {
-      const { lastTick, token, lastLaunched, triggers, backfill } = open(
-        stored,
-        "fleet-free",
-      ).ledger;
+      const {
+        lastTick,
+        token,
+        lastLaunched,
+        triggers,
+        requests = [],
+      } = open(stored, "fleet-free").ledger;
       expect(learn(aLedger(), stateOf("fleet-free"), "west.1")).toMatchObject({
         lastTick,
         token,
         lastLaunched,
         triggers,
         // A register has only the cursor.
-        backfill: { ...backfill, state: "Open" },
+        requests: requests.map(({ id, reached }) => ({ id, reached, state: "Open" })),
         lastCluster: "east",
       });
     });
@@ -357,12 +377,17 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
     });
 
     it.each(namesIn(stored))("%s: its mark loses only the lines with a verified user", (name) => {
-      const jsonOf = (text: string): Pick<Mark, "past"> =>
-        JSON.parse(text.slice(text.indexOf("{")));
-      const kept = jsonOf(markFor(name));
+      const jsonOf = (text: string) => JSON.parse(text.slice(text.indexOf("{")));
+      const { done, open: opened, backfill, ...rest } = jsonOf(markFor(name));
+      const kept = {
+        ...rest,
+        taken: done,
+        ...(opened && { openRequests: opened }),
+        ...(backfill && { backfill: { digest: backfill.digest, reached: backfill.cursor } }),
+      };
       // Whoever can write to Redis could forge such a line.
       if (kept.past !== undefined) {
-        const lines = kept.past.lines.filter((line) => !/&verified=1\b/.test(line));
+        const lines = kept.past.lines.filter((line: string) => !/&verified=1\b/.test(line));
         kept.past = { ...kept.past, lines };
       }
       expect(jsonOf(markText(parseMark(markFor(name))!))).toMatchObject(kept);
@@ -382,9 +407,9 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
     });
 
     it("a request has the same digest, so it does not run again", () => {
-      const done = [digestOf({ kind: "trigger", id: "a" })];
-      expect(parseMark(markFor("deleted"))).toMatchObject({ done });
-      expect(open(stored, "namesake").ledger.done).toEqual(done);
+      const taken = [digestOf({ kind: "trigger", id: "a" })];
+      expect(parseMark(markFor("deleted"))).toMatchObject({ taken });
+      expect(open(stored, "namesake").ledger.taken).toEqual(taken);
     });
 
     it("the mark of a mutex has its token", () => {

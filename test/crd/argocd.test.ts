@@ -1,7 +1,7 @@
 /** deploy/argocd: what Argo CD shows of a LockedCronJob, and what its actions change. The scripts run in Argo CD's Lua. */
 import { beforeAll, describe, expect, inject, it } from "vitest";
 import { parse } from "yaml";
-import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../src/api/names.ts";
+import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { isRecord } from "../../src/base/is-record.ts";
 import { waitingTriggers } from "../../src/client/view/waiting.ts";
@@ -133,11 +133,7 @@ describe("the actions", () => {
 
   it("request a run, and change nothing else", async () => {
     const others = { team: "a" };
-    const owners = [
-      aLockedCronJob(),
-      aLockedCronJob({}, { annotations: others }),
-      aLockedCronJob({}, { annotations: { ...others, [TRIGGER_POLICY_ANNOTATION]: "Override" } }),
-    ];
+    const owners = [aLockedCronJob(), aLockedCronJob({}, { annotations: others })];
     for (const owner of owners) {
       const changed = (await after("trigger", owner)) as LockedCronJob;
       const id = waitingTriggers({ object: changed })[0]?.id;

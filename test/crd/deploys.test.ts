@@ -1,7 +1,7 @@
 /** What people write in an incident, and the next deploy by Helm, kubectl or Argo CD. Flux is in flux.test.ts. */
 import { beforeAll, describe, expect, test } from "vitest";
 import { PERSON_MANAGERS } from "../../src/api/managers.ts";
-import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION, TAKEN_ANNOTATION } from "../../src/api/names.ts";
+import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { hasFieldsToDisown } from "../../src/domain/requests/managers.ts";
 import { requestedOf } from "../../src/domain/requests/requested.ts";
@@ -11,7 +11,7 @@ import { until } from "../../tools/until.ts";
 import { byApply, byHelm, jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";
 import { operatorIn } from "./operated.ts";
 import { describeInAll } from "../harness/long.ts";
-import { digestOf } from "../../src/domain/requests/taken.ts";
+import { askedBackfills } from "../../src/domain/requests/open.ts";
 
 const OPERATED = "deploys";
 /** No operator works here, so the command must do all by itself. */
@@ -58,15 +58,7 @@ describe("without an operator", () => {
     });
     await helm(inGit("requests"));
     expect(await command("trigger", "requests")).toBe("");
-    // As the operator notes it. The command leaves an open request in the annotation.
-    const taken = digestOf({ kind: "backfill", id: "v1" });
-    await helm(
-      inGit(
-        "requests",
-        { schedule: "0 0 2 * *" },
-        { ...requests("v1"), [TAKEN_ANNOTATION]: taken },
-      ),
-    );
+    await helm(inGit("requests", {}, requests("v1")));
     const argv = [
       "backfill",
       "requests",
@@ -75,11 +67,12 @@ describe("without an operator", () => {
       "--id=mine",
       "--yes",
     ];
-    expect(await command(...argv)).toContain("deploy by helm replaces this request");
+    expect(await command(...argv)).toBe("");
     expect(requestedOf(await read("requests"), { kind: "backfill", id: "mine" })).toMatchObject({
       tool: PERSON_MANAGERS.commandLine,
     });
     await helm(inGit("requests", {}, requests("v2")));
+    expect(askedBackfills(await read("requests")).map(({ id }) => id)).toEqual(["mine", "v2"]);
   });
 });
 

@@ -4,7 +4,7 @@ import { KubeConfig } from "@kubernetes/client-node";
 import { beforeAll, describe, expect, inject, test } from "vitest";
 import { BACKFILL_ANNOTATION, BACKFILL_BY_ANNOTATION, NAME_LABEL } from "../../src/api/names.ts";
 import type { Requested } from "../../src/domain/formats/past-run.ts";
-import { boundBackfill, boundSuffix } from "../../src/domain/requests/bound-request.ts";
+import { boundSuffix } from "../../src/domain/requests/bound-request.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { call } from "../../tools/lab/call.ts";
 import { lockedCronJobs, manifest, objectOf, type Manifest } from "../../tools/lab/fixture.ts";
@@ -266,7 +266,7 @@ describe.concurrent("another user's name", () => {
     const forged = [
       boundTrigger(uid),
       boundTrigger(uid, '{"id":"t","user":"editor","\\u0075ser":"bob"}'),
-      { [BACKFILL_BY_ANNOTATION]: boundBackfill(uid, "b", BACKFILL, "bob") },
+      { [`lockedcron.io/request.1${boundSuffix(uid)}`]: '{"id":"b","user":"bob"}' },
     ];
     for (const one of forged)
       expect(await refusal(annotate(one), "editor")).toContain("another user than editor");
@@ -275,14 +275,14 @@ describe.concurrent("another user's name", () => {
     );
   });
 
-  test("is accepted in a copy and in the form of older releases, and stays unverified", async () => {
+  test("is accepted in a copy and in a request that is not bound, and stays unverified", async () => {
     const { uid = "" } = fixed.metadata;
     await deploy("copy", 0, boundTrigger(uid));
     await requestsOf("copy", 1);
     await deploy("copy", 0, {
       "lockedcron.io/trigger.2": '{"id":"old","user":"bob"}',
       [BACKFILL_ANNOTATION]: BACKFILL,
-      [BACKFILL_BY_ANNOTATION]: boundBackfill(uid, "b", BACKFILL, "bob"),
+      [BACKFILL_BY_ANNOTATION]: JSON.stringify({ uid, id: "b", request: BACKFILL, user: "bob" }),
     });
     expect(await requestsOf("copy", 3)).toEqual(
       Array.from({ length: 3 }, () => ["bob", undefined]),

@@ -142,7 +142,7 @@ describe.each([
       const site = siteOf();
       // As GitOps applies it again. Without any memory it is a new request.
       if (one.remembers) await site.trigger("asked", "after-snapshot");
-      const cursor = (): number => site.seen.ledger("asked")?.backfill?.cursor ?? 0;
+      const cursor = (): number => site.seen.ledger("asked")?.requests?.at(-1)?.reached ?? 0;
       await site.seen.until("the backfill is over", () => cursor() >= Date.parse(BACKFILL.to));
       const { token } = await site.run("asked", "new");
       expect(site.after("asked").map(purposeOf)).toEqual(["trigger/new"]);

@@ -126,9 +126,8 @@ export function doubts(scene: () => Scene): void {
           problemOf(object, Date.now()) === undefined &&
           object.status?.lastSuccessfulTime !== undefined,
       );
-      expect((await read(name)).metadata.annotations?.["lockedcron.io/backfill"]).toBe(
-        before.metadata.annotations?.["lockedcron.io/backfill"],
-      );
+      const idsIn = ({ status }: typeof before) => status?.requests?.map(({ id }) => id);
+      expect(idsIn(await read(name))).toEqual(idsIn(before));
       expect([scene().pods(name).length, scene().pods(`after-${name}`).length]).toEqual([pods, 1]);
     });
   });

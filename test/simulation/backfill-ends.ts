@@ -35,7 +35,7 @@ const keyOf = (name = "bill") => ({ namespace: "team", name });
 function openWorld() {
   const warnings: string[] = [];
   const stage = createStage(1, (_, line) =>
-    warnings.push(...line.split("warns RequestDone: ").slice(1)),
+    warnings.push(...line.split(/warns \w+: (?=backfill december)/).slice(1)),
   );
   const { time, api } = stage;
   const { replicas } = createCluster(stage, [PLAN]);
@@ -71,12 +71,20 @@ function openWorld() {
       await change();
       replicas.start(0);
     },
-    /** As a release leaves it that stores no end. */
+    /** As releases up to 0.2.0 have stored it, without an end. */
     removeEnd() {
       const ledger = JSON.parse((api.find("ledgers", keyOf()) as StoredRecord).spec.contents!);
       const backfill = { id: REQUEST.id, cursor: Date.parse(times.at(-1)!) };
       api.patch("ledgers", keyOf(), {
-        spec: { contents: JSON.stringify({ ...ledger, backfill, requests: undefined }) },
+        spec: {
+          contents: JSON.stringify({
+            ...ledger,
+            version: 5,
+            backfill,
+            requests: undefined,
+            lastBackfill: undefined,
+          }),
+        },
       });
       annotate({ [TAKEN_ANNOTATION]: digestOf({ kind: "backfill", id: REQUEST.id }) });
     },

@@ -1,7 +1,6 @@
 /** The grid of all runs, as people use it. */
 import { beforeAll, expect, inject, it } from "vitest";
 import type { Page } from "playwright-core";
-import { BACKFILL_ANNOTATION } from "../../src/api/names.ts";
 import { Reason } from "../../src/api/reasons.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -9,6 +8,7 @@ import { operatorIn } from "../crd/operated.ts";
 import { until } from "../../tools/until.ts";
 import { barriersOf, pagesWith } from "./pages.ts";
 import { objectOfSample, writePast, type Sample } from "../../tools/samples/jobs.ts";
+import { shownRequests } from "../../src/client/facts/requests.ts";
 
 const SPACE = "ui-grid";
 const DAY = 86_400_000;
@@ -190,11 +190,8 @@ it("runs the past times again that are chosen in a row", async () => {
   await dialog.getByRole("button", { name: "Backfill" }).click();
   await dialog.getByRole("button", { name: "Close" }).waitFor();
   const key = { namespace: SPACE, name: "nightly" };
-  const { metadata } = await site.admin.get(resources.lockedCronJobs, key);
-  const { from, to } = JSON.parse(metadata.annotations?.[BACKFILL_ANNOTATION] ?? "") as Record<
-    "from" | "to",
-    string
-  >;
+  const object = await site.admin.get(resources.lockedCronJobs, key);
+  const { from, to } = shownRequests({ object }).at(-1)!;
   expect(Date.parse(to) - Date.parse(from)).toBe(2 * DAY);
 });
 

@@ -18,8 +18,7 @@ spec:
     - name: forged
       expression: >-
         variables.changed.filter(k, k in variables.now &&
-        ((k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) ||
-        k == 'lockedcron.io/backfill-by' && variables.now[k].startsWith('{"uid":"' + dyn(oldObject).metadata.uid + '"')) &&
+        (k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) &&
         !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
   validations:
     - expression: size(variables.forged) == 0
@@ -44,7 +43,7 @@ spec:
       expression: authorizer.requestResource.check('operate').allowed() || !authorizer.requestResource.check('patch').allowed()
   variables:
     {{- include "lockedcron.changedAnnotations" . | nindent 4 }}
-    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-policy|trigger-by|request[.].+|backfill|backfill-by|stop|confirmed|resume|suspend-note|deployed)" }}
+    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-by|request[.].+|backfill|backfill-by|stop|confirmed|resume|suspend-note|deployed)" }}
     - name: refused
       expression: >-
         variables.changed.filter(k, !k.matches('^{{ $requests }}$')).map(k, 'the annotation ' + k) +

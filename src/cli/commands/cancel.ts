@@ -8,7 +8,7 @@ import { openRuns } from "../../client/facts/runs.ts";
 import type { Seen } from "../../client/facts/records.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
-import { isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import { isCancellable, isOpenRequest, requestsIn } from "../../domain/ledger/request-queue.ts";
 import type { RunRequest } from "../../domain/formats/request.ts";
 import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
 import { readFollowers } from "../cluster/followers.ts";
@@ -53,7 +53,7 @@ The history records the remaining times as missed, unless they have succeeded or
     if (ids.length > 0 && (await warnIfUnheard(cluster, [object], io))) return 0;
     const seen = await tellEnds(cluster, object, ids, io);
     if (seen === undefined) return 0;
-    const shared = (knownLedger(seen).requests ?? []).filter(
+    const shared = requestsIn(knownLedger(seen)).filter(
       ({ id, downstream }) => downstream && ids.includes(id),
     );
     for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
@@ -78,7 +78,7 @@ async function tellEnds(
   const seen = await lookFor(cluster, object, isOver);
   const { metadata } = object;
   if (seen === undefined) return undefined;
-  for (const { id, state, message } of knownLedger(seen).requests ?? [])
+  for (const { id, state, message } of requestsIn(knownLedger(seen)))
     if (ids.includes(id) && state === "Cancelled") await io.out(`${metadata.name}: ${message}\n`);
   if (!isOver(seen))
     await io.out(`${metadata.name} has not ended it yet. See ${commandFor(metadata, "status")}\n`);
@@ -87,7 +87,7 @@ async function tellEnds(
 
 /** The ids that a job after this one has still to adopt or to finish. */
 async function openLater(named: Named, seen: Seen): Promise<string[]> {
-  const done = (knownLedger(seen).requests ?? []).filter(
+  const done = requestsIn(knownLedger(seen)).filter(
     (one) => !isOpenRequest(one) && isCancellable(one),
   );
   if (done.length === 0) return [];

@@ -22,7 +22,12 @@ import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
-import { findRequest, isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import {
+  findRequest,
+  isCancellable,
+  isOpenRequest,
+  requestsIn,
+} from "../../domain/ledger/request-queue.ts";
 import type { Cluster, Named } from "../cluster/cluster.ts";
 import { readFollowers } from "../cluster/followers.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
@@ -92,9 +97,7 @@ export async function awaitOpenTimes(
   const repairs = await watchRepairs(named, asked, io);
   const records = await untilIdle(named, io, (owner, newest) => {
     const open = { ranges: selectedIn(newest, selection) };
-    const requested = (newest.requests ?? [])
-      .filter(isOpenRequest)
-      .flatMap((request) => periodsLeft(newest, request));
+    const requested = requestsIn(newest).filter(isOpenRequest).flatMap(periodsLeft);
     return (
       unacceptedBackfills(owner, newest).some(({ onlyOpen }) => onlyOpen) ||
       [...workUnderWay(newest), ...requested].some(({ tick }) => openAt(open, tick)) ||
@@ -153,7 +156,7 @@ export async function awaitFollowers(
   io: Io,
 ): Promise<ExitCode> {
   const seen = await readSeen(named.client, named);
-  const shared = (knownLedger(seen).requests ?? []).filter(
+  const shared = requestsIn(knownLedger(seen)).filter(
     (one) => one.downstream && one.from <= to && from <= one.to,
   );
   // An older request may have had other times too, so only the result of the newest one counts.

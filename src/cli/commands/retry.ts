@@ -12,7 +12,7 @@ import { firstTimesOf, waitingTimes } from "../../client/facts/blockers.ts";
 import type { Records, Seen } from "../../client/facts/records.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
-import { findRequest, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import { findRequest, isOpenRequest, reachedBy } from "../../domain/ledger/request-queue.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { selectedIn } from "../../domain/requests/open-times.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
@@ -169,14 +169,14 @@ function tellLeftOut({ name }: Named, count: number, io: Io): ExitCode {
 }
 
 function whyAbsent(seen: Observed, { id, job, tick }: Retried): Absence {
-  const { object, ledger, past } = seen;
+  const { object, past } = seen;
   const request = findRequest(knownLedger(seen), id);
   if (shownRequests(seen).some((one) => one.id === id && isOpenRequest(one))) {
     const text = `Job ${job} has not started: the operator has not taken the request. See ${commandFor(object.metadata, "status")}`;
     return { text, mayGoOn: true };
   }
   const line = past.findLast((run) => run.tick === tick);
-  const hasBegun = ledger?.backfill?.cursor === tick && line?.job === undefined;
+  const hasBegun = reachedBy(knownLedger(seen), id) === tick && line?.job === undefined;
   const why = request?.message ?? (hasBegun ? line?.reason : "the request was cancelled");
   const isDone =
     request?.state === "Done" &&

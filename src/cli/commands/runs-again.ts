@@ -1,5 +1,4 @@
 /** What `backfill` and `retry` share: the plan of `--downstream` and `--dry-run`, the question, the write, and the answer of the operator. */
-import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { withUnrecordedJobs } from "../../client/cluster/records.ts";
@@ -10,10 +9,9 @@ import { cancelCommand, type RunsChange } from "../../client/requests/queue.ts";
 import type { AskingChange } from "../../client/requests/question.ts";
 import { jobTime, differsFromUtc } from "../../client/time/local.ts";
 import type { Records, Seen } from "../../client/facts/records.ts";
-import { knownLedger, lacksQueue, openBackfills } from "../../client/facts/requests.ts";
-import { backfillCursorOf } from "../../domain/requests/taken.ts";
+import { knownLedger, openBackfills } from "../../client/facts/requests.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { findRequest } from "../../domain/ledger/request-queue.ts";
+import { findRequest, reachedBy } from "../../domain/ledger/request-queue.ts";
 import type { RunRequest } from "../../domain/formats/request.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { lockedCronJobs, table, type Named, type Cluster } from "../cluster/cluster.ts";
@@ -43,7 +41,7 @@ export const FOR_PLAN = "The plan needs the history of each job";
 
 /**
  * @param read gives all records if the call needs a plan
- * @throws Refusal also when the operator refuses the request
+ * @throws Refusal also when the operator refuses or cancels the request
  */
 export async function requestRuns<Read extends Seen, Result extends RunsChange>(
   named: Cluster & Named,
@@ -113,18 +111,17 @@ async function tellAnswer(
 ): Promise<void> {
   if ((await warnIfUnheard(cluster, [object], io)) || id === undefined) return;
   const answerIn = (seen: Seen): RunRequest | undefined => findRequest(knownLedger(seen), id);
-  const seen = lacksQueue(object)
-    ? undefined
-    : await lookFor(cluster, object, (one) => answerIn(one) !== undefined);
+  const seen = await lookFor(cluster, object, (one) => answerIn(one) !== undefined);
   const answer = seen && answerIn(seen);
-  if (answer?.state === "Refused") throw new Refusal(answer.message);
+  if (answer?.state === "Refused" || answer?.state === "Cancelled")
+    throw new Refusal(answer.message);
   if (seen && answer === undefined) {
     io.error(
-      `Warning: the operator has not accepted the request yet. It is stored, and waits. Release 0.2.0 and older ones run only the backfill in the annotation ${BACKFILL_ANNOTATION}, without --downstream. See ${commandFor(object.metadata, "status")}\n`,
+      `Warning: the operator has not accepted the request yet. It is stored, and waits. See ${commandFor(object.metadata, "status")}\n`,
     );
   }
   await tellWait(cluster, object, io, (one) =>
-    backfillCursorOf(knownLedger(one), id) === undefined
+    reachedBy(knownLedger(one), id) === undefined
       ? openBackfills(one, io.now()).find((open) => open.id === id)?.job
       : undefined,
   );

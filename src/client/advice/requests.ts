@@ -30,9 +30,7 @@ export const rangeText = (
 export function outcomeText(seen: Seen, id: string): string | undefined {
   const [{ object }, ledger] = [seen, knownLedger(seen)];
   const request = findRequest(ledger, id);
-  const shown = request
-    ? requestStatus(ledger, request)
-    : shownRequests(seen).find((one) => one.id === id);
+  const shown = request ? requestStatus(request) : shownRequests(seen).find((one) => one.id === id);
   if (shown === undefined)
     return isTaken(object, ledger, asManual({ id })) ? `backfill ${id} has ended` : undefined;
   const state = isOpenRequest(shown) ? "is open" : `has ended as ${shown.state}`;

@@ -25,14 +25,19 @@ import { createClient } from "../../kube/client.ts";
 import type { Transport } from "../../kube/transport/transport.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { find } from "../facts/find.ts";
+import { refuseOlderOperator } from "../requests/older-operator.ts";
 
-/** @returns the new version */
+/**
+ * @returns the new version
+ * @throws Refusal if the operator is older than this program
+ */
 export async function writeChange(
   client: KubeClient,
   object: LockedCronJob,
   body: NonNullable<Change["body"]>,
   fieldManager: string,
 ): Promise<LockedCronJob> {
+  refuseOlderOperator(object, await readLedger(client, object));
   const asked = await withUser(client, body.annotations, object.metadata.uid);
   const annotations = { ...asked, ...deployedAnnotation(object, body) };
   const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;

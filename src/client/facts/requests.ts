@@ -6,7 +6,6 @@ import { downstreamOf } from "../../domain/after/graph.ts";
 import { newLedger, type Ledger } from "../../domain/formats/ledger.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { toRanges } from "../../domain/formats/period-ranges.ts";
-import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { newRequest } from "../../domain/requests/accept.ts";
 import {
@@ -14,20 +13,16 @@ import {
   unacceptedBackfills,
   type PendingBackfill,
 } from "../../domain/requests/open.ts";
-import { asManual, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import { asManual, reachedBy, withReached } from "../../domain/ledger/request-queue.ts";
 import { requestOfStatus, requestsStatus, requestStatus } from "../../domain/requests/status.ts";
-import { hasHiddenTimes, writtenTimes } from "./schedule.ts";
+import { writtenTimes } from "./schedule.ts";
 import type { Seen } from "./records.ts";
-
-/** Releases up to 0.2.0 read only the annotation `backfill`. */
-export const lacksQueue = ({ status }: LockedCronJob): boolean =>
-  status?.token !== undefined && status.requests === undefined;
 
 /** The ledger, or what the status tells of it. That has only the next time of each request. */
 export function knownLedger({ object: { metadata, status = {} }, ledger }: Seen): Ledger {
   if (ledger !== undefined) return ledger;
   const { id, cursor } = status.backfill ?? {};
-  return newLedger({
+  const known = newLedger({
     owner: metadata.uid,
     schedule: "",
     anchor: Math.max(parseTime(status.lastScheduleTime), parseTime(metadata.creationTimestamp)),
@@ -36,14 +31,8 @@ export function knownLedger({ object: { metadata, status = {} }, ledger }: Seen)
       periods: toRanges(shown.next === undefined ? [] : [{ tick: parseTime(shown.next) }]),
       ...(shown.downstream && { downstream: { origin: shown.origin ?? metadata.name, jobs: [] } }),
     })),
-    // Without a cursor, a request that has begun would count as ended in another cluster.
-    backfills: (status.requests ?? []).flatMap((one) =>
-      isOpenRequest(one) && one.next !== undefined && one.id !== id
-        ? { id: one.id, cursor: parseTime(one.next) - 1 }
-        : [],
-    ),
-    ...(id !== undefined && { backfill: { id, cursor: parseTime(cursor) } }),
   });
+  return id === undefined ? known : withReached(known, id, parseTime(cursor));
 }
 
 export interface OpenBackfill extends PendingBackfill {
@@ -57,14 +46,8 @@ export interface OpenBackfill extends PendingBackfill {
  */
 export function openBackfills(seen: Seen, now = 0): OpenBackfill[] {
   const [{ object }, ledger] = [seen, knownLedger(seen)];
-  // Under releases up to 0.2.0, only the status tells whether times are left that a client cannot know.
-  const isSure = ({ id, request }: PendingBackfill): boolean =>
-    request !== undefined ||
-    !hasHiddenTimes(object) ||
-    backfillCursorOf(ledger, id) === undefined ||
-    object.status?.waiting?.some((wait) => wait.request === id) === true;
   return pendingBackfills(object, ledger, writtenTimes(object))
-    .filter((one) => one.next <= Math.max(ticksFrom(ledger), now) && isSure(one))
+    .filter((one) => one.next <= Math.max(ticksFrom(ledger), now))
     .map((one) => ({ ...one, job: manualJobName(object.metadata.name, asManual(one), one.next) }));
 }
 
@@ -73,11 +56,8 @@ export function shownRequests(seen: Seen): RequestStatus[] {
   const [{ object }, ledger] = [seen, knownLedger(seen)];
   const pending = openBackfills(seen, Infinity).map(({ id }) => id);
   const asked = unacceptedBackfills(object, ledger)
-    .filter(
-      ({ id }) =>
-        pending.includes(id) || (!lacksQueue(object) && backfillCursorOf(ledger, id) === undefined),
-    )
-    .map((one) => requestStatus(ledger, newRequest(object, one, 0)));
+    .filter(({ id }) => pending.includes(id) || reachedBy(ledger, id) === undefined)
+    .map((one) => requestStatus(newRequest(object, one, 0)));
   return [...(seen.ledger ? requestsStatus(ledger) : (object.status?.requests ?? [])), ...asked];
 }
 

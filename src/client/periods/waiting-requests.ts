@@ -1,9 +1,8 @@
 /** The periods that backfills and retries have still to start. */
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
-import { requestName } from "../../domain/ledger/request-queue.ts";
+import { requestName, reachedBy } from "../../domain/ledger/request-queue.ts";
 import { newRequest, periodsOfAsked } from "../../domain/requests/accept.ts";
 import { pendingBackfills, periodsLeft, unacceptedBackfills } from "../../domain/requests/open.ts";
-import { backfillCursorOf } from "../../domain/requests/taken.ts";
 import type { Records } from "../facts/records.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 
@@ -18,14 +17,10 @@ export function waitingRequests({ object, ledger, past }: Records): [string, Run
       ? []
       : unacceptedBackfills(object, ledger).map((one): [string, RunPeriod[]] => [
           requestName(newRequest(object, one, 0)),
-          periodsOfAsked(
-            { owner: object, ledger, past, schedule },
-            one,
-            backfillCursorOf(ledger, one.id),
-          ),
+          periodsOfAsked({ owner: object, ledger, past, schedule }, one, reachedBy(ledger, one.id)),
         ]);
   return [
-    ...accepted.map((one): [string, RunPeriod[]] => [requestName(one), periodsLeft(ledger, one)]),
+    ...accepted.map((one): [string, RunPeriod[]] => [requestName(one), periodsLeft(one)]),
     ...asked,
   ];
 }

@@ -16,7 +16,7 @@ import type { TypedSpan } from "../time/read.ts";
 import { waitsForTurn } from "../advice/fleet.ts";
 import { isMoved } from "../facts/moved.ts";
 import { repeatText } from "./repeat-warnings.ts";
-import { knownLedger, lacksQueue } from "../facts/requests.ts";
+import { knownLedger } from "../facts/requests.ts";
 import { outcomeText } from "../advice/requests.ts";
 import {
   hasCalendar,
@@ -53,7 +53,7 @@ export function backfillRequested(seen: Readable, wanted: WantedRuns, now: numbe
   const isRecorded =
     timesIn(object, from, to) === undefined
       ? keepsTime(object, runs)
-      : hasCalendar(object) && !lacksQueue(object) && runs.some(hasStarted);
+      : hasCalendar(object) && runs.some(hasStarted);
   const first = isRecorded ? from : firstIn(object, from, to, now);
   const change = queueRequested(
     seen,
@@ -140,7 +140,7 @@ function firstIn(object: LockedCronJob, from: number, to: number, now: number): 
   const first = schedule.next(beginFor(schedule, from) - 1);
   if (first !== null && first <= to) return first;
   // Only the operator knows the inherited times from before an edit.
-  if (hasInheritedTimes(object.spec) && !lacksQueue(object) && from <= to) return from;
+  if (hasInheritedTimes(object.spec) && from <= to) return from;
   const more = first === null || first > now ? "" : `. There are runs ${onwards(object, first)}`;
   const near = [schedule.previous(from) ?? [], first ?? []]
     .flat()

@@ -52,9 +52,9 @@ import { coverageOf, isEarlyUnknown, MOST_ROWS, type PeriodRow } from "../period
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spansToClose } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
-import { knownLedger, lacksQueue } from "../facts/requests.ts";
+import { knownLedger } from "../facts/requests.ts";
 import { writtenTimes } from "../facts/schedule.ts";
-import { OLDER, refuseFull, requestAnnotation } from "./queue.ts";
+import { refuseFull, requestAnnotation } from "./queue.ts";
 import { recordsFrom } from "../periods/early.ts";
 
 export interface Word extends SpanTexts {
@@ -73,14 +73,13 @@ export interface WordChange extends PartialChange {
   isRecorded?: (after: Records) => boolean;
 }
 
-/** @throws Refusal if the operator would not read it */
+/** @throws Refusal if the operator has no room for it */
 export function resolutionBody(
   { object, ledger }: Records,
   { id, note }: Word,
   what: Pick<Resolution, "action" | "from" | "to" | "isUnlisted" | "previous" | "spans">,
   now: number,
 ): NonNullable<Change["body"]> {
-  if (lacksQueue(object)) throw new Refusal(`${OLDER}, and cannot record this. Upgrade it`);
   if (queuedRequests(object).length >= MAX_QUEUED_REQUESTS) refuseFull({ object, ledger });
   const asked: Resolution = {
     uid: object.metadata.uid,

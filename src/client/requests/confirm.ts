@@ -12,7 +12,7 @@ import { notesOnConfirm } from "../periods/manual-runs.ts";
 import { repeatOfManualRun } from "./manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { outcomeIn, toListPeriods } from "../periods/rows.ts";
-import { lacksQueue, openBackfills } from "../facts/requests.ts";
+import { openBackfills } from "../facts/requests.ts";
 import { openRuns } from "../facts/runs.ts";
 import { commandFor } from "../text/reader.ts";
 import { closeRequested, oneTime, resolutionBody, type Word, type WordChange } from "./close.ts";
@@ -75,7 +75,7 @@ function confirmation(records: Records, word: Word, now: number): WordChange {
   };
   const text = `confirmed that Job ${job} has done its work. The run of ${jobTime(object, tick)} counts as a success`;
   // Only a scheduled time gets a line with the person and the note.
-  if (isTriggered || lacksQueue(object))
+  if (isTriggered)
     return {
       text: note === undefined ? text : `${text}\nThe note is not stored for this run.`,
       body: { annotations, isExact: true },

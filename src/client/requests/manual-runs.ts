@@ -1,10 +1,6 @@
 /** Asks for a run now, and has the checks that backfills share with it. */
 import { parseTime, shellWord } from "../../base/text.ts";
-import {
-  QUEUED_TRIGGER_PREFIX,
-  TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
-} from "../../api/names.ts";
+import { QUEUED_TRIGGER_PREFIX, TRIGGER_ANNOTATION } from "../../api/names.ts";
 import { ConditionType } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { refusalOf } from "../../domain/job/container-changes.ts";
@@ -58,14 +54,12 @@ export function runRequested(
   const parsed = parseTrigger(TRIGGER_ANNOTATION, requestText(wanted));
   const refusal = parsed.ok ? refusalOf(spec, changes) : parsed.message;
   if (refusal !== undefined) throw new Refusal(`${metadata.name}: ${refusal}`);
-  const queued = queuedTriggers(object).map(({ trigger }) => trigger.ok && trigger.value.id);
-  if (queued.length >= MAX_QUEUED) {
+  if (queuedTriggers(object).length >= MAX_QUEUED) {
     throw new Refusal(
       `${metadata.name}: ${MAX_QUEUED} triggers wait already. To see why: ${commandFor(object.metadata, "status")}`,
     );
   }
-  const isOccupied = waitingTriggers({ object }).some((one) => !queued.includes(one.id));
-  const annotations = isOccupied ? queuedAnnotation(wanted, now) : triggerAnnotations(wanted, now);
+  const annotations = triggerAnnotations(wanted, now);
   const job = triggeredJob(metadata.name, id);
   if (wasTaken(object, id) || isTaken(object, knownLedger(seen), { kind: "trigger", id })) {
     const text = `no new run is requested. Its Job is ${job} (id ${id})\n${usedIdText(object)}`;
@@ -92,21 +86,10 @@ const requestText = ({ id, override, changes }: RunNow): string =>
   JSON.stringify({ id, ...(override && { policy: "Override" }), ...changes });
 
 /** No other request has its name, so none replaces it. The names are in the order of their times. */
-const queuedAnnotation = (wanted: RunNow, now: number): Annotations => ({
+export const triggerAnnotations = (wanted: RunNow, now: number): Annotations => ({
   [`${QUEUED_TRIGGER_PREFIX}${Math.floor(now)}-${hash32(wanted.id).toString(36)}`]:
     requestText(wanted),
 });
-
-/** With the annotation `trigger`, which is all that releases up to 3fed74e7 read. */
-export function triggerAnnotations(wanted: RunNow, now: number): Annotations {
-  const { id, changes } = wanted;
-  return {
-    ...queuedAnnotation(wanted, now),
-    [TRIGGER_ANNOTATION]:
-      Object.keys(changes).length === 0 ? id : JSON.stringify({ id, ...changes }),
-    [TRIGGER_POLICY_ANNOTATION]: null,
-  };
-}
 
 /** What a new run means for others. */
 function triggerWarnings({ object, ledger }: Seen, wanted: RunNow, work: ManualWork): string[] {

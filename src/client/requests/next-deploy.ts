@@ -1,6 +1,5 @@
 /** What the manifest of a LockedCronJob states, as far as the object shows it, and whether its next deploy undoes a change. */
 import {
-  BACKFILL_ANNOTATION,
   CONFIRMED_ANNOTATION,
   DEPLOYED_ANNOTATION,
   REVIEWED_ANNOTATION,
@@ -90,8 +89,8 @@ export function deployedAnnotation(seen: LockedCronJob, { spec }: Body): Record<
   return isTaken ? { [DEPLOYED_ANNOTATION]: JSON.stringify(stated) } : {};
 }
 
-/** The requests that end when their annotation gets another value. A trigger has an annotation of its own. */
-const LASTING = [BACKFILL_ANNOTATION, STOP_ANNOTATION, CONFIRMED_ANNOTATION, REVIEWED_ANNOTATION];
+/** The requests that end when their annotation gets another value. A trigger or a backfill has an annotation of its own. */
+const LASTING = [STOP_ANNOTATION, CONFIRMED_ANNOTATION, REVIEWED_ANNOTATION];
 
 /**
  * Says that the next deploy undoes the change, and what to do; undefined when it does not.

@@ -1,29 +1,27 @@
 /** The one write that asks for a backfill or a retry, or cancels some. */
 import { BACKFILL_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
-import type { RequestStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { present } from "../../base/present.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
-import { backfillOf, backfillOfFields } from "../../domain/requests/annotations.ts";
+import { backfillOfFields } from "../../domain/requests/annotations.ts";
 import {
   MAX_QUEUED_REQUESTS,
   queuedRequests,
   type QueuedBackfill,
 } from "../../domain/requests/queued-request.ts";
-import { isOfList } from "../../domain/requests/accept.ts";
-import { namedBackfill, unacceptedBackfills } from "../../domain/requests/open.ts";
 import {
   isCancellable,
   isOpenRequest,
   MAX_OPEN_REQUESTS,
   requestName,
+  requestsIn,
 } from "../../domain/ledger/request-queue.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 import { specText } from "../../domain/schedule/spec.ts";
 import { commandFor } from "../text/reader.ts";
 import { here } from "../advice/fleet.ts";
-import { knownLedger, lacksQueue, shownRequests } from "../facts/requests.ts";
+import { knownLedger, shownRequests } from "../facts/requests.ts";
 import { outcomeText, rangeText } from "../advice/requests.ts";
 import type { Seen } from "../facts/records.ts";
 import type { Annotations } from "./manual-runs.ts";
@@ -48,7 +46,7 @@ const rangeFields = ({ id, from, to, policy, recorded }: WantedRuns): object => 
   recorded,
 });
 
-/** The annotation `backfill`, which is all that releases up to 0.2.0 read. */
+/** The annotation `backfill`, for a user who may not get the job. An annotation `request.*` needs its uid. */
 export const backfillAnnotations = (wanted: WantedRuns): Annotations => ({
   [BACKFILL_ANNOTATION]: JSON.stringify(rangeFields(wanted)),
 });
@@ -66,7 +64,6 @@ const cancellations = (
   );
 
 /**
- * The annotation `backfill` gets the request too, unless it has an open one. So people can remove it to cancel.
  * @param token default: that of the ledger
  * @throws Refusal when the operator has no room for it
  */
@@ -90,54 +87,11 @@ export function queueRequested(
     times,
     unfinished,
   });
-  const asked = { ...wanted, ...own };
-  const named = shownRequests(seen).find(
-    (one) => isOpenRequest(one) && one.id === namedBackfill(object)?.id,
-  );
-  if (lacksQueue(object)) {
-    refuseWithoutQueue(object, wanted, named);
-    return { asked, body: { annotations: backfillAnnotations(wanted), isExact: true } };
-  }
   refuseFull(seen);
-  const queued = {
+  const annotations = {
     [requestAnnotation(id, now)]: JSON.stringify({ ...rangeFields(wanted), ...own }),
   };
-  // Releases up to 0.2.0 would run each time of the range.
-  if (named !== undefined || isOfList(wanted)) return { asked, body: { annotations: queued } };
-  // The operator may not have seen that the annotation was removed, and would not see it after this write.
-  const removed = backfillOf(object) === undefined ? cancellations(object, ownRequests(seen)) : {};
-  return {
-    asked,
-    body: { annotations: { ...removed, ...queued, ...backfillAnnotations(wanted) }, isExact: true },
-  };
-}
-
-/** Those that a removal of the annotation `backfill` cancels. */
-function ownRequests(seen: Seen): { id: string }[] {
-  const ledger = knownLedger(seen);
-  const accepted = (ledger.requests ?? []).filter(
-    (one) => isCancellable(one) && one.source !== "Upstream" && one.source !== "List",
-  );
-  return [...accepted, ...unacceptedBackfills(seen.object, ledger).filter((one) => !isOfList(one))];
-}
-
-export const OLDER = "the operator or its CRD is of release 0.2.0 or older";
-
-function refuseWithoutQueue(
-  object: LockedCronJob,
-  wanted: WantedRuns,
-  open: RequestStatus | undefined,
-): void {
-  if (isOfList(wanted))
-    throw new Refusal(`${OLDER}, and cannot take --all. Upgrade it, or name one time with --run`);
-  if (wanted.downstream)
-    throw new Refusal(
-      `${OLDER}, and cannot take --downstream from this command. Upgrade it, or use the command of its release`,
-    );
-  if (open === undefined) return;
-  throw new Refusal(
-    `backfill ${open.id} has still to start runs, and ${OLDER}, which takes one at a time. Wait for it, or cancel it: ${cancelCommand(object, open.id)}`,
-  );
+  return { asked: { ...wanted, ...own }, body: { annotations } };
 }
 
 export function refuseFull(seen: Seen): void {
@@ -167,13 +121,10 @@ export function cancelRequested(
 ): Change & { ids: string[] } {
   const [{ object }, ledger] = [seen, knownLedger(seen)];
   const { name } = object.metadata;
-  const later = (ledger.requests ?? []).filter(
+  const later = requestsIn(ledger).filter(
     (one) => !isOpenRequest(one) && isCancellable(one) && openLater.includes(one.id),
   );
-  const open = [
-    ...later.map((one) => requestStatus(ledger, one)),
-    ...shownRequests(seen).filter(isOpenRequest),
-  ];
+  const open = [...later.map(requestStatus), ...shownRequests(seen).filter(isOpenRequest)];
   const meant = open.filter((one) => id === undefined || one.id === id);
   if (meant.length === 0) {
     const outcome =
@@ -191,13 +142,10 @@ export function cancelRequested(
       `${name} has ${meant.length} open requests:${lines}\nChoose one with --id ID, or cancel all: ${commandFor(object.metadata, "cancel", "--all")}`,
     );
   }
-  const body = lacksQueue(object)
-    ? ({ annotations: { [BACKFILL_ANNOTATION]: null }, isExact: true } as const)
-    : { annotations: cancellations(object, meant) };
   const further = meant.some(({ downstream }) => downstream) ? ", also in the jobs after it" : "";
   return {
     ids: meant.map((one) => one.id),
     text: `cancellation requested for ${meant.map(requestName).join(", ")}${further}`,
-    body,
+    body: { annotations: cancellations(object, meant) },
   };
 }

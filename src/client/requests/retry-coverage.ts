@@ -94,7 +94,7 @@ export function repeatWarning(records: Records, periods: readonly RunPeriod[]): 
   ].filter((text) => text !== false);
 }
 
-/** An empty list of open times says nothing of a failure under release 0.2.0, or of lost records. undefined if the span has neither. */
+/** An empty list of open times says nothing of a failure from before the job had that list, or of lost records. undefined if the span has neither. */
 export function notKnownText(records: Records, span: Span): string | undefined {
   const { object, ledger, past } = records;
   const { openTimes: list } = ledger;

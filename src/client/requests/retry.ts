@@ -28,14 +28,8 @@ import { refuseSharedHours, refuseSharedWithTry } from "../periods/shared-hours.
 import { manualRunsOf, notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
 import { findPeriodRow, outcomeIn, timeOfDoubt } from "../periods/rows.ts";
-import { lacksQueue, openBackfills, type OpenBackfill } from "../facts/requests.ts";
-import {
-  hasCalendar,
-  hasHiddenTimes,
-  isWrittenPeriod,
-  fromFor,
-  timesIn,
-} from "../facts/schedule.ts";
+import { openBackfills, type OpenBackfill } from "../facts/requests.ts";
+import { hasHiddenTimes, isWrittenPeriod, fromFor, timesIn } from "../facts/schedule.ts";
 import { openRuns, waitingTries } from "../facts/runs.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import { Refusal, refusalOf } from "../../domain/requests/change.ts";
@@ -237,7 +231,7 @@ function tokenBefore({ ledger }: Records, period: RunPeriod): number {
 
 /** The operator may refuse a backfill whose times a client cannot know. */
 const isSureToRun = (object: LockedCronJob, { id, request }: OpenBackfill): boolean =>
-  (request !== undefined || !hasHiddenTimes(object) || lacksQueue(object)) &&
+  (request !== undefined || !hasHiddenTimes(object)) &&
   whyCancelled(object, request ?? { id, source: "Command", state: "Open" }) === undefined;
 
 /** Oldest first. The named time and the newest open one are among them, also if they have no line of their own. */
@@ -407,9 +401,6 @@ function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string
   return [
     count > 1 &&
       `${count} runs up to this one were missed. For the others, use ${needsEachTime(object) ? "--all" : "backfill"}.`,
-    hasCalendar(object) &&
-      lacksQueue(object) &&
-      "It does not start if a calendar excludes this time now.",
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),

@@ -27,7 +27,7 @@ import { shownJobTime } from "../time/local.ts";
 import { runNamed } from "../periods/named-run.ts";
 import { forecastsOf, forecastText } from "../forecast/forecast.ts";
 import { isInDownstream } from "../view/problem.ts";
-import { lacksQueue, openBackfills } from "../facts/requests.ts";
+import { openBackfills } from "../facts/requests.ts";
 import { openRuns, stopNameOf, waitingTries, type OpenRun } from "../facts/runs.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import type { Seen } from "../facts/records.ts";
@@ -137,13 +137,12 @@ const currentJobOf = (seen: Seen, job: string): string =>
 /** So many of the longest names fit into one request. */
 const JOBS_PER_STOPPER = 20;
 
-/** They get the name of the person. Releases up to 0.2.0 would never remove them. */
+/** They get the name of the person. */
 function stopperAnnotations(
   { object, ledger }: Seen,
   jobs: readonly string[],
   now: number,
 ): Annotations {
-  if (lacksQueue(object)) return {};
   const token = ledger?.token ?? object.status?.token ?? 0;
   const groups = Map.groupBy(jobs, (_, index) => Math.floor(index / JOBS_PER_STOPPER));
   return Object.fromEntries(

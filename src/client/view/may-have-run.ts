@@ -1,7 +1,7 @@
 /** The times that may have run before a restore, and what people have done with each of them since. */
 import { Reason } from "../../api/reasons.ts";
 import { MAX_COUNTED } from "../../domain/ledger/backlog.ts";
-import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { MAX_REQUESTS } from "../../domain/ledger/ledger.ts";
 import { RESTORED_ID } from "../../domain/ledger/request-queue.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
@@ -113,14 +113,15 @@ function joined(schedule: Schedule | undefined, stretches: readonly Stretch[]): 
   return all;
 }
 
-const backfillsOf = ({ backfill, backfills = [] }: Ledger) =>
-  backfill === undefined ? backfills : [...backfills, backfill];
+/** The backfills and retries that have begun. */
+const backfillsOf = ({ requests = [] }: Ledger): { id: string; reached: number }[] =>
+  requests.flatMap(({ id, reached }) => (reached === undefined ? [] : { id, reached }));
 
 /** The times that have had a run since a restore. */
 export function startedSince({ object, ledger, past }: Records, at: number): Span[] {
   const byId = backfillsOf(ledger).flatMap((progress) => {
     const [, itsRestore, first] = RESTORED_ID.exec(progress.id) ?? [];
-    return Number(itsRestore) >= at ? [{ from: Number(first), to: lastTimeOf(progress) }] : [];
+    return Number(itsRestore) >= at ? [{ from: Number(first), to: progress.reached }] : [];
   });
   const ended = past.filter(
     (run) =>
@@ -148,5 +149,7 @@ function unknownUntil({ ledger, past }: Records, { at, last }: MayHaveRun): numb
   if (reachesBack) return -Infinity;
   const backfills = backfillsOf(ledger);
   if (backfills.length > MAX_REQUESTS) return Infinity;
-  return Math.max(...backfills.filter(({ id }) => !RESTORED_ID.test(id)).map(lastTimeOf));
+  return Math.max(
+    ...backfills.filter(({ id }) => !RESTORED_ID.test(id)).map(({ reached }) => reached),
+  );
 }

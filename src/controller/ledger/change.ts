@@ -11,8 +11,8 @@ import { isAlive } from "../../domain/decide/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
-import { lastTimeOf, type Ledger } from "../../domain/formats/ledger.ts";
+import { parseTime } from "../../base/text.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
@@ -26,6 +26,7 @@ import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
+import { backfillStatus } from "../../domain/requests/status.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -257,7 +258,8 @@ async function startFromNow(
 
 /** Whether a ledger that is rebuilt from the status would have the same facts. */
 function statusKnows({ status }: LockedCronJob, ledger: Ledger): boolean {
-  const { token, lastLaunched = 0, triggers, backfill } = ledger;
+  const { token, lastLaunched = 0, triggers } = ledger;
+  const backfill = backfillStatus(ledger);
   return (
     (status?.token ?? 0) === token &&
     parseTime(status?.lastScheduleTime) === lastLaunched &&
@@ -265,6 +267,6 @@ function statusKnows({ status }: LockedCronJob, ledger: Ledger): boolean {
       ? triggers === undefined
       : triggers?.includes(status.lastTrigger) === true) &&
     status?.backfill?.id === backfill?.id &&
-    status?.backfill?.cursor === (backfill && rfc3339(lastTimeOf(backfill)))
+    status?.backfill?.cursor === backfill?.cursor
   );
 }

@@ -4,7 +4,7 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasInheritedTimes, timesFrom, type TimesSpec } from "../../domain/schedule/spec.ts";
 import { backlogOf, carryOver, type Edit } from "../../domain/ledger/backlog.ts";
-import { withEndIfExhausted, withOpenState } from "../../domain/requests/backfill-end.ts";
+import { withEndIfExhausted } from "../../domain/requests/end.ts";
 import { present } from "../../base/present.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -60,9 +60,9 @@ export async function rebase(
   }
   const { ledger: fromNow, dropped, old } = await editOf(context, input, owner, calendar.schedule);
   const catchesUp = owner.spec.onScheduleChange === "CatchUp";
-  const { backfill, backfills } = fromNow;
+  const { requests, taken } = fromNow;
   const now = context.correctedClock.now();
-  const after = catchesUp ? { ...edited, ...present({ backfill, backfills }) } : fromNow;
+  const after = catchesUp ? { ...edited, ...present({ requests, taken }) } : fromNow;
   const edit = {
     before: ledger,
     after,
@@ -198,7 +198,7 @@ async function editOf(
   const { parsed: old, isKnown } = withoutMissingCalendars(context, key, before, followed);
   const now = context.correctedClock.now();
   // The decision could not read the times of a job that this one no longer follows.
-  const judged = withOpenState(owner, withEndIfExhausted(owner, ledger, followed));
+  const judged = withEndIfExhausted(owner, ledger, followed);
   const next = { ...judged, schedule: specText(spec) };
   if (!old.ok && !edited.isMoved)
     return {

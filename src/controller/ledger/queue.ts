@@ -9,7 +9,7 @@ import { withAccepted, withLaterTimes } from "../../domain/requests/accept.ts";
 import { withAdopted } from "../../domain/after/adopt.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
 import { withRequestCancelled } from "../../domain/runs/cancel.ts";
-import { withRequestEnded } from "../../domain/requests/end.ts";
+import { withEndedElsewhere } from "../../domain/requests/end.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
 import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { Needs, Step, Writes } from "../context.ts";
@@ -98,17 +98,8 @@ export const extendRequest: Step<"extendRequest", Queue> = (
     withLaterTimes({ ...facts, schedule }, request),
   );
 
-export const endRequest: Step<"endRequest", Writes> = (
-  context,
-  input,
-  { request, reason, message },
-) =>
-  commit(
-    context,
-    input,
-    withRequestEnded(input.ledger, request, { state: "Done", reason, message }),
-    "done",
-  );
+export const endRequest: Step<"endRequest", Writes> = (context, input, { request }) =>
+  commit(context, input, withEndedElsewhere(input.ledger, request), "done");
 
 export const cancelRequest: Step<"cancelRequest", Queue> = (context, input, { request }) =>
   changeQueue(context, input, request.id, async (facts) => {

@@ -5,19 +5,12 @@ import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import type { Upstreams } from "../../domain/after/upstream.ts";
 import { addMissedJob } from "../../domain/ledger/ledger.ts";
 import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
-import {
-  backfillCursorOf,
-  withDropped,
-  withEnd,
-  withRequestTaken,
-} from "../../domain/requests/taken.ts";
+import { withDropped, withTriggerTaken } from "../../domain/requests/taken.ts";
 import { cancelRetry, isSameWork, workOfTry } from "../../domain/ledger/retries.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import type { Manual } from "../../domain/formats/run.ts";
 import { openAt, periodsOf } from "../../domain/ledger/open-times.ts";
-import { newRequest } from "../../domain/requests/accept.ts";
-import { withRequestEnded, withTimeSkipped } from "../../domain/requests/end.ts";
-import { namedBackfill } from "../../domain/requests/open.ts";
+import { withEndedElsewhere, withTimeSkipped } from "../../domain/requests/end.ts";
 import { withOutdated } from "../../domain/after/outdated.ts";
 import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
 import { needsHistory, whyLeftToBackfill, whyNotStarted } from "../../domain/requests/served.ts";
@@ -34,18 +27,27 @@ import { readPast } from "./queue.ts";
 export async function passRequest(
   context: Needs<Writes>,
   input: StepInput,
-  { request, cursor, upstream, reason, message }: Omit<DecisionTo<"passRequest">, "do">,
+  { request, tick, upstream, reason, message }: Omit<DecisionTo<"passRequest">, "do">,
 ): Promise<StepResult> {
   if (await isUpstreamNewer(context, input, upstream))
     return decideAgain("the other job has changed");
-  const ledger =
-    request.kind === "backfill"
-      ? withTimeSkipped(input.ledger, request.id, cursor, { reason, message })
-      : withRequestTaken(input.ledger, request, cursor);
+  const ledger = withPassed(input.ledger, request, tick, { reason, message });
   const { lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
   recordEvent(context, input, "Normal", EventReason.RequestDone, message);
   return decideAgain("it does not run again");
+}
+
+function withPassed(
+  ledger: Ledger,
+  { kind, id }: Manual,
+  tick: number,
+  why: Pick<Entry, "reason" | "message">,
+): Ledger {
+  if (kind === "trigger") return withTriggerTaken(ledger, id);
+  return findRequest(ledger, id)
+    ? withTimeSkipped(ledger, id, tick, why)
+    : withEndedElsewhere(ledger, { id, to: tick });
 }
 
 /** The last check before a time of a request gets its Job or is missed. @returns undefined if it still needs a run */
@@ -63,7 +65,7 @@ export async function passIfNeedless(
     ? whyNotStarted({ ...facts, past: await readPast(context, input) }, request, tick)
     : undefined;
   const why = served ?? whyLeftToBackfill(ledger, request, tick);
-  return why && passRequest(context, input, { request: asManual(request), cursor: tick, ...why });
+  return why && passRequest(context, input, { request: asManual(request), tick, ...why });
 }
 
 /** Records the run of a trigger as missed. It belongs to no scheduled time. */
@@ -100,23 +102,6 @@ export const skipRun: Step<"skipRun", Writes> = async (
           context.relations?.upstreamOf(input.key),
         );
   return awaitHistory(context, input) ?? write(context, input, ledger, entry);
-};
-
-export const endBackfill: Step<"endBackfill", Writes> = async (context, input, step) => {
-  const [{ owner }, { warns, reason, message }] = [input, step];
-  const asked = warns && owner && namedBackfill(owner);
-  const state = backfillCursorOf(input.ledger, step.id) === undefined ? "Refused" : "Done";
-  const ended = withEnd(input.ledger, step);
-  const request =
-    asked && owner && newRequest(owner, asked, Math.floor(context.correctedClock.now()));
-  const { lost } = await writeLedger(
-    context,
-    input,
-    request ? withRequestEnded(ended, request, { state, reason, message }) : ended,
-  );
-  if (lost !== undefined) return lost;
-  if (step.warns === true) warn(context, input, EventReason.RequestDone, step.message);
-  return decideAgain("it has ended");
 };
 
 type EntryOfJob = Entry & { job: string };

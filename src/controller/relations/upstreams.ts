@@ -25,6 +25,7 @@ import { createUsers } from "../caches/users.ts";
 import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { needsPeriods } from "../../domain/after/needs.ts";
+import { requestsIn } from "../../domain/ledger/request-queue.ts";
 
 export interface UpstreamParts {
   owners(): Pick<Owners, "cached">;
@@ -135,9 +136,8 @@ function shapeOf(
     ledger?.schedule,
     schedule === undefined,
     ledger?.openTimes?.ranges,
-    // If a person deletes the annotation `request.*`, the annotation `backfill` keeps the id, without `--downstream`.
     asked?.map(({ id, downstream }) => [id, downstream]),
-    ledger?.requests?.map(({ id }) => id),
+    requestsIn(ledger).map(({ id }) => id),
     ledger?.adoptsAfter,
   ]);
 }

@@ -1,7 +1,7 @@
 /** Whether the API server has checked the name in a request for a run: see domain/requests/bound-request.ts. */
-import { BACKFILL_BY_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
+import { QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { boundBackfill, boundSuffix, boundUser } from "../../domain/requests/bound-request.ts";
+import { boundSuffix, boundUser } from "../../domain/requests/bound-request.ts";
 import type { Manual } from "../../domain/formats/run.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import { createRecent } from "../../base/recent.ts";
@@ -25,24 +25,18 @@ export function createUserCheck(
     const verifiedUser = boundUser(owner, manual);
     if (verifiedUser === undefined || verifiedUser !== requested?.unverifiedUser) return manual;
     const request = JSON.stringify([owner.metadata.uid, kind, id, verifiedUser]);
-    const isChecked = answers.get(request) ?? (await isPolicyInForce(client, owner, kind));
+    const isChecked = answers.get(request) ?? (await isPolicyInForce(client, owner));
     if (isChecked !== undefined) answers.set(request, isChecked);
     return isChecked === true ? { ...manual, requested: { ...requested, verifiedUser } } : manual;
   };
 }
 
-/** It is if it refuses a dry run with a false name; undefined after any other error. */
+/** It is if it refuses a dry run that lacks our name; undefined after any other error. */
 function isPolicyInForce(
   client: Client,
   { metadata }: LockedCronJob,
-  kind: Manual["kind"],
 ): Promise<boolean | undefined> {
-  // The policy in the chart of 0.2.0 checks triggers, and no queued backfill.
-  const name =
-    kind === "backfill"
-      ? `${QUEUED_REQUEST_PREFIX}probe${boundSuffix(metadata.uid)}`
-      : BACKFILL_BY_ANNOTATION;
-  const annotations = { [name]: boundBackfill(metadata.uid, "", "", "") };
+  const annotations = { [`${QUEUED_REQUEST_PREFIX}probe${boundSuffix(metadata.uid)}`]: "{}" };
   const patch = { type: "merge", body: { metadata: { annotations } } } as const;
   return client.patch(resources.lockedCronJobs, metadata, patch, PROBE).then(
     () => false,

@@ -24,6 +24,7 @@ import {
   MAX_FIXED_TIMES,
   MAX_OPEN_REQUESTS,
   withStoredRequest,
+  requestsIn,
 } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
 
@@ -53,7 +54,7 @@ export const isOpenIn = (job: Job, request: RunRequest): boolean =>
 export function offeredRequest(job: Job, upstream: Upstreams | undefined): RunRequest | undefined {
   if (upstream?.ok !== true) return undefined;
   return upstream.jobs
-    .flatMap(({ ledger }) => ledger?.requests?.filter((request) => isOffered(job, request)) ?? [])
+    .flatMap(({ ledger }) => requestsIn(ledger).filter((request) => isOffered(job, request)))
     .toSorted((a, b) => a.at - b.at)[0];
 }
 
@@ -63,8 +64,8 @@ export function jobWithComingRequest(upstream: Upstreams): Job | undefined {
   return [...earlier.values()].find((job) => {
     const { owner, ledger } = job;
     const asked = ledger ? unacceptedBackfills(owner, ledger) : askedBackfills(owner);
-    const before = upstreamNames(owner.spec).flatMap(
-      (name) => earlier.get(name)?.ledger?.requests ?? [],
+    const before = upstreamNames(owner.spec).flatMap((name) =>
+      requestsIn(earlier.get(name)?.ledger),
     );
     return asked.some(({ downstream }) => downstream) || before.some((one) => isOffered(job, one));
   });

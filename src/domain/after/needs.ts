@@ -8,6 +8,7 @@ import type { Results } from "./results.ts";
 import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
 import { claimsOf, cursorOfPeriods } from "../periods/cursor-record.ts";
 import { isDroppedByEdit } from "../ledger/lines.ts";
+import { requestsIn } from "../ledger/request-queue.ts";
 
 /** One run may need so many times of another job. A month has up to 745 hours. */
 export const MAX_PERIOD_TIMES = 1_000;
@@ -15,7 +16,7 @@ export const MAX_PERIOD_TIMES = 1_000;
 /** Whether the job may need more results of the jobs before it than a History usually keeps. */
 export const needsPeriods = (owner: LockedCronJob, ledger: Ledger | undefined): boolean =>
   owner.spec.after?.some(({ require }) => require === "All") === true ||
-  ledger?.requests?.some(({ upstream }) => upstream !== undefined) === true;
+  requestsIn(ledger).some(({ upstream }) => upstream !== undefined);
 
 /** The times of a follower, and of one job in its spec.after. */
 export interface Pair {

@@ -28,6 +28,7 @@ import { countsForFollowers, type Results } from "./results.ts";
 import type { Partner } from "./rounds.ts";
 import { periodAt, type RunPeriod } from "../formats/period-ranges.ts";
 import { periodBySchedule } from "../periods/period.ts";
+import { rangeRepeats } from "../migrations/requests.ts";
 
 export type JobRecords = Pick<Results, "owner" | "ledger" | "schedule">;
 
@@ -286,10 +287,7 @@ export function missedWithOthers({ lines, times }: Results, time: number): PastR
   return later?.count === undefined ? undefined : later;
 }
 
-/**
- * Whether a success is from before the request that repeats its time. The command of release 0.2.0 names only a range, without `periods`.
- * That range may also have times of an earlier schedule, which the request does not repeat.
- */
+/** Whether a success is from before the request that repeats its time. */
 function isOutdated(upstream: Upstream, line: PastRun, rerun: Rerun): boolean {
   const { hasSameTimes, origin, schedule } = upstream;
   const { tick } = line;
@@ -297,12 +295,9 @@ function isOutdated(upstream: Upstream, line: PastRun, rerun: Rerun): boolean {
     return false;
   if (rerun.periods !== undefined) return periodAt(rerun.periods, tick) !== undefined;
   const presentSchedule = origin?.schedule ?? schedule;
-  return (
-    hasSameTimes ||
-    rerun.from === rerun.to ||
-    presentSchedule === undefined ||
-    hasTime(presentSchedule, tick)
-  );
+  const isPresentTime =
+    hasSameTimes || presentSchedule === undefined || hasTime(presentSchedule, tick);
+  return rangeRepeats(rerun, isPresentTime);
 }
 
 /**

@@ -6,7 +6,6 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { decideMigration } from "./migrate.ts";
-import { decideBackfillEnd } from "./backfill-end.ts";
 import { clockSkewMessage, isClockWrong } from "../replicas/clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
@@ -113,10 +112,7 @@ function prepareNextRun(
   if (owner === undefined || schedule === undefined) return DELETED;
   const trouble = ledgerTroubleOf(input.ledger);
   if (trouble) return warning(input, trouble.reason, EventReason.LedgerBlocked, trouble.message);
-  const first =
-    decideInherit(input, ledger) ??
-    // ORDER: before an edit or the fleet replaces the schedule of the ledger, which alone tells whether the backfill had finished.
-    decideBackfillEnd(input, owner, ledger);
+  const first = decideInherit(input, ledger);
   if (first !== undefined) return first;
   if (schedule.ok) return { input, owner, ledger, schedule: schedule.schedule };
   const { reason, message } = schedule;

@@ -14,7 +14,7 @@ import { backlogOf, type Due } from "../ledger/backlog.ts";
 import { hasYielded } from "../requests/order.ts";
 import { withRequested } from "../requests/requested.ts";
 import { whyCancelled } from "../requests/cancel.ts";
-import { findRequest } from "../ledger/request-queue.ts";
+import { findRequest, reachedBy } from "../ledger/request-queue.ts";
 import { missedRuns, missedText } from "../ledger/missed-text.ts";
 import { decideRequests } from "./requests.ts";
 import { unexpectedJob } from "./strays.ts";
@@ -124,7 +124,8 @@ export function decideCandidate(
   }
   // A request has no due time, so the head start of other replicas counts from when this replica first saw it. Only progress
   // restarts that time. If each further trigger did, a trigger each second would keep the second rank from replacing a dead first.
-  const { triggers, backfill } = known.ledger;
+  const { triggers, lastBackfill = "" } = known.ledger;
+  const backfill = [lastBackfill, reachedBy(known.ledger, lastBackfill)];
   const waitId = `${request?.kind} after ${JSON.stringify(run.source === "Trigger" ? triggers?.at(-1) : backfill)}`;
   if (due === undefined) input.askedForMs(waitId);
   if (step.do === "nothing") return step;

@@ -9,10 +9,9 @@ import { hasInheritedTimes, specText } from "../schedule/spec.ts";
 import type { Results } from "../after/results.ts";
 import { jobsBefore } from "../after/upstream.ts";
 import { currentOf } from "../gates/lateness.ts";
-import { hasAllTimes, outdatedBackfill } from "../requests/backfill-end.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { backfillCursorOf, needsNoAcceptance } from "../requests/taken.ts";
-import type { Backfill, RunRequest } from "../formats/request.ts";
+import { hasEnded, needsNoAcceptance } from "../requests/taken.ts";
+import type { Backfill } from "../formats/request.ts";
 import { replacedIn } from "../requests/replaced.ts";
 import { isBehind } from "../ledger/open-times.ts";
 import { nextResolution } from "../requests/resolve.ts";
@@ -30,13 +29,23 @@ import {
   type AskedBackfill,
 } from "../requests/open.ts";
 import { awaitsCancellation } from "../after/outdated.ts";
-import { findRequest, isCancellable, isOpenRequest, requestName } from "../ledger/request-queue.ts";
+import {
+  findRequest,
+  isCancellable,
+  isOpenRequest,
+  requestName,
+  findRecord,
+  reachedBy,
+  requestsIn,
+} from "../ledger/request-queue.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { isClockWrong } from "../replicas/clock.ts";
 import { ledgerTroubleOf } from "./ledger.ts";
 import type { Decision } from "./steps.ts";
-import { lookSoon, unlessPaused } from "./timing.ts";
+import { lookSoon, unlessPaused, hasWaited, isTime } from "./timing.ts";
 import { isAlive, type DecisionInput, type PolicyInput } from "./types.ts";
+import { hasAllTimes } from "../ledger/backlog.ts";
+import { endedElsewhereText, hasTimesLeft } from "../requests/end.ts";
 
 type Known = Omit<PolicyInput, "schedule">;
 
@@ -75,15 +84,13 @@ function resolve({ owner, ledger }: Known): Decision | undefined {
   return asked && { do: "resolve", asked, reason, message: `request ${asked.id} is new` };
 }
 
-/** Ends a request that is still open although it is over. Another cluster, a checkpoint and releases up to 0.2.0 move only its cursor. */
+/** Ends a request that is still open although it is over. Another cluster and a checkpoint tell only how far it is. */
 function endElsewhere({ owner, ledger }: Known): Decision | undefined {
-  const hasNoTimeLeft = (one: RunRequest): boolean =>
-    one.later === undefined && nextPeriod(ledger, one) === undefined;
-  const request = ledger.requests?.find(
-    (one) => isOpenRequest(one) && (hasEndedElsewhere(owner, ledger, one) || hasNoTimeLeft(one)),
+  const request = requestsIn(ledger).find(
+    (one) => isOpenRequest(one) && (hasEndedElsewhere(owner, ledger, one) || !hasTimesLeft(one)),
   );
   if (request === undefined) return undefined;
-  const message = `${requestName(request)} has ended in another cluster, under an older release, or before a restore`;
+  const message = endedElsewhereText(request);
   return { do: "endRequest", request, reason: Reason.RequestDone, message };
 }
 
@@ -92,7 +99,7 @@ function cancel({ input, owner, ledger }: Known): Decision | undefined {
   const asked = unacceptedBackfills(owner, ledger)
     .filter((one) => scheduleToAccept({ input, owner, ledger }, one) === undefined)
     .map((one) => newRequest(owner, one, Math.floor(input.now)));
-  for (const request of [...(ledger.requests ?? []).filter(isCancellable), ...asked]) {
+  for (const request of [...requestsIn(ledger).filter(isCancellable), ...asked]) {
     const why = whyCancelled(owner, request, jobsBefore(input.upstream));
     if (why !== undefined && request.upstream && awaitsCancellation(request, input.upstream))
       lookSoon(input);
@@ -118,7 +125,7 @@ function scheduleOf({ input, owner }: Known, text: string): Schedule | undefined
 /** A long backfill stores its times in batches. It gets the next batch when the stored ones are used up. */
 function extend(known: Known): Decision | undefined {
   const { owner, ledger } = known;
-  const request = ledger.requests?.find((one) => one.later && !nextPeriod(ledger, one));
+  const request = requestsIn(ledger).find((one) => one.later && !nextPeriod(one));
   const schedule =
     request?.later &&
     (scheduleOf(known, request.later.schedule) ?? scheduleOf(known, specText(owner.spec)));
@@ -137,19 +144,33 @@ function scheduleToAccept(
   asked: AskedBackfill,
 ): { schedule: Schedule; scheduleText: string } | undefined {
   const { owner, ledger } = known;
-  const cursor = backfillCursorOf(ledger, asked.id);
+  const reached = reachedBy(ledger, asked.id);
   const meansStoredSchedule =
-    asked.retry === true || cursor !== undefined || asked.schedule === hash32(ledger.schedule);
+    asked.retry === true || reached !== undefined || asked.schedule === hash32(ledger.schedule);
   const scheduleText = meansStoredSchedule ? ledger.schedule : specText(owner.spec);
   const schedule = scheduleOf(known, scheduleText);
   if (schedule === undefined) return undefined;
-  // A backfill that is only in the annotation `backfill`, and is over or outdated, is not accepted. backfill-end.ts ends it.
-  const isOver =
+  const isEmptyAnnotation =
     asked.uid === undefined &&
     findRequest(ledger, asked.id) === undefined &&
-    (pendingOfAsked(asked, cursor, schedule) === undefined ||
-      outdatedBackfill(owner, ledger, () => schedule)?.id === asked.id);
-  return isOver ? undefined : { schedule, scheduleText };
+    pendingOfAsked(asked, reached, schedule) === undefined;
+  return isEmptyAnnotation && mayGetTimes(known, asked) ? undefined : { schedule, scheduleText };
+}
+
+/** A deploy may write the annotation before the calendar or the earlier job that gives it its times, ms. */
+const DEPLOY_MS = 60_000;
+
+/** Whether the backfill of the annotation, which has no time left, may still get one. Its acceptance would end it for good. */
+function mayGetTimes({ input, owner, ledger }: Known, asked: Backfill): boolean {
+  const { id, to } = asked;
+  // It has run by the schedule of the ledger, and an edit must not come first.
+  if (hasEnded(owner, ledger, asked) || findRecord(ledger, id)?.state === "Unknown") return false;
+  // One that a person has replaced needs no record.
+  if (namedBackfill(owner)?.id !== id) return true;
+  const awaitsSchedule = ledger.schedule !== specText(owner.spec) || ledger.turn?.behind === true;
+  if (awaitsSchedule || !isTime(input, to)) return true;
+  const waitId = `empty ${id} ${reachedBy(ledger, id)} ${owner.metadata.generation}`;
+  return !hasWaited(input, waitId, DEPLOY_MS + input.standByMs);
 }
 
 /** The annotation has another range or policy under the id of its open backfill. */

@@ -2,11 +2,11 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import { runsOfLines } from "../formats/past-run.ts";
-import { hasAllTimes } from "../requests/backfill-end.ts";
+import { hasAllTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import {
   askedTriggers,
-  hasIdOrCursor,
+  hasBegun,
   isDropped,
   isTaken,
   openTriggers,
@@ -82,12 +82,12 @@ function dropStopped({ input, owner, ledger }: PolicyInput): Decision | undefine
  */
 function passRepeated({ owner, ledger }: PolicyInput): Decision | undefined {
   for (const request of singleRequests(owner)) {
-    if (hasIdOrCursor(ledger, request) || isDropped(ledger, request)) continue;
+    if (hasBegun(ledger, request) || isDropped(ledger, request)) continue;
     if (!hasDigest(owner, ledger, request)) continue;
     const backfill = request.kind === "backfill" ? backfillOf(owner) : undefined;
-    const cursor = backfill?.ok === true ? backfill.value.to : 0;
+    const tick = backfill?.ok === true ? backfill.value.to : 0;
     const message = `${request.kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${request.kind}`;
-    return { do: "passRequest", request, cursor, reason: Reason.RequestDone, message };
+    return { do: "passRequest", request, tick, reason: Reason.RequestDone, message };
   }
   return undefined;
 }
@@ -98,17 +98,17 @@ function passRepeated({ owner, ledger }: PolicyInput): Decision | undefined {
  */
 function passServed(known: PolicyInput): Decision | undefined {
   const { owner, ledger, schedule } = known;
-  for (const { request, next: cursor } of pendingBackfills(owner, ledger, schedule)) {
+  for (const { request, next: tick } of pendingBackfills(owner, ledger, schedule)) {
     if (request === undefined) continue;
-    const step = { do: "passRequest", request: asManual(request), cursor } as const;
+    const step = { do: "passRequest", request: asManual(request), tick } as const;
     const message = whyServed(
       { owner, ledger, past: runsOfLines(ledger.past?.lines) },
       request,
-      cursor,
+      tick,
     );
     if (message !== undefined) return { ...step, reason: Reason.RequestDone, message };
-    if (isExcludedSince(known, request, cursor))
-      return { ...step, ...editedAway(cursor), ...present({ upstream: timesFrom(owner.spec) }) };
+    if (isExcludedSince(known, request, tick))
+      return { ...step, ...editedAway(tick), ...present({ upstream: timesFrom(owner.spec) }) };
   }
   return undefined;
 }

@@ -72,7 +72,7 @@ function decideObserved(input: DecisionInput, run: Run, job: JobView): Decision 
 }
 
 /**
- * The schedule has started Monday, which is also the next time of these backfills. Their cursors move too, or Monday would run twice.
+ * The schedule has started Monday, which is also the next time of these backfills. They pass it too, or Monday would run twice.
  *
  * The Job names only one of them. A replica claims Monday at 02:00 and dies, two people ask for Monday at 02:05, and the Job is created at
  * 02:10. Its token is older than both requests, so only the time of its acceptance shows that the second one has waited for the Job too.

@@ -21,8 +21,8 @@ export type Action =
   | { do: "inherit"; job: JobView }
   /** A Job that a person or a tool has copied from that of a run becomes an active run. */
   | { do: "addCopy"; job: JobView }
-  /** The request was carried out before, or its time `cursor` needs no run. */
-  | { do: "passRequest"; request: Manual; cursor: number; upstream?: string }
+  /** The request was carried out before, or its time `tick` needs no run. */
+  | { do: "passRequest"; request: Manual; tick: number; upstream?: string }
   /** The trigger never starts. `jobName`: the name that its Job would have had. */
   | { do: "dropRequest"; request: Manual; jobName: string; tick: number }
   /** Fixes the times of a backfill or a retry by this schedule, or refuses it. */
@@ -32,10 +32,8 @@ export type Action =
   /** Fixes the next times of a long backfill. */
   | { do: "extendRequest"; request: RunRequest; schedule: Schedule }
   | { do: "cancelRequest"; request: RunRequest }
-  /** Others have moved its cursor past its last time. */
+  /** Another cluster, or a version of the ledger that is lost, has ended the request. */
   | { do: "endRequest"; request: RunRequest }
-  /** Stores the end of this backfill. `warns`: a person may expect further runs of it. */
-  | { do: "endBackfill"; id: string; to: number; warns?: true }
   /** Records what a person has said of scheduled times. */
   | { do: "resolve"; asked: Resolution }
   /** The list of open times gets the lines that a release up to 0.2.0 has written. */
@@ -200,7 +198,6 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   endRequest: [],
   resolve: ["misses"],
   noteLines: ["misses"],
-  endBackfill: [],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
   migrate: ["misses"],

@@ -5,7 +5,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { ownPart, runsAlone, type Here } from "./own-part.ts";
 import { withSpansTold } from "./periods.ts";
-import { mergeRequests } from "./requests.ts";
+import { mergeRequests, requestsToTell } from "./requests.ts";
 import type { Sight } from "./sight.ts";
 import { NEW, type FleetState } from "./state.ts";
 import { join, withPart, withResults, withRunBegun } from "./tell.ts";
@@ -80,7 +80,7 @@ function withEndedRuns(state: FleetState, ledger: Ledger): FleetState {
   const { shared } = withResults(state, ledger);
   // Another cluster may have got the same request, and must not report it as kept out. One without a Job may still be given up.
   const isSure = activeRuns(ledger).every(({ manual, jobUID }) => !manual || jobUID !== undefined);
-  const requests = isSure ? mergeRequests(shared, ledger) : {};
+  const requests = isSure ? mergeRequests(shared, requestsToTell(ledger, shared)) : {};
   return { ...state, shared: { ...shared, ...requests, lastTick: tick } };
 }
 

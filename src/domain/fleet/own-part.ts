@@ -88,7 +88,7 @@ function goesFirst(sight: Sight, here: Here): boolean {
   // Such a job has an owner only while a Job is being created.
   if (isUnlimited(owner.spec) && mutexNames(owner).length === 0) return false;
   if (waitingRequest(owner, ledger, schedule.schedule, now) === undefined) return false;
-  if (otherHolder(sight) !== undefined || (ledger.passed ?? []).length > 0) return true;
+  if (otherHolder(sight) !== undefined || (ledger.yielded ?? []).length > 0) return true;
   // A cluster that starts no scheduled runs goes first for one run only, so that a long backfill leaves room for them.
   const { is, behind } = turnOf(ledger);
   const isServed = (is === "ours" || is === "ended") && (behind === true || isOff(here));

@@ -40,12 +40,14 @@ export interface MutexUser {
   turn: number;
 }
 
-type FromLedger = Latest | "lastCluster" | "consecutiveFailures" | "resumes" | "done";
+type FromLedger = Latest | "lastCluster" | "consecutiveFailures" | "resumes";
 
 export interface Shared extends Pick<Ledger, FromLedger> {
   triggers: string[];
   /** The newest one comes last. */
   backfills: { id: string; cursor: number }[];
+  /** `taken` of the ledgers. */
+  done?: string[];
   calendar?: Calendar;
   /** One for each cluster that has the LockedCronJob. A part goes last when its cluster takes the turn, or tells news while another has it. */
   parts?: Part[];

@@ -3,7 +3,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { present } from "../../base/present.ts";
 import { LONGEST_GAP_MS } from "../restore/succession.ts";
 import { withPeriodsKept } from "./periods.ts";
-import { mergeRequests } from "./requests.ts";
+import { mergeRequests, requestsToTell } from "./requests.ts";
 import {
   endedTurn,
   hasLaterResult,
@@ -27,7 +27,10 @@ export function join(state: FleetState = NEW, ledger: Ledger): FleetState {
   const isUsed = ledger.decisions.length + ledger.runs.length > 0 || lastTick > 0;
   if (!isUsed || LATEST.every((field) => latest[field] === old[field])) return state;
   const { shared } = withResults(state, ledger);
-  return { ...state, shared: { ...shared, ...latest, ...mergeRequests(ledger, old) } };
+  return {
+    ...state,
+    shared: { ...shared, ...latest, ...mergeRequests(requestsToTell(ledger, old), old) },
+  };
 }
 
 /** With concurrencyPolicy Allow, a run ends after its turn. */

@@ -8,7 +8,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
 import { withCursorTold } from "./periods.ts";
-import { mergeRequests } from "./requests.ts";
+import { mergeRequests, requestsToTell } from "./requests.ts";
 import {
   latestOf,
   nameOf,
@@ -84,7 +84,7 @@ export function turnEnded(
   const shared = {
     ...old,
     ...latestOf(old, ledger),
-    ...mergeRequests(old, ledger),
+    ...mergeRequests(old, requestsToTell(ledger, old)),
     lastCluster: hasRun ? nameOf(cluster) : old.lastCluster,
     consecutiveFailures: (lastResult(old) > lastResult(ledger) ? old : ledger).consecutiveFailures,
     calendar: turnOf(ledger).behind === true ? old.calendar : calendarOf(ledger),

@@ -6,14 +6,25 @@ import type { Reason } from "../../api/reasons.ts";
 import { OPEN_TIMES, REQUESTED } from "./open-times-json.ts";
 import { MAX_LISTED_TIMES } from "./open-times.ts";
 import { CURSOR } from "./cursor-json.ts";
-import type { Downstream, RunRequest, Rerun } from "./request.ts";
+import type { Downstream, RequestProgress, RequestRecord, RunRequest, Rerun } from "./request.ts";
 import type { ExternalJob, Manual, Attempt, Run, LockTerms, Waiting, Semaphore } from "./run.ts";
 import type { Turn } from "./turn.ts";
 import type { MayHaveRun, Past } from "./past-run.ts";
 import { areChanges, type Changes } from "./changes.ts";
-import { anyName, fits, flag, integer, number, openObject, text, texts } from "./schema.ts";
-import { type BackfillProgress, type Entry, type Ledger, type Retry } from "./ledger.ts";
+import {
+  anyName,
+  fits,
+  flag,
+  integer,
+  number,
+  openObject,
+  text,
+  texts,
+  type Schema,
+} from "./schema.ts";
+import { type Entry, type Ledger, type Retry } from "./ledger.ts";
 import { OLD_LEDGER_FIELDS } from "./legacy-fields-json.ts";
+import { isRecord } from "../../base/is-record.ts";
 
 /** spec.lock of a run, as the annotation of its Job has it; undefined when it is not valid. */
 export function parseTerms(json: string | undefined): LockTerms | undefined {
@@ -138,11 +149,11 @@ const TURN = openObject<Turn>()({
   endedAt: v.optional(number),
 });
 
-const BACKFILL = openObject<BackfillProgress>()({
+const PROGRESS = openObject<RequestProgress>()({
   id: text,
-  cursor: number,
-  state: v.optional(anyName<NonNullable<BackfillProgress["state"]>>()),
-  last: v.optional(number),
+  state: anyName<RequestProgress["state"]>(),
+  reached: v.optional(number),
+  to: v.optional(number),
 });
 
 const PERIODS = v.array(
@@ -158,6 +169,7 @@ const REQUEST = openObject<RunRequest>()({
   from: number,
   to: number,
   policy: v.picklist(["Forbid", "Allow"]),
+  reached: v.optional(number),
   periods: PERIODS,
   later: v.optional(openObject<RunRequest["later"]>()({ schedule: text, count: number })),
   total: number,
@@ -192,6 +204,10 @@ const REQUEST = openObject<RunRequest>()({
   ),
 });
 
+const RECORD: Schema<RequestRecord> = v.lazy((value) =>
+  isRecord(value) && "kind" in value ? REQUEST : PROGRESS,
+);
+
 export const LEDGER = openObject<Ledger>()({
   version: number,
   owner: text,
@@ -222,13 +238,12 @@ export const LEDGER = openObject<Ledger>()({
   consecutiveFailures: v.optional(number),
   resumes: v.optional(texts),
   triggers: v.optional(texts),
-  requests: v.optional(v.array(REQUEST)),
+  requests: v.optional(v.array(RECORD)),
   adoptsAfter: v.optional(number),
-  backfill: v.optional(BACKFILL),
-  backfills: v.optional(v.array(BACKFILL)),
-  passed: v.optional(texts),
+  lastBackfill: v.optional(text),
+  yielded: v.optional(texts),
   unserved: v.optional(texts),
-  done: v.optional(texts),
+  taken: v.optional(texts),
   restore: v.optional(openObject<Ledger["restore"]>()({ at: number, problem: v.optional(text) })),
   mayHaveRun: v.optional(
     v.array(openObject<MayHaveRun>()({ first: number, last: number, count: number, at: number })),

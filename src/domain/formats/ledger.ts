@@ -114,21 +114,17 @@ export interface PeriodState {
 
 /**
  * Which requests were carried out, so that none is carried out twice. requests/taken.ts writes these fields, except that
- * requests/order.ts writes `passed`, and controller/ledger/change.ts writes `resumes`.
+ * requests/order.ts writes `yielded`, and controller/ledger/change.ts writes `resumes`.
  */
 export interface TakenRequests {
   /** The newest triggers that started a run, oldest first. */
   triggers?: string[];
-  /** The newest backfill. */
-  backfill?: BackfillProgress;
-  /** The ones before it, oldest first. */
-  backfills?: BackfillProgress[];
   /** The newest requests to go on after failures that were carried out, oldest first. */
   resumes?: string[];
   /** The kinds of request that waited when the newest scheduled run was claimed: see requests/order.ts. */
-  passed?: string[];
+  yielded?: string[];
   /** Digests of older requests, and of those that a predecessor or a lost version carried out: see requests/taken.ts. */
-  done?: string[];
+  taken?: string[];
 }
 
 /**
@@ -181,20 +177,6 @@ export interface Entry extends Pick<DecisionRecord, "job" | "outcome"> {
 
 /** A scheduled time, and where spec.businessDays has moved it, ms. */
 export type MovedTime = [tick: number, moved: number];
-
-/** How far a backfill is. */
-export interface BackfillProgress {
-  id: string;
-  /** No time up to this one starts for it any more, ms. */
-  cursor: number;
-  /** Only `Open` can change. Absent: a release up to 0.2.0 has written the cursor, or the ledger was rebuilt. */
-  state?: "Open" | "Done";
-  /** Its last time, if its end has moved the cursor beyond that, ms. */
-  last?: number;
-}
-
-/** The newest time that a backfill has started or skipped. */
-export const lastTimeOf = ({ cursor, last }: BackfillProgress): number => last ?? cursor;
 
 export function newLedger(
   init: Pick<Ledger, "owner" | "schedule" | "anchor"> & Partial<Ledger>,

@@ -13,6 +13,7 @@ import * as v from "valibot";
 import { OPEN_TIMES } from "./open-times-json.ts";
 import { parseJson } from "../../base/json.ts";
 import { isRecord } from "../../base/is-record.ts";
+import { migrateMark } from "../migrations/mark.ts";
 
 /** The order of versions. Each claim raises the token, and each write the generation of the Ledger object. */
 export interface Position {
@@ -41,11 +42,11 @@ export interface Mark extends Position {
   moved?: boolean;
   movedTimes?: MovedTime[];
   /** Digests of the requests that were carried out. */
-  done: string[];
-  /** The newest backfill, which may go on. */
-  backfill?: { digest: string; cursor: number };
+  taken: string[];
+  /** The newest backfill, which may go on. No time up to `reached` starts for it any more, ms. */
+  backfill?: { digest: string; reached: number };
   /** Digests of the backfills and retries that were open. */
-  open?: string[];
+  openRequests?: string[];
   /** The ids of the tries that had still to get their first POST. Any other one may have run. */
   retries?: string[];
   openTimes?: OpenTimes;
@@ -88,9 +89,9 @@ const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
   suspended: v.optional(v.boolean()),
   moved: v.optional(v.boolean()),
   movedTimes: v.optional(v.array(v.tuple([number, number]))),
-  done: texts,
-  backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, cursor: number })),
-  open: v.optional(texts),
+  taken: texts,
+  backfill: v.optional(openObject<Mark["backfill"]>()({ digest: text, reached: number })),
+  openRequests: v.optional(texts),
   retries: v.optional(texts),
   openTimes: v.optional(OPEN_TIMES),
   cursor: v.optional(CURSOR),
@@ -110,7 +111,11 @@ export function parseMark(text: string): Mark | undefined {
   const rest = parseJson(json);
   if (!isRecord(rest)) return undefined;
   const { isHere: _, active: __, ...stored } = rest;
-  const mark: unknown = { ...stored, token: Number(token), generation: Number(generation) };
+  const mark: unknown = {
+    ...migrateMark(stored),
+    token: Number(token),
+    generation: Number(generation),
+  };
   if (!fits(MARK, mark)) return undefined;
   return mark.past === undefined ? mark : { ...mark, past: withoutVerifiedNames(mark.past) };
 }

@@ -11,11 +11,11 @@ export interface Backfill {
   to: number;
   /** Whether its runs may run beside each other and beside others. */
   policy: "Forbid" | "Allow";
-  /** Of `--downstream`: the jobs in spec.after whose times run again, too. Releases up to bd616cb6 refuse a request with this field. */
+  /** Of `--downstream`: the jobs in spec.after whose times run again, too. */
   upstream?: readonly Rerun[];
   /** This job's token before the request. A run with a higher one may take the place of the request: see requests/served.ts. */
   token?: number;
-  /** `from` is a time of the history, and runs although an edit has removed it. Releases up to bd616cb6 refuse this field, too. */
+  /** `from` is a time of the history, and runs although an edit has removed it. */
   recorded?: true;
 }
 
@@ -23,7 +23,7 @@ export interface Backfill {
 export interface Rerun extends Pick<Backfill, "from" | "to"> {
   name: string;
   token: number;
-  /** The times themselves. An annotation has only their range. */
+  /** The times themselves. Absent in what migrations/requests.ts has read from an annotation. */
   periods?: PeriodRange[];
 }
 
@@ -35,7 +35,7 @@ export interface RunRequest
   /**
    * - `Annotation`: only `lockedcron.io/backfill` has asked for the request.
    * - `Upstream`: it was adopted from a job in spec.after.
-   * - `List`: it has the open times of a range, and is not in that annotation.
+   * - `List`: it has the open times of a range.
    */
   source: "Command" | "Annotation" | "Upstream" | "List";
   /** As in its annotation. */
@@ -43,6 +43,8 @@ export interface RunRequest
   unfinished?: true;
   /** When it was accepted by the job that was asked, ms. */
   at: number;
+  /** The newest time that it has started or passed, ms. Absent until it has begun. */
+  reached?: number;
   /** The times that are fixed so far. After the end of the request, only `downstream` needs them. */
   periods: PeriodRange[];
   /** So many times follow `periods`. They are fixed by this schedule when they are next. */
@@ -50,7 +52,7 @@ export interface RunRequest
   /** After its end: the times that it never reached. */
   remaining?: number;
   requested?: Requested;
-  /** `lockedcron.io/backfill` had its id, so another id there cancels it. */
+  /** `lockedcron.io/backfill` had its id, so it is cancelled when that annotation has another one or is gone. */
   isNamed?: true;
   /** At its acceptance, the schedule had still to decide the times after this one, ms. */
   decided?: number;
@@ -71,10 +73,26 @@ export interface Downstream {
   isCancelled?: true;
 }
 
-/** The part of a ledger that requests/accept.ts, after/adopt.ts, requests/end.ts and runs/cancel.ts write. */
+/**
+ * A request of which the ledger knows only how far it is. Another cluster runs it, a checkpoint or a status has told of it, or it has ended
+ * long ago. It starts nothing. If an annotation asks for its id, the acceptance goes on from here.
+ */
+export interface RequestProgress extends Pick<RunRequest, "id" | "reached"> {
+  /** `Unknown`: the source does not tell whether it had times left, or by which schedule it ran. */
+  state: "Open" | "Unknown" | "Done";
+  /** With `Done`: the end of its range, ms. */
+  to?: number;
+}
+
+/** All that a ledger knows of one backfill or retry. */
+export type RequestRecord = RunRequest | RequestProgress;
+
+/** The part of a ledger that requests/, after/adopt.ts and runs/cancel.ts write. */
 export interface RequestQueue {
-  /** The backfills and retries that are open, and those that have ended last. */
-  requests?: RunRequest[];
+  /** One record for each id. The open requests are in the order of their acceptance, and the others in that of their end. */
+  requests?: RequestRecord[];
+  /** The id of the request that has last started or passed a time. */
+  lastBackfill?: string;
   /** The job adopts no request that was accepted until then, ms, because it may have adopted and forgotten it. */
   adoptsAfter?: number;
 }

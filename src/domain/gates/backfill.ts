@@ -53,7 +53,7 @@ export function sameTimeActive(
 }
 
 /**
- * When the next time of a backfill gets its Job from the schedule, the cursor moves past it. A cursor cannot pass a later time alone,
+ * When the next time of a backfill gets its Job from the schedule, the backfill passes it. It cannot pass a later time alone,
  * so the schedule leaves such a time to the backfill.
  */
 export function scheduleAfterBackfill(run: Candidate, input: GateInput): Answer {

@@ -1,9 +1,8 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
 import { Reason } from "../../api/reasons.ts";
-import { backlogOf, hasTime } from "../ledger/backlog.ts";
+import { backlogOf, hasTime, hasAllTimes } from "../ledger/backlog.ts";
 import { unitOf } from "../schedule/units.ts";
 import { isUnlimited } from "../ledger/ledger.ts";
-import { hasAllTimes } from "../requests/backfill-end.ts";
 import { isStopped } from "../suspend/pause.ts";
 import { activeText } from "./active-runs.ts";
 import { upstreamText } from "./after.ts";

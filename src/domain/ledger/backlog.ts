@@ -5,9 +5,10 @@
  */
 import { bisect } from "../../base/bisect.ts";
 import type { TimeRange } from "../formats/past-run.ts";
-import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { carriedTimes, ticksFrom } from "./ledger.ts";
-import type { Schedule } from "../schedule/index.ts";
+import { specOfText, type Schedule } from "../schedule/index.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */
 export const MAX_CARRIED = 1_000;
@@ -191,17 +192,28 @@ export function carryOver(
 }
 
 /**
+ * Whether all times of the schedule are known. Inherited times are incomplete while an earlier job is missing or not valid, or its records
+ * are being read.
+ */
+export const hasAllTimes = (
+  ledger: Pick<Ledger, "schedule">,
+  { origin, isIncomplete }: Schedule,
+): boolean =>
+  !hasInheritedTimes(specOfText(ledger.schedule) ?? {}) ||
+  (origin !== undefined && isIncomplete !== true);
+
+/**
  * How far the anchor may go back, ms: each time up to the result may have started, or is carried. The anchor has to go back when
  * spec.businessDays moves a time from before it into the future.
  */
 export function leastAnchor(ledger: Ledger): number {
-  const { anchor, lastLaunched = 0, runs, carried = [], mayHaveRun = [], backfill } = ledger;
+  const { anchor, lastLaunched = 0, runs, carried = [], mayHaveRun = [], requests = [] } = ledger;
   const claimed = runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const heldBack = mayHaveRun.map(({ last }) => last);
-  const lastBackfilled = backfill ? lastTimeOf(backfill) : 0;
+  const backfilled = requests.flatMap(({ reached }) => reached ?? []);
   return Math.min(
     anchor,
-    Math.max(lastLaunched, lastBackfilled, ...claimed, ...carried, ...heldBack),
+    Math.max(lastLaunched, ...backfilled, ...claimed, ...carried, ...heldBack),
   );
 }
 

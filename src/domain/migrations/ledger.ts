@@ -9,6 +9,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { allOf, openObject, text } from "../formats/schema.ts";
 import { withJobAndOutcome } from "./status.ts";
+import { OLD_REQUEST_FIELDS, withMigratedRequests, type OldRequestFields } from "./requests.ts";
 
 /** Old JSON calls `formerOwner` `of`. */
 type OldRun = Run & { of?: string };
@@ -22,10 +23,13 @@ interface OldFields {
   needsVersion?: unknown;
 }
 
-export type OldLedger = Omit<Ledger, "runs"> & Omit<OldFields, "runs"> & { runs: OldRun[] };
+export type OldLedger = Omit<Ledger, "runs"> &
+  Omit<OldFields, "runs"> &
+  OldRequestFields & { runs: OldRun[] };
 
 export const OLD_LEDGER = allOf(
   LEDGER,
+  OLD_REQUEST_FIELDS,
   openObject<OldFields>()({
     runs: v.array(openObject<OldFields["runs"][number]>()({ of: v.optional(text) })),
     ahead: v.optional(RUN),
@@ -38,7 +42,7 @@ export const OLD_LEDGER = allOf(
 export function migrateLedger(old: OldLedger): Ledger {
   const { ahead, coordinated: _, needsVersion: __, ...rest } = old;
   const ledger: Ledger = {
-    ...rest,
+    ...withMigratedRequests(rest),
     runs: old.runs.map(withFormerOwner),
     decisions: old.decisions.map(withJobAndOutcome),
   };

@@ -11,13 +11,14 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
+import { requestsIn } from "../ledger/request-queue.ts";
 
 /**
  * The stored warning while it applies; undefined once it is cured, the schedule has decided a time since the edit, or a
  * calendar has made the time of the warning a holiday.
  */
 export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["editWarning"] {
-  const { editWarning: warning, lastTick, anchor, carried = [], openTimes, requests = [] } = ledger;
+  const { editWarning: warning, lastTick, anchor, carried = [], openTimes } = ledger;
   if (warning === undefined || lastTick > anchor) return undefined;
   if (schedule !== undefined && !hasTime(schedule, warning.tick)) return undefined;
   const isCured =
@@ -25,7 +26,7 @@ export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["ed
       ? openTimes?.skips?.some(({ tick }) => tick === warning.tick)
       : lastTick === warning.tick ||
         carried.includes(warning.tick) ||
-        requests.some(
+        requestsIn(ledger).some(
           ({ kind, from, to, state }) =>
             kind === "Backfill" &&
             from <= warning.tick &&

@@ -21,6 +21,7 @@ import { dateOfTime } from "./former-dates.ts";
 import { DATE, earlyOnDate, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import { skipAt } from "./open-times/skips.ts";
+import { requestsIn } from "../ledger/request-queue.ts";
 
 export interface ScheduleEdit {
   before: Ledger;
@@ -79,7 +80,7 @@ export function lastRunOf(edit: ScheduleEdit): number {
   const line = runsOfLines(before.past?.lines).findLast(({ tick }) => tick === last);
   const mayGetRun =
     openAt(before.openTimes, last) !== undefined ||
-    before.requests?.some(({ from, to }) => from <= last && last <= to) === true;
+    requestsIn(before).some(({ from, to }) => from <= last && last <= to);
   const isLeftOut = line !== undefined && WRITTEN_DROPS.includes(line.reason) && !mayGetRun;
   return isLeftOut ? (line.previous ?? last) : last;
 }

@@ -12,6 +12,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { hasStarted, isScheduled, leavesPeriod } from "../ledger/lines.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import type { ManualFacts } from "./facts.ts";
+import { requestsIn } from "../ledger/request-queue.ts";
 
 /**
  * The last scheduled time that had come when the run started; undefined if that time is done. Started on Saturday at 09:00, a program
@@ -63,12 +64,10 @@ export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | 
  * A manual run has started at 09:00. At 09:01, an edit, or the backfill that it advises, gives the job today's 08:00, which that program
  * has not billed. The anchor alone does not tell, because a resume moves it too.
  */
-function timeAddedSince(
-  { editWarning, anchor, requests = [] }: Ledger,
-  startedAt: number,
-): number | undefined {
+function timeAddedSince(ledger: Ledger, startedAt: number): number | undefined {
+  const { editWarning, anchor } = ledger;
   if (editWarning?.reason !== Reason.DateDropped || anchor <= startedAt) return undefined;
   const { tick } = editWarning;
-  const first = requests.find(({ from, to }) => from <= tick && tick <= to);
+  const first = requestsIn(ledger).find(({ from, to }) => from <= tick && tick <= to);
   return first === undefined || first.at > startedAt ? tick : undefined;
 }

@@ -16,7 +16,7 @@ import { doneParts } from "../ledger/done-spans.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { beginOfOldLine } from "../legacy/lines.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
-import { findRequest } from "../ledger/request-queue.ts";
+import { findRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { claimsOf, cursorOfPeriods, endOfLastPeriod, lastClaimBefore } from "./cursor-record.ts";
@@ -145,7 +145,7 @@ function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   const past = linesOf(facts);
   const lines = past.filter((line) => line.tick === tick);
   const scheduledLines = lines.filter((line) => isScheduled(line) && endsPeriod(line));
-  const fixedByRequests = (ledger.requests ?? []).flatMap(
+  const fixedByRequests = requestsIn(ledger).flatMap(
     ({ periods }) => periodAt(periods, tick) ?? [],
   );
   // ORDER: the last record counts, so the period that the schedule has given goes before that of a request.

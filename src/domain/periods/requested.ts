@@ -28,7 +28,7 @@ export interface RequestedTimes {
   schedule: Schedule;
   isRetry: boolean;
   /** The request has already started its times up to this one, ms. */
-  cursor: number | undefined;
+  reached: number | undefined;
 }
 
 /**
@@ -37,17 +37,17 @@ export interface RequestedTimes {
  */
 export function periodsOfTimes(
   facts: PeriodFacts,
-  { times, schedule, isRetry, cursor }: RequestedTimes,
+  { times, schedule, isRetry, reached }: RequestedTimes,
 ): RunPeriod[] {
   const { past = [], ledger } = facts;
   // Inherited times may have gaps, and be of several schedules.
   if (schedule.origin !== undefined && !isRetry)
     return times.map((tick) => periodBySchedule(schedule, tick));
   return adjacentPeriods(times, (first) => {
-    // A request that has begun goes on from its cursor. After a restore, the cursor may stand a millisecond before the next time,
+    // A request that has begun goes on from what it has reached. After a restore, that may stand a millisecond before the next time,
     // and is then no end of a period.
-    if (cursor !== undefined && cursor < first - 1)
-      return Math.max(cursor, schedule.previous(first) ?? 0);
+    if (reached !== undefined && reached < first - 1)
+      return Math.max(reached, schedule.previous(first) ?? 0);
     // A retry has the period of the run that it repeats, also if that was a backfill with another period than the schedule's.
     const runs = isRetry ? [...past.filter(hasStarted), ...ledger.runs] : [];
     const repeated = [...runs, ...(ledger.retries ?? [])].findLast(

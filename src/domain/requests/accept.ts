@@ -7,12 +7,11 @@ import { present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import type { PastRun, Requested } from "../formats/past-run.ts";
-import { backlogOf, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
+import { backlogOf, hasTime, listTimes, MAX_COUNTED } from "../ledger/backlog.ts";
 import { withDroppedTime } from "../periods/edit-warning.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { toRanges, type RunPeriod } from "../formats/period-ranges.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
-import { backfillCursorOf } from "./taken.ts";
 import { scheduleFor, namedBackfill, timesOfAsked, type AskedBackfill } from "./open.ts";
 import type { Annotated } from "../objects/annotations.ts";
 import { withCheckedList } from "../periods/open-times/covered.ts";
@@ -20,11 +19,15 @@ import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { withEndIfDone, withRequestEnded } from "./end.ts";
 import { periodsToRetry } from "./open-times.ts";
 import {
+  findRecord,
+  isAccepted,
   isOpenRequest,
   MAX_FIXED_TIMES,
   MAX_OPEN_REQUESTS,
   MAX_REQUESTS_SIZE,
+  reachedBy,
   requestName,
+  requestsIn,
   withStoredRequest,
 } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
@@ -49,23 +52,23 @@ export const isOfList = ({ onlyOpen, retry }: AskedBackfill): boolean =>
   onlyOpen === true && !retry;
 
 /**
- * The first times of a request after `cursor`, each with its period. The retry of an open time keeps the period that the list has: Saturday
+ * The first times of a request after `reached`, each with its period. The retry of an open time keeps the period that the list has: Saturday
  * has failed with 24 hours, and its retry gets them also if the job is hourly by now.
  */
 export function periodsOfAsked(
   facts: PeriodFacts,
   asked: AskedBackfill,
-  cursor?: number,
+  reached?: number,
   most = MAX_FIXED_TIMES,
 ): RunPeriod[] {
   if (isOfList(asked)) return periodsToRetry(facts.owner, facts.ledger, asked);
   const isRetry = asked.retry === true;
-  const open = isRetry && cursor === undefined ? periodToRetry(facts.ledger, asked.to) : undefined;
+  const open = isRetry && reached === undefined ? periodToRetry(facts.ledger, asked.to) : undefined;
   if (open !== undefined) return open;
   const schedule = timesOfAsked(asked, facts.schedule);
-  const first = schedule.next(cursor ?? asked.from - 1);
+  const first = schedule.next(reached ?? asked.from - 1);
   const times = listTimes(schedule, first, { to: asked.to, most });
-  return periodsOfTimes(facts, { times, schedule, isRetry, cursor });
+  return periodsOfTimes(facts, { times, schedule, isRetry, reached });
 }
 
 /**
@@ -120,7 +123,7 @@ export function newRequest(owner: Annotated, asked: AskedBackfill, at: number): 
 function tokenBefore(ledger: Ledger, asked: AskedBackfill): number | undefined {
   const { id, from, to, uid, retry, downstream, token } = asked;
   const isBackfillOfCommand = uid !== undefined && !retry && !asked.onlyOpen;
-  if (!isBackfillOfCommand || backfillCursorOf(ledger, id) !== undefined) return token;
+  if (!isBackfillOfCommand || reachedBy(ledger, id) !== undefined) return token;
   // Monday's scheduled run is claimed and waits for a mutex when a person asks for Monday with `--downstream`. That run takes the
   // place of the request, so its token has to count as new, or the followers would not accept its result.
   const claims = ledger.runs.filter(
@@ -176,10 +179,14 @@ function withAcceptedOrRefused(
 ): Ledger {
   const { owner, ledger, schedule, followers: jobs, requested, now } = facts;
   const edited = withEditAnchored(ledger, facts);
-  // During a rollout, a replica of a release up to 0.2.0 may have started Monday from the annotation `backfill`. With `--downstream`
-  // the request has Monday all the same, or the followers would not repeat it.
-  const cursor = asked.downstream ? undefined : backfillCursorOf(ledger, asked.id);
-  const periods = periodsOfAsked({ ...facts, ledger: edited }, asked, cursor);
+  // Another cluster may have started Monday under the same id. With `--downstream` the request has Monday all the same, or the
+  // followers would not repeat it.
+  const reached = reachedBy(ledger, asked.id);
+  const periods = periodsOfAsked(
+    { ...facts, ledger: edited },
+    asked,
+    asked.downstream ? undefined : reached,
+  );
   const token = tokenBefore(ledger, asked);
   const request: RunRequest = {
     ...newRequest(owner, asked, now),
@@ -191,13 +198,43 @@ function withAcceptedOrRefused(
     ),
     ...(!asked.onlyOpen && decidedFor(edited, schedule, asked.to)),
     ...(token === undefined ? { acceptedToken: ledger.token } : { token }),
-    ...present({ requested }),
+    ...present({ requested, reached }),
   };
+  const message = whyNotContinued(facts, asked, request);
+  if (message !== undefined)
+    return withRequestEnded(unchanged, request, {
+      state: "Cancelled",
+      reason: Reason.ScheduleChanged,
+      message,
+    });
   const refusal = whyRefused(facts, asked, request);
   if (refusal !== undefined) return withRefused(unchanged, request, refusal);
   const downstream = asked.downstream &&
     jobs.length > 0 && { downstream: { origin: owner.metadata.name, jobs } };
   return withEndIfDone(withStoredRequest(ledger, { ...request, ...downstream }), asked.id);
+}
+
+/**
+ * Why the backfill of the annotation does not go on from the progress that the ledger has of it; undefined if it does. A rebuilt ledger
+ * knows that it has reached Wednesday 02:00, and the job now runs at 04:00. Nothing shows whether the backfill had finished, and to go
+ * on could run Wednesday again.
+ */
+function whyNotContinued(
+  { ledger, schedule }: AcceptFacts,
+  asked: AskedBackfill,
+  { id, to, total, reached = Infinity }: RunRequest,
+): string | undefined {
+  const record = findRecord(ledger, id);
+  if (asked.uid !== undefined || record === undefined || isAccepted(record) || reached >= to)
+    return undefined;
+  const rest = `after ${rfc3339(reached)} up to ${rfc3339(to)}`;
+  if (record.state === "Open" && total === 0)
+    return `backfill ${id} has ended, because the schedule has no time ${rest}. If an edit has removed a time that must run, ask for it again`;
+  // After a restore, the progress may stand a millisecond before the next time.
+  const isOwnTime = hasTime(scheduleFor(asked, schedule), Math.ceil(reached / 1000) * 1000);
+  return record.state === "Unknown" && total > 0 && !isOwnTime
+    ? `backfill ${id} has ended, because the schedule was edited since its last run. If a time ${rest} must still run, ask for it again`
+    : undefined;
 }
 
 export const withRefused = (ledger: Ledger, request: RunRequest, why: string): Ledger =>
@@ -218,12 +255,11 @@ function whyRefused(
   request: RunRequest,
 ): string | undefined {
   const { owner, ledger } = facts;
-  const { id, from, to, uid = owner.metadata.uid } = asked;
+  const { from, to, uid = owner.metadata.uid } = asked;
   if (uid !== owner.metadata.uid)
     return "it was copied or restored from another LockedCronJob, where it may have run";
   if (request.total > MAX_FIXED_TIMES && asked.downstream) return TOO_MANY_TIMES;
-  const hasBegun = backfillCursorOf(ledger, id) !== undefined;
-  if (hasBegun) return undefined;
+  if (request.reached !== undefined) return undefined;
   if (request.total === 0 && !isOfList(asked)) {
     const source = timesFrom(owner.spec);
     return `${source ? `the history of ${source}` : "the schedule, with its calendars,"} has no time from ${rfc3339(from)} to ${rfc3339(to)}`;
@@ -239,22 +275,18 @@ function whyRefused(
  * Why the queue has no room for the request; undefined if it has.
  * @param most so many requests may be open
  */
-export function whyFull(
-  { requests = [] }: Ledger,
-  request: RunRequest,
-  most: number,
-): string | undefined {
-  const open = requests.filter((one) => isOpenRequest(one) && one.id !== request.id);
+export function whyFull(ledger: Ledger, request: RunRequest, most: number): string | undefined {
+  const open = requestsIn(ledger).filter((one) => isOpenRequest(one) && one.id !== request.id);
   return open.length >= most || JSON.stringify([...open, request]).length > MAX_REQUESTS_SIZE
     ? `${open.length} requests wait already. Ask again when some have ended`
     : undefined;
 }
 
-/** Fixes the next times of a long request, whose cursor has passed the fixed ones. */
+/** Fixes the next times of a long request, which has passed the fixed ones. */
 export function withLaterTimes(facts: PeriodFacts, request: RunRequest): Ledger {
   const { later = { schedule: "", count: 0 }, ...rest } = request;
   const { downstream: _, ...asked } = rest;
-  const periods = periodsOfAsked(facts, asked, backfillCursorOf(facts.ledger, request.id));
+  const periods = periodsOfAsked(facts, asked, request.reached);
   const next = fixedTimes(periods, request.to, scheduleFor(asked, facts.schedule), later.schedule);
   const total = request.total - later.count + next.total;
   return withEndIfDone(withStoredRequest(facts.ledger, { ...rest, ...next, total }), request.id);

@@ -8,7 +8,6 @@ import {
   QUEUED_TRIGGER_PREFIX,
   STOP_ANNOTATION,
   TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
 } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { areChanges, type Changes } from "../formats/changes.ts";
@@ -17,7 +16,8 @@ import { isRecord } from "../../base/is-record.ts";
 import { parseInstant } from "../schedule/index.ts";
 import { createRecent } from "../../base/recent.ts";
 import { type Annotated, jobsNamedIn } from "../objects/annotations.ts";
-import type { Backfill, Rerun } from "../formats/request.ts";
+import type { Backfill } from "../formats/request.ts";
+import { rerunsOfAnnotation } from "../migrations/requests.ts";
 
 export type Parsed<T> = { ok: true; value: T } | { ok: false; message: string };
 
@@ -37,12 +37,8 @@ const TRIGGER_FORM = `an id, or {"id": …, "policy": "Override", "env": {"NAME"
 
 /** The trigger in the annotation `trigger`, which holds one at a time; undefined when that is absent or empty. */
 export function triggerOf({ metadata }: Annotated): Parsed<Trigger> | undefined {
-  const { [TRIGGER_ANNOTATION]: text, [TRIGGER_POLICY_ANNOTATION]: policy = "Obey" } =
-    metadata.annotations ?? {};
-  if (text === undefined || text === "") return undefined;
-  return isPolicy(policy)
-    ? parseTrigger(TRIGGER_ANNOTATION, text, policy)
-    : invalid(TRIGGER_POLICY_ANNOTATION, policy, "Obey or Override");
+  const text = metadata.annotations?.[TRIGGER_ANNOTATION];
+  return text === undefined || text === "" ? undefined : parseTrigger(TRIGGER_ANNOTATION, text);
 }
 
 const isPolicy = (value: unknown): value is Trigger["policy"] =>
@@ -51,16 +47,11 @@ const isPolicy = (value: unknown): value is Trigger["policy"] =>
 /**
  * Parses a plain id, or a trigger in JSON.
  * @param annotation its name, for the message
- * @param fallback the policy of a trigger that states none
  */
-export function parseTrigger(
-  annotation: string,
-  text: string,
-  fallback: Trigger["policy"] = "Obey",
-): Parsed<Trigger> {
+export function parseTrigger(annotation: string, text: string): Parsed<Trigger> {
   const fields = LIKE_JSON.test(text) ? (fieldsOf(text) ?? {}) : { id: text };
   // bound-request.ts reads `user`.
-  const { id, policy = fallback, user: _, ...changes } = fields;
+  const { id, policy = "Obey", user: _, ...changes } = fields;
   // This message does not quote the JSON, because the values of variables may be secret.
   if (typeof id !== "string" || id === "" || !isPolicy(policy) || !areChanges(changes)) {
     return invalid(annotation, "{…}", TRIGGER_FORM);
@@ -157,26 +148,12 @@ export function backfillOfFields(fields: Record<string, unknown>): Backfill | un
   if (isToken(token)) value.token = token;
   else if (token !== undefined) return undefined;
   if (upstream === undefined) return value;
-  const reruns = Array.isArray(upstream)
-    ? upstream.map((one) => rerunOf(one, { from, to }))
-    : [undefined];
-  return reruns.every((one) => one !== undefined) ? { ...value, upstream: reruns } : undefined;
+  const reruns = rerunsOfAnnotation(upstream, { from, to });
+  return reruns && { ...value, upstream: reruns };
 }
 
 /** JSON may have 1e999, which the ledger could not store. */
 const isToken = (value: unknown): value is number => Number.isFinite(value);
-
-/**
- * One entry of `upstream`, which the command of release 0.2.0 writes for `--downstream`; undefined when it is not valid.
- * @param range the range of the backfill, for an entry that has none of its own
- */
-function rerunOf(fields: unknown, range: Record<string, unknown>): Rerun | undefined {
-  const { name, token, ...times } = { ...range, ...(isRecord(fields) && fields) };
-  const from = instantOf(times.from);
-  const to = instantOf(times.to);
-  if (typeof name !== "string" || !isToken(token)) return undefined;
-  return from === undefined || to === undefined ? undefined : { name, token, from, to };
-}
 
 /** The fields of a request in JSON; undefined when the text is not valid or too long. */
 export function fieldsOf(text: string): Record<string, unknown> | undefined {

@@ -2,21 +2,13 @@
  * A bound request has the uid of its LockedCronJob, and the name of its user as the last field. The chart's policy `requester` refuses
  * to write one with another user's name. No creator knows the uid, so a copy or a restored object has no bound request. Pure.
  */
-import { BACKFILL_ANNOTATION, BACKFILL_BY_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldsOf, queuedTriggers } from "./annotations.ts";
 import type { Manual } from "../formats/run.ts";
 import { queuedWithId } from "./queued-request.ts";
 
-/**
- * Ends the name of the annotation of a queued request. The uid is not in the value, because releases bd616cb6 to 0.3.0 refuse a trigger
- * with a further field.
- */
+/** Ends the name of the annotation of a queued request. */
 export const boundSuffix = (uid: string): string => `.${uid.slice(0, 18)}`;
-
-/** The value of `backfill-by`. It repeats the request, so that nobody can change the range under another person's name. */
-export const boundBackfill = (uid: string, id: string, request: string, user: string): string =>
-  JSON.stringify({ uid, id, request, user });
 
 /** The user that a bound request names; undefined if the request is not bound. The name is true if the policy is in force. */
 export function boundUser(owner: LockedCronJob, { kind, id }: Manual): string | undefined {
@@ -40,9 +32,5 @@ function triggerText(owner: LockedCronJob, id: string): string | undefined {
 function backfillText(owner: LockedCronJob, id: string): string | undefined {
   const { uid, annotations = {} } = owner.metadata;
   const { annotation } = queuedWithId(owner, id) ?? {};
-  if (annotation !== undefined)
-    return annotation.endsWith(boundSuffix(uid)) ? annotations[annotation] : undefined;
-  const { [BACKFILL_BY_ANNOTATION]: text = "", [BACKFILL_ANNOTATION]: request } = annotations;
-  const isBound = text.startsWith(`{"uid":"${uid}"`) && fieldsOf(text)?.request === request;
-  return isBound ? text : undefined;
+  return annotation?.endsWith(boundSuffix(uid)) ? annotations[annotation] : undefined;
 }

@@ -34,10 +34,10 @@ export function whyCancelled(
     const job = earlier.findLast(({ ledger }) => findRequest(ledger, id)?.downstream?.isCancelled);
     return job && because(`it was cancelled in ${job.owner.metadata.name}`);
   }
-  // `retry --all` is never in the annotation `backfill`, where releases up to 0.2.0 would run its whole range.
-  if (backfillOf(owner) === undefined && source !== "List")
+  if (!isNamed) return undefined;
+  if (backfillOf(owner) === undefined)
     return because("a person or a deploy removed its annotation");
-  const isReplaced = isNamed && state === "Open" && namedBackfill(owner)?.id !== id;
+  const isReplaced = state === "Open" && namedBackfill(owner)?.id !== id;
   return isReplaced
     ? { reason: Reason.Superseded, cause: "another request replaced it in the annotation" }
     : undefined;

@@ -8,7 +8,7 @@ import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
 import type { RepeatedSpan } from "../formats/done-spans.ts";
 import { contains, merged, type TimeSpan } from "../formats/span.ts";
 import { periodsLeft } from "./open.ts";
-import { isOpenRequest } from "../ledger/request-queue.ts";
+import { isOpenRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { countOf, lastOf, openAt, withoutSpan } from "../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../formats/open-times.ts";
@@ -23,18 +23,18 @@ const MOST_SHOWN = 20;
  * in between.
  */
 export function shownRanges(ledger: Ledger): OpenRange[] {
-  const { openTimes, requests = [] } = ledger;
+  const { openTimes } = ledger;
   if (openTimes?.ranges === undefined) return [];
   const work = workUnderWay(ledger);
   const scheduled = work.filter(
     ({ manual }) => manual === undefined || (manual.kind === "retry" && isOfSchedule(manual)),
   );
-  const requested = requests.flatMap((request) => {
+  const requested = requestsIn(ledger).flatMap((request) => {
     const { id, decided } = request;
     if (decided === undefined) return [];
     return [
       ...work.filter(({ manual }) => manual?.id === id),
-      ...(isOpenRequest(request) ? periodsLeft(ledger, request) : []),
+      ...(isOpenRequest(request) ? periodsLeft(request) : []),
     ].filter(({ tick }) => tick > decided && openAt(openTimes, tick)?.state === "Missed");
   });
   return [...scheduled, ...requested].reduce(

@@ -1,6 +1,6 @@
 /**
  * This file tells which times backfills and retries have still to start. A request is _asked_ while only an annotation has it, and
- * _accepted_ once it is in `requests` of the ledger. `PendingBackfill` is the view that both share, for retries too. Pure.
+ * _accepted_ once the ledger has its times. `PendingBackfill` is the view that both share, for retries too. Pure.
  */
 import { BACKFILL_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -8,14 +8,20 @@ import { withListed } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { countAfter, periodAfter, periodsIn, type RunPeriod } from "../formats/period-ranges.ts";
 import { overlapsOtherTime, spanOf } from "../formats/span.ts";
-import { backfillCursorOf, hasEnded, needsNoAcceptance, nextTrigger, hasDigest } from "./taken.ts";
+import { hasEnded, needsNoAcceptance, nextTrigger, hasDigest } from "./taken.ts";
 import { backfillOf, type Trigger } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
 import type { Backfill, Downstream, RunRequest } from "../formats/request.ts";
 import { queuedBackfills, queuedRequests, type QueuedBackfill } from "./queued-request.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
 import type { Schedule } from "../schedule/index.ts";
-import { asManual, isOpenRequest, MAX_FIXED_TIMES } from "../ledger/request-queue.ts";
+import {
+  asManual,
+  isOpenRequest,
+  MAX_FIXED_TIMES,
+  reachedBy,
+  requestsIn,
+} from "../ledger/request-queue.ts";
 
 /** What an annotation asks for. Only the annotation of a command has a `uid`. */
 export type AskedBackfill = Backfill & Partial<QueuedBackfill>;
@@ -62,35 +68,34 @@ export interface PendingBackfill extends Pick<Backfill, "id" | "policy" | "to" |
   has(tick: number): boolean;
 }
 
-/** The first fixed period after the request's cursor; undefined when none is left. The times in `later` may still follow. */
-export const nextPeriod = (ledger: Ledger, { id, periods }: RunRequest): RunPeriod | undefined =>
-  periodAfter(periods, backfillCursorOf(ledger, id) ?? -Infinity);
+/** The first fixed period that the request has not reached; undefined when none is left. The times in `later` may still follow. */
+export const nextPeriod = ({ periods, reached = -Infinity }: RunRequest): RunPeriod | undefined =>
+  periodAfter(periods, reached);
 
-/** The fixed periods after the request's cursor. */
-export function periodsLeft(ledger: Ledger, { id, periods }: RunRequest): RunPeriod[] {
-  const cursor = backfillCursorOf(ledger, id) ?? -Infinity;
-  return periodsIn(periods).filter(({ tick }) => tick > cursor);
-}
+/** The fixed periods that the request has not reached. */
+export const periodsLeft = ({ periods, reached = -Infinity }: RunRequest): RunPeriod[] =>
+  periodsIn(periods).filter(({ tick }) => tick > reached);
 
 /** How many times the request has still to start, or had not reached at its end. */
-export const remainingOf = (ledger: Ledger, request: RunRequest): number =>
-  request.remaining ??
-  countAfter(request.periods, backfillCursorOf(ledger, request.id) ?? -Infinity) +
-    (request.later?.count ?? 0);
+export const remainingOf = ({ remaining, periods, reached, later }: RunRequest): number =>
+  remaining ?? countAfter(periods, reached ?? -Infinity) + (later?.count ?? 0);
 
-/** Another cluster, or a version of the ledger that is lost, has ended the request. */
-export const hasEndedElsewhere = (
+/** Another cluster, or a version of the ledger that is lost, has ended the request. One that has begun here has its own digest. */
+export function hasEndedElsewhere(
   owner: LockedCronJob,
   ledger: Ledger,
   request: RunRequest,
-): boolean =>
-  hasEnded(owner, ledger, request) ||
-  (backfillCursorOf(ledger, request.id) === undefined &&
-    hasDigest(owner, ledger, asManual(request)));
+): boolean {
+  const hasBegunHere = request.reached !== undefined || remainingOf(request) < request.total;
+  return (
+    hasEnded(owner, ledger, request) ||
+    (!hasBegunHere && hasDigest(owner, ledger, asManual(request)))
+  );
+}
 
-function pendingOfAccepted(ledger: Ledger, request: RunRequest): PendingBackfill | [] {
+function pendingOfAccepted(request: RunRequest): PendingBackfill | [] {
   const { periods, later, to } = request;
-  const next = nextPeriod(ledger, request)?.tick;
+  const next = nextPeriod(request)?.tick;
   if (next === undefined) return [];
   const after = (tick: number): number | undefined => periodAfter(periods, tick)?.tick;
   const has = (tick: number): boolean => {
@@ -103,10 +108,10 @@ function pendingOfAccepted(ledger: Ledger, request: RunRequest): PendingBackfill
   return { ...request, request, next, after, has };
 }
 
-/** A request that is not accepted, with the times that this schedule gives it after `cursor`; undefined if it has none. */
+/** A request that is not accepted, with the times that this schedule gives it after `reached`; undefined if it has none. */
 export function pendingOfAsked(
   asked: AskedBackfill,
-  cursor: number | undefined,
+  reached: number | undefined,
   schedule: Schedule,
 ): PendingBackfill | undefined {
   const times = timesOfAsked(asked, schedule);
@@ -114,7 +119,7 @@ export function pendingOfAsked(
     const time = times.next(tick) ?? Infinity;
     return time > asked.to ? undefined : time;
   }
-  const next = after(cursor ?? asked.from - 1);
+  const next = after(reached ?? asked.from - 1);
   if (next === undefined) return undefined;
   // With `@every`, a backfill may have other times than the schedule.
   const has = (tick: number): boolean =>
@@ -128,16 +133,16 @@ export function pendingOfAsked(
  * its command has warned of no repetition. After the backfill, the retry leaves out a period of which a part is done.
  */
 export function backfillAhead(ledger: Ledger, retry: RunRequest): RunRequest | undefined {
-  const next = nextPeriod(ledger, retry);
+  const next = nextPeriod(retry);
   if (retry.kind !== "Retry" || retry.source === "Upstream" || next === undefined) return undefined;
   const span = spanOf(next);
-  const { requests = [] } = ledger;
+  const requests = requestsIn(ledger);
   const place = requests.findIndex(({ id }) => id === retry.id);
   return requests.slice(0, place).find((request) => {
     // A follower's part of `retry --downstream` leaves no period out, so it counts as a backfill.
     const runsEachPeriod = request.kind === "Backfill" || request.source === "Upstream";
     if (!runsEachPeriod || !isOpenRequest(request)) return false;
-    const after = Math.max(span.from, backfillCursorOf(ledger, request.id) ?? -Infinity);
+    const after = Math.max(span.from, request.reached ?? -Infinity);
     const period = periodAfter(request.periods, after);
     return period !== undefined && overlapsOtherTime(period, span);
   });
@@ -155,7 +160,7 @@ export function pendingBackfills(
   schedule: Schedule | undefined,
 ): readonly PendingBackfill[] {
   if (hasNoRequests(owner, ledger)) return NONE;
-  const open = (ledger.requests ?? []).filter(
+  const open = requestsIn(ledger).filter(
     (request) => isOpenRequest(request) && !hasEndedElsewhere(owner, ledger, request),
   );
   const first = new Set(
@@ -163,10 +168,10 @@ export function pendingBackfills(
   );
   const accepted = open
     .toSorted((a, b) => Number(first.has(b)) - Number(first.has(a)))
-    .flatMap((request) => pendingOfAccepted(ledger, request));
+    .flatMap(pendingOfAccepted);
   const asked = unacceptedBackfills(owner, ledger).flatMap((one) => {
     if (schedule === undefined) return [];
-    return pendingOfAsked(one, backfillCursorOf(ledger, one.id), schedule) ?? [];
+    return pendingOfAsked(one, reachedBy(ledger, one.id), schedule) ?? [];
   });
   return [...accepted, ...asked];
 }

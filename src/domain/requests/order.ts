@@ -8,20 +8,20 @@ import type { Manual, Run } from "../formats/run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 
 /** Whether a request of this kind has let the newest scheduled run go first. */
-export const hasYielded = ({ passed = [] }: Ledger, kind: Manual["kind"]): boolean =>
-  passed.includes(kind);
+export const hasYielded = ({ yielded = [] }: Ledger, kind: Manual["kind"]): boolean =>
+  yielded.includes(kind);
 
 /** The ledger in which just these kinds of request have let a scheduled run go first. */
 export function withYielded(ledger: Ledger, kinds: readonly string[] = []): Ledger {
-  const { passed: _, ...rest } = ledger;
-  return { ...rest, ...present({ passed: orNone([...kinds]) }) };
+  const { yielded: _, ...rest } = ledger;
+  return { ...rest, ...present({ yielded: orNone([...kinds]) }) };
 }
 
 /** After the claim of one of its runs, this kind yields to one scheduled run again. */
 export const withYieldCleared = (ledger: Ledger, kind: Manual["kind"]): Ledger =>
   withYielded(
     ledger,
-    ledger.passed?.filter((other) => other !== kind),
+    ledger.yielded?.filter((other) => other !== kind),
   );
 
 /**

@@ -48,10 +48,7 @@ export interface Resolution extends Pick<QueuedBackfill, "uid" | "id" | "from" |
   isUnlisted?: true;
   /** Where the period of that time begins, as the person saw it, ms. */
   previous?: number;
-  /**
-   * What the person saw as unknown or repeated. Release 0.3.0 passes over them, and closes only the open times. So does 0.4.0 with
-   * `GiveUp`.
-   */
+  /** What the person saw as unknown or repeated. */
   spans?: TimeSpan[];
 }
 

@@ -17,10 +17,10 @@ import type { Manual } from "../formats/run.ts";
 import type { Requested } from "../formats/past-run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { requestsOf, singleRequests } from "./taken.ts";
-import { boundBackfill, boundSuffix } from "./bound-request.ts";
+import { boundSuffix } from "./bound-request.ts";
 import { queuedRequests, queuedWithId } from "./queued-request.ts";
 
-/** The user is in another annotation, because release d0ec88d refuses a request with an unknown field. */
+/** The single annotations, and those that name their users. */
 const ANNOTATIONS = {
   trigger: { request: TRIGGER_ANNOTATION, by: TRIGGER_BY_ANNOTATION },
   backfill: { request: BACKFILL_ANNOTATION, by: BACKFILL_BY_ANNOTATION },
@@ -50,12 +50,8 @@ export function userAnnotations(
     uid !== undefined && user !== undefined && shortName(user) === user && !/\p{Cc}/u.test(user);
   for (const { kind, id } of singleRequests(patch)) {
     if (kind === "retry") continue;
-    const request = patch.metadata.annotations?.[ANNOTATIONS[kind].request];
-    if (request === undefined) continue;
-    const plain = user === undefined ? null : JSON.stringify({ id, user: shortName(user) });
-    const bound = canBind && kind === "backfill" ? boundBackfill(uid, id, request, user) : "";
-    const isBoundAndFits = fieldsOf(bound) !== undefined;
-    named[ANNOTATIONS[kind].by] = isBoundAndFits ? bound : plain;
+    named[ANNOTATIONS[kind].by] =
+      user === undefined ? null : JSON.stringify({ id, user: shortName(user) });
   }
   for (const { annotation } of [...queuedTriggers(patch), ...queuedRequests(patch)]) {
     const text = JSON.stringify({

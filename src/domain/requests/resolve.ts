@@ -34,7 +34,7 @@ export const MAX_SKIPS = 50;
 export function nextResolution(owner: LockedCronJob, ledger: Ledger): Resolution | undefined {
   const asked = queuedResolutions(owner).find((one) => !isResolved(owner, ledger, one));
   if (asked !== undefined) return asked;
-  // kubectl and the command of release 0.2.0 name only the Job, in the annotation `confirmed`.
+  // kubectl names only the Job, in the annotation `confirmed`.
   const confirmed = ledger.openTimes?.ranges?.find(
     ({ job, first }) =>
       job !== undefined && confirmedJobs(owner).includes(job) && !isAtWork(ledger, first),

@@ -236,7 +236,7 @@ export function needsHistory(
 ): boolean {
   const { total, skipped = 0 } = request;
   if (request.onlyOpen && !request.unfinished) return false;
-  const ownRuns = total - skipped - remainingOf(ledger, request);
+  const ownRuns = total - skipped - remainingOf(request);
   const haveOthersRun = ledger.token > tokenOf(request) + ownRuns;
   return haveOthersRun || request.kind === "Retry" || isEditedAway(request, schedule, tick);
 }

@@ -1,17 +1,18 @@
 /** This file makes status.requests from a ledger, and reads a request back for a rebuilt ledger or a client. Pure. */
 import type { RequestStatus } from "../../api/status.ts";
+import type { LockedCronJobStatus } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { withoutAdvice } from "./cancel.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
-import { isOpenRequest } from "../ledger/request-queue.ts";
+import { findRecord, isOpenRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
 
 /** So many requests stay in the status after their end. */
 const MOST_ENDED = 10;
 
-export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatus {
+export function requestStatus(request: RunRequest): RequestStatus {
   const {
     id,
     kind,
@@ -27,7 +28,7 @@ export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatu
     source,
     downstream,
   } = request;
-  const next = isOpenRequest(request) ? nextPeriod(ledger, request) : undefined;
+  const next = isOpenRequest(request) ? nextPeriod(request) : undefined;
   return present({
     id,
     kind,
@@ -36,7 +37,7 @@ export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatu
     from: rfc3339(from),
     to: rfc3339(to),
     total,
-    remaining: remainingOf(ledger, request),
+    remaining: remainingOf(request),
     skipped,
     next: next && rfc3339(next.tick),
     reason,
@@ -49,12 +50,15 @@ export function requestStatus(ledger: Ledger, request: RunRequest): RequestStatu
 
 /** The requests that have ended last, and then all open ones. */
 export function requestsStatus(ledger: Ledger): RequestStatus[] {
-  const { requests } = ledger;
-  if (requests === undefined) return [];
+  const requests = requestsIn(ledger);
   const ended = requests.filter((request) => !isOpenRequest(request)).slice(-MOST_ENDED);
-  return [...ended, ...requests.filter(isOpenRequest)].map((request) =>
-    requestStatus(ledger, request),
-  );
+  return [...ended, ...requests.filter(isOpenRequest)].map(requestStatus);
+}
+
+/** status.backfill */
+export function backfillStatus(ledger: Ledger): LockedCronJobStatus["backfill"] {
+  const { id, reached } = findRecord(ledger, ledger.lastBackfill) ?? {};
+  return id === undefined || reached === undefined ? undefined : { id, cursor: rfc3339(reached) };
 }
 
 /** The request as far as the status shows it. It has no periods, so it can start nothing. */

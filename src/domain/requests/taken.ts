@@ -1,13 +1,9 @@
 /**
  * This file remembers which triggers and backfills were carried out, so that an annotation which stays or comes back starts nothing twice.
- * The ledger has the newest ids, the cursors of the newest backfills, and digests of the others. The LockedCronJob has the digests of its
+ * The ledger has the ids of the newest triggers, the records of the newest backfills, and digests of the others. The LockedCronJob has the digests of its
  * present requests in the annotation `taken`, so that they stay with each copy of it. Pure.
  */
-import {
-  TAKEN_ANNOTATION,
-  TRIGGER_BY_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
-} from "../../api/names.ts";
+import { TAKEN_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import {
@@ -15,17 +11,24 @@ import {
   queuedBackfills,
   queuedRequests,
   type AnyQueued,
+  type QueuedBackfill,
   type Resolution,
   type Stopper,
 } from "./queued-request.ts";
-import { asManual, findRequest, isCancellable } from "../ledger/request-queue.ts";
+import {
+  asManual,
+  closedUpTo,
+  findRecord,
+  findRequest,
+  isCancellable,
+  isOver,
+} from "../ledger/request-queue.ts";
 import { activeExternalJobs } from "../ledger/external-jobs.ts";
 import { MAX_REQUESTS } from "../ledger/ledger.ts";
-import type { BackfillProgress, Ledger } from "../formats/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import { aliasOf, manualJobName, triggeredJob } from "../ledger/run-kind.ts";
 import {
   backfillOf,
-  fieldsOf,
   queuedTriggers,
   triggerOf,
   triggersOf,
@@ -45,7 +48,7 @@ const RANDOM_ID = /^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/;
 /** Begins the digest of such an id. */
 const RANDOM_PREFIX = "_";
 
-/** A hash of 48 bits that stands for the request, in `done` of the ledger and in the annotation `taken`. */
+/** A hash of 48 bits that stands for the request, in `taken` of the ledger and in the annotation of that name. */
 export function digestOf({ kind, id }: Manual): string {
   const bits = hash32(`${kind} ${id} 1`) * 2 ** 16 + (hash32(`${kind} ${id} 2`) >>> 16);
   return `${RANDOM_ID.test(id) ? RANDOM_PREFIX : ""}${bits.toString(36)}`;
@@ -53,8 +56,8 @@ export function digestOf({ kind, id }: Manual): string {
 
 /** The ledger with these digests of requests that are carried out. */
 export function withDigests(ledger: Ledger, digests: readonly string[]): Ledger {
-  const done = limitedDigests([...(ledger.done ?? []), ...digests]);
-  return done.length === 0 ? ledger : { ...ledger, done };
+  const taken = limitedDigests([...(ledger.taken ?? []), ...digests]);
+  return taken.length === 0 ? ledger : { ...ledger, taken };
 }
 
 /**
@@ -74,85 +77,35 @@ export function limitedDigests(digests: readonly string[]): string[] {
   return all.filter((digest) => kept.has(digest));
 }
 
-/** The cursor and the state of this backfill; undefined when the ledger has none. */
-export const progressOf = (
-  { backfill, backfills = [] }: Ledger,
-  id: string,
-): BackfillProgress | undefined => [backfill, ...backfills].find((b) => b?.id === id);
-
-/** No time up to this one starts for the backfill any more, ms; undefined if the ledger has no progress of it. */
-export const backfillCursorOf = (ledger: Ledger, id: string): number | undefined =>
-  progressOf(ledger, id)?.cursor;
-
-/** Whether the state is an end. An unknown state, which a future release may write, is an end too. */
-export const isFinal = ({ state = "Open" }: Partial<BackfillProgress> = {}): boolean =>
-  state !== "Open";
-
 const digestOfEnd = (id: string): string => digestOf({ kind: "backfill", id: `ended ${id}` });
 
-/**
- * Whether the backfill starts nothing any more, whatever the schedule is.
- * @param ledger undefined for people who may not read it
- */
-export function hasEnded(
+/** Whether the ledger or the object has the end of this backfill. */
+const hasStoredEnd = (owner: LockedCronJob, ledger: Ledger, id: string): boolean =>
+  isOver(findRecord(ledger, id)) || takenIn(owner).includes(digestOfEnd(id));
+
+/** Whether the backfill starts nothing any more, whatever the schedule is. */
+export const hasEnded = (
   owner: LockedCronJob,
-  ledger: Ledger | undefined,
+  ledger: Ledger,
   { id, to }: Pick<Backfill, "id" | "to">,
-): boolean {
-  const progress = ledger && progressOf(ledger, id);
-  return (
-    isFinal(progress) ||
-    (progress?.cursor ?? -Infinity) >= to ||
-    takenIn(owner).includes(digestOfEnd(id))
-  );
+): boolean =>
+  hasStoredEnd(owner, ledger, id) || (findRecord(ledger, id)?.reached ?? -Infinity) >= to;
+
+/** Whether the ledger has the id of the trigger, or knows that the backfill has begun. Digests do not count. */
+export function hasBegun(ledger: Ledger, { kind, id }: Manual): boolean {
+  if (kind === "trigger") return ledger.triggers?.includes(id) === true;
+  const record = findRecord(ledger, id);
+  return record !== undefined && closedUpTo(record) !== undefined;
 }
 
-/** Whether the ledger has the id of the trigger, or a cursor of the backfill. Digests do not count. */
-export const hasIdOrCursor = (ledger: Ledger, { kind, id }: Manual): boolean =>
-  kind === "trigger"
-    ? ledger.triggers?.includes(id) === true
-    : backfillCursorOf(ledger, id) !== undefined;
-
-/** The ledger in which the trigger is carried out, or the backfill has come up to `cursor`. */
-export function withRequestTaken(ledger: Ledger, { kind, id }: Manual, cursor: number): Ledger {
-  if (kind !== "trigger") return withProgress(ledger, { id, cursor, state: "Open" });
+/** The ledger in which the trigger is carried out. The ids that it has no room for stay as digests. */
+export function withTriggerTaken(ledger: Ledger, id: string): Ledger {
   const all = [...(ledger.triggers ?? []), id];
   return withDigests(
     { ...ledger, triggers: all.slice(-MAX_REQUESTS) },
-    digestsBeyondLimit(kind, all),
+    all.slice(0, -MAX_REQUESTS).map((old) => digestOf({ kind: "trigger", id: old })),
   );
 }
-
-/** The ledger with this progress, as that of its newest backfill. The progress of a backfill that has ended does not change. */
-export function withProgress(ledger: Ledger, progress: BackfillProgress): Ledger {
-  const { backfill, backfills = [] } = ledger;
-  const { id } = progress;
-  if (isFinal(progressOf(ledger, id))) return ledger;
-  const next = { ...ledger, backfill: progress };
-  if (backfill === undefined || backfill.id === id) return next;
-  const all = [...backfills.filter((b) => b.id !== id), backfill];
-  // An open request keeps its cursor, however many newer ones there are.
-  const ids = all.map((b) => b.id).filter((one) => findRequest(ledger, one)?.state !== "Open");
-  const gone = ids.slice(0, -MAX_REQUESTS);
-  return withDigests(
-    { ...next, backfills: all.filter((b) => !gone.includes(b.id)) },
-    digestsBeyondLimit("backfill", ids),
-  );
-}
-
-/**
- * The ledger in which the backfill has ended. Its cursor moves to the end of the range, because releases up to 0.2.0, checkpoints and
- * fleets know only the cursor. If a backfill of January is cancelled after the 10th, they would otherwise go on with the 11th.
- */
-export function withEnd(ledger: Ledger, { id, to }: Pick<Backfill, "id" | "to">): Ledger {
-  const { cursor = to } = progressOf(ledger, id) ?? {};
-  const rest = cursor < to ? { cursor: to, last: cursor } : { cursor };
-  return withProgress(ledger, { id, ...rest, state: "Done" });
-}
-
-/** The digests of the ids that the ledger has no room for. */
-const digestsBeyondLimit = (kind: Manual["kind"], ids: readonly string[]): string[] =>
-  ids.slice(0, -MAX_REQUESTS).map((id) => digestOf({ kind, id }));
 
 /** What the annotations `trigger` and `backfill` ask for. */
 export function singleRequests(owner: Annotated): Manual[] {
@@ -182,12 +135,12 @@ const takenIn = ({ metadata }: LockedCronJob): string[] =>
 /** Whether the ledger or the object has the digest of the request. Then it has run or was dropped, and the ledger may lack its id. */
 export function hasDigest(owner: LockedCronJob, ledger: Ledger, request: Manual): boolean {
   const digest = digestOf(request);
-  return ledger.done?.includes(digest) === true || takenIn(owner).includes(digest);
+  return ledger.taken?.includes(digest) === true || takenIn(owner).includes(digest);
 }
 
 /** Whether the request has begun or is over, by its id or by its digest. */
 export const isTaken = (owner: LockedCronJob, ledger: Ledger, request: Manual): boolean =>
-  hasIdOrCursor(ledger, request) || hasDigest(owner, ledger, request);
+  hasBegun(ledger, request) || hasDigest(owner, ledger, request);
 
 const asDropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}` });
 
@@ -195,8 +148,8 @@ const asDropped = ({ kind, id }: Manual): Manual => ({ kind, id: `dropped ${id}`
 export const withDropped = (ledger: Ledger, request: Manual): Ledger =>
   withDigests(ledger, [request, asDropped(request)].map(digestOf));
 
-export const isDropped = ({ done }: Ledger, request: Manual): boolean =>
-  done?.includes(digestOf(asDropped(request))) === true;
+export const isDropped = ({ taken }: Ledger, request: Manual): boolean =>
+  taken?.includes(digestOf(asDropped(request))) === true;
 
 /** The triggers that the ledger has not taken, in their order. */
 export const askedTriggers = (owner: LockedCronJob, ledger: Ledger): Parsed<Trigger>[] =>
@@ -216,14 +169,14 @@ export function nextTrigger(owner: LockedCronJob, ledger: Ledger): Trigger | und
 export function needsNoAcceptance(
   owner: LockedCronJob,
   ledger: Ledger,
-  asked: Backfill & { downstream?: true },
+  asked: Backfill & Partial<Pick<QueuedBackfill, "uid" | "downstream">>,
 ): boolean {
-  const { id, to, downstream } = asked;
-  if (findRequest(ledger, id) !== undefined) return true;
-  // A replica of a release up to 0.2.0 may have run all its times. With `--downstream` the followers have still to adopt the request,
-  // so a cursor at the end of the range is no end.
-  if (hasEnded(owner, ledger, { id, to: downstream ? Infinity : to })) return true;
-  return backfillCursorOf(ledger, id) === undefined && hasDigest(owner, ledger, asManual(asked));
+  const { id, uid, downstream } = asked;
+  if (findRequest(ledger, id) !== undefined || hasStoredEnd(owner, ledger, id)) return true;
+  if (!hasBegun(ledger, asManual(asked))) return hasDigest(owner, ledger, asManual(asked));
+  // Another cluster may have run all its times. The annotation `backfill` stays, so its end has to be stored all the same. With
+  // `--downstream`, the followers have still to adopt the request.
+  return uid !== undefined && !downstream && hasEnded(owner, ledger, asked);
 }
 
 /** Whether the ledger has recorded this request of `confirm` or `skip`. In a copy of the LockedCronJob, it counts as recorded and does nothing. */
@@ -259,21 +212,20 @@ function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): b
   if (request !== undefined) return !isCancellable(request);
   return (
     asked.uid !== owner.metadata.uid ||
-    isFinal(progressOf(ledger, asked.cancel)) ||
+    isOver(findRecord(ledger, asked.cancel)) ||
     hasDigest(owner, ledger, asManual({ id: asked.cancel }))
   );
 }
 
 /**
  * The changes of the annotations after the ledger has taken requests. `taken` names each present request that stays, and the
- * end of the backfill. A queued request is removed, and so is the annotation `trigger-policy`, which must not apply to the next one.
+ * end of the backfill. A queued request is removed.
  */
 export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string, string | null> {
   const taken = singleRequests(owner).filter((request) => isTaken(owner, ledger, request));
-  const newlyTaken = taken.filter((request) => !takenIn(owner).includes(digestOf(request)));
   const changes: Record<string, string | null> = {};
   const ended = taken.filter(
-    ({ kind, id }) => kind === "backfill" && isFinal(progressOf(ledger, id)),
+    ({ kind, id }) => kind === "backfill" && hasStoredEnd(owner, ledger, id),
   );
   const digests = [...taken.map(digestOf), ...ended.map(({ id }) => digestOfEnd(id))];
   if (digests.some((digest) => !takenIn(owner).includes(digest)))
@@ -284,11 +236,5 @@ export function afterTaken(owner: LockedCronJob, ledger: Ledger): Record<string,
   }
   for (const { annotation, parsed } of queuedRequests(owner))
     if (parsed.ok && isCarriedOut(owner, ledger, parsed.value)) changes[annotation] = null;
-  const { [TRIGGER_POLICY_ANNOTATION]: policy, [TRIGGER_BY_ANNOTATION]: by = "{}" } =
-    owner.metadata.annotations ?? {};
-  // The command of release 3fed74e7 has left `trigger-policy` in place, beside the name of its user.
-  const isSpent = (request: Manual): boolean =>
-    request.kind === "trigger" && (newlyTaken.includes(request) || fieldsOf(by)?.id === request.id);
-  if (policy !== undefined && taken.some(isSpent)) changes[TRIGGER_POLICY_ANNOTATION] = null;
   return changes;
 }

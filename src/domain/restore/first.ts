@@ -9,7 +9,7 @@ import { withListOfCure } from "../periods/edit-cure.ts";
 import { withOpenTimes } from "../periods/open-times/record.ts";
 import { withKnownRequests } from "./requests.ts";
 import { withKnownList } from "./open-times.ts";
-import { withEndIfExhausted } from "../requests/backfill-end.ts";
+import { withEndIfExhausted } from "../requests/end.ts";
 import { cancelRetry, withoutFurtherTry } from "../ledger/retries.ts";
 import { recordLostRequests } from "./lost-requests.ts";
 import { rebuildLedger, type Remains } from "./rebuild.ts";

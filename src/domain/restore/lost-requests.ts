@@ -55,7 +55,7 @@ function joblessClaims(last: Ledger | undefined, { owner, now }: RestoreFacts): 
   return active.flatMap(({ name, uid }): Claim[] => {
     const kind = kindOfRun({ job: name }, owner.metadata.name);
     if (uid !== undefined || kind === undefined) return [];
-    // The status has no time of a claim. The cursor of a backfill is the time of its newest claim.
+    // The status has no time of a claim. status.backfill has the time of its newest claim.
     const tick = kind === "backfill" ? parseTime(backfill?.cursor) || now : now;
     return [known.find(({ jobName }) => jobName === name) ?? { jobName: name, tick }];
   });

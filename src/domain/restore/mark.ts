@@ -6,11 +6,17 @@
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import { hash32 } from "../../base/hash.ts";
 import { carriedTimes, hasUnsettled, ticksFrom } from "../ledger/ledger.ts";
-import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
+import type { Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { orNone, present } from "../../base/present.ts";
 import { digestOf } from "../requests/taken.ts";
-import { asManual, isOpenRequest } from "../ledger/request-queue.ts";
+import {
+  asManual,
+  isOpenRequest,
+  closedUpTo,
+  findRecord,
+  requestsIn,
+} from "../ledger/request-queue.ts";
 import { listForMark } from "./open-times.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
 import { newestTime } from "../ledger/cursor.ts";
@@ -48,7 +54,7 @@ export const shortSchedule = (text: string): string =>
  * @param generation of the Ledger object
  */
 export function markOf(ledger: Ledger, generation: number): Mark {
-  const { token, lastLaunched = 0, backfill } = ledger;
+  const { token, lastLaunched = 0 } = ledger;
   const jobless = ledger.runs.filter(({ jobUID }) => jobUID === undefined);
   const scheduled = jobless.filter(({ manual }) => manual === undefined);
   const open = [...carriedTimes(ledger), ...scheduled.map(({ tick }) => tick)];
@@ -67,17 +73,17 @@ export function markOf(ledger: Ledger, generation: number): Mark {
     tried: Math.max(lastLaunched, ...scheduled.filter(hasUnsettled).map(({ tick }) => tick)),
     launched: lastLaunched,
     failures: ledger.consecutiveFailures ?? 0,
-    done: doneRequestsIn(ledger, unsent),
+    taken: takenRequestsIn(ledger, unsent),
     ...present({ succeeded: ledger.lastSuccess, suspended: ledger.suspended, moved: ledger.moved }),
     ...present({
       retries: orNone(unsentTriesIn(ledger, unsent)),
-      open: openRequestsIn(ledger),
+      openRequests: openRequestsIn(ledger),
+      backfill: newestBackfillIn(ledger, unsent),
       movedTimes: ledger.movedTimes,
       openTimes: listForMark(ledger),
       past: ledger.past,
       cursor: cursor.at === undefined ? undefined : cursor,
     }),
-    ...(backfill && { backfill: progressOf(backfill, unsent) }),
   };
 }
 
@@ -86,33 +92,38 @@ export function markOf(ledger: Ledger, generation: number): Mark {
  * start after a restore.
  * @param unsent runs that wait for a mutex, or were refused
  */
-function doneRequestsIn(
-  { done = [], triggers = [], backfills = [] }: Ledger,
+function takenRequestsIn(
+  { taken = [], triggers = [], requests: records = [], lastBackfill }: Ledger,
   unsent: Run[],
 ): string[] {
   const requests: Manual[] = [
     ...triggers
       .filter((id) => !unsent.some(({ manual }) => manual?.kind === "trigger" && manual.id === id))
       .map((id) => ({ kind: "trigger" as const, id })),
-    ...backfills.map(({ id }) => ({ kind: "backfill" as const, id })),
+    ...records
+      .filter((one) => one.id !== lastBackfill && closedUpTo(one) !== undefined)
+      .map(asManual),
   ];
-  return [...done, ...requests.map(digestOf)];
+  return [...taken, ...requests.map(digestOf)];
 }
 
-const openRequestsIn = ({ requests }: Ledger): string[] | undefined =>
-  requests && orNone(requests.filter(isOpenRequest).map(asManual).map(digestOf));
+const openRequestsIn = (ledger: Ledger): string[] | undefined =>
+  orNone(requestsIn(ledger).filter(isOpenRequest).map(asManual).map(digestOf));
 
 const unsentTriesIn = ({ retries = [] }: Ledger, unsent: Run[]): string[] => [
   ...retries.map(({ id }) => id),
   ...unsent.flatMap(({ manual }) => (manual?.kind === "retry" ? [manual.id] : [])),
 ];
 
-/** If Tuesday of a backfill is claimed and has had no POST, the cursor ends right before Tuesday. Else a restore would drop that run. */
-function progressOf(backfill: NonNullable<Ledger["backfill"]>, unsent: Run[]) {
-  const { id, cursor } = backfill;
-  const last = lastTimeOf(backfill);
-  const isUnsent = unsent.some(({ manual, tick }) => manual?.id === id && tick === last);
-  return { digest: digestOf({ kind: "backfill", id }), cursor: isUnsent ? last - 1 : cursor };
+/** If Tuesday of the backfill is claimed and has had no POST, its progress ends right before Tuesday. Else a restore would drop that run. */
+function newestBackfillIn(ledger: Ledger, unsent: Run[]): Mark["backfill"] {
+  const record = findRecord(ledger, ledger.lastBackfill);
+  const closed = record && closedUpTo(record);
+  if (record === undefined || closed === undefined) return undefined;
+  const claim = unsent.find(
+    ({ manual, tick }) => manual?.id === record.id && tick === record.reached,
+  );
+  return { digest: digestOf(asManual(record)), reached: claim ? claim.tick - 1 : closed };
 }
 
 /** Whether `a` is a later version of the ledger than `b`. */

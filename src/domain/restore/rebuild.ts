@@ -23,9 +23,10 @@ import { newLedger, type Entry, type Ledger } from "../formats/ledger.ts";
 import type { Run, LockTerms } from "../formats/run.ts";
 import { mayUse, queuesOf, runLockKey } from "../ledger/lock-terms.ts";
 import { resumeOf } from "../suspend/pause.ts";
-import { orNone, present } from "../../base/present.ts";
+import { present } from "../../base/present.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
+import { reachedBy, withReached } from "../ledger/request-queue.ts";
 
 export interface Remains {
   owner: LockedCronJob;
@@ -79,28 +80,32 @@ export function rebuildLedger(remains: Remains): Ledger {
     });
   const ledger: Ledger = {
     ...base,
-    ...manualRunsIn(owner, jobs, last),
+    ...triggersIn(owner, jobs, last),
     ...(launched === 0 ? {} : { lastLaunched: launched }),
     token: Math.max(storedToken, base.token, status?.token ?? 0, ...jobs.map((j) => j.token ?? 0)),
     runs,
   };
-  return withDecidedTimes(ledger, remains);
+  return withDecidedTimes(withNewestBackfill(ledger, remains), remains);
 }
 
-/** The triggers and the backfill that were carried out. */
-function manualRunsIn(
+/** The triggers that were carried out. */
+function triggersIn(
   { status }: LockedCronJob,
   jobs: readonly JobView[],
   last: Ledger | undefined,
-): Pick<Ledger, "triggers" | "backfill" | "backfills"> {
+): Pick<Ledger, "triggers"> {
   const triggered = jobs.flatMap(({ manual }) => (manual?.kind === "trigger" ? [manual.id] : []));
   const triggers = new Set(
     [...(last?.triggers ?? []), ...triggered, status?.lastTrigger].filter((id) => id !== undefined),
   );
-  // The source with the newest token names the newest backfill.
+  return triggers.size === 0 ? {} : { triggers: [...triggers].slice(-MAX_REQUESTS) };
+}
+
+/** The source with the newest token names the newest backfill, and the one that is furthest tells how far it is. */
+function withNewestBackfill(ledger: Ledger, { owner: { status }, jobs, last }: Remains): Ledger {
   const id = [
     { id: status?.backfill?.id, token: status?.token },
-    { id: last?.backfill?.id, token: last?.token },
+    { id: last?.lastBackfill, token: last?.token },
     ...jobs.map(({ manual, token }) => ({
       id: manual?.kind === "backfill" ? manual.id : undefined,
       token,
@@ -108,21 +113,14 @@ function manualRunsIn(
   ]
     .toSorted((a, b) => (a.token ?? 0) - (b.token ?? 0))
     .findLast((source) => source.id !== undefined)?.id;
-  const cursor = Math.max(
-    0,
-    last?.backfill?.id === id ? (last?.backfill?.cursor ?? 0) : 0,
-    status?.backfill?.id === id ? parseTime(status?.backfill?.cursor) : 0,
+  if (id === undefined) return ledger;
+  const reached = Math.max(
+    status?.backfill?.id === id ? parseTime(status.backfill.cursor) : 0,
     ...jobs.map((j) => (j.manual?.kind === "backfill" && j.manual.id === id ? (j.tick ?? 0) : 0)),
   );
-  const isLastUpToDate = last?.backfill?.id === id && last?.backfill?.cursor === cursor;
-  const others = [...(last?.backfills ?? []), last?.backfill ?? []]
-    .flat()
-    .filter((one) => one.id !== id);
-  return present({
-    backfills: orNone(others),
-    triggers: triggers.size === 0 ? undefined : [...triggers].slice(-MAX_REQUESTS),
-    backfill: id === undefined ? undefined : isLastUpToDate ? last?.backfill : { id, cursor },
-  });
+  return reached > (reachedBy(ledger, id) ?? -Infinity)
+    ? withReached(ledger, id, reached, "Unknown")
+    : { ...ledger, lastBackfill: id };
 }
 
 /** The scheduled time that a Job has used up. 0 for a manual run, and for a Job that was created before the time that it names. */

@@ -1,17 +1,24 @@
 /**
- * Decides what becomes of the backfills and retries of a lost ledger. A request goes on only if its times and its cursor are known.
- * A backfill of Monday to Friday has reached Wednesday: without its cursor it would run Monday again, so it is cancelled. Pure.
+ * Decides what becomes of the backfills and retries of a lost ledger. A request goes on only if its times and its progress are known.
+ * A backfill of Monday to Friday has reached Wednesday: without that progress it would run Monday again, so it is cancelled. Pure.
  */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { backfillCursorOf, digestOf, withDigests } from "../requests/taken.ts";
+import { digestOf, withDigests } from "../requests/taken.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import type { RestoreFacts } from "./restore.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import { namedBackfill, remainingOf, unacceptedBackfills } from "../requests/open.ts";
-import { asManual, findRequest, isOpenRequest, requestName } from "../ledger/request-queue.ts";
+import {
+  asManual,
+  findRequest,
+  isOpenRequest,
+  reachedBy,
+  requestName,
+  requestsIn,
+} from "../ledger/request-queue.ts";
 import { requestOfStatus } from "../requests/status.ts";
 
 /**
@@ -34,18 +41,18 @@ export function withKnownRequests(
       ledger = withRequestEnded(ledger, request, request);
   }
   const open = [
-    ...(ledger.requests ?? []),
+    ...requestsIn(ledger),
     ...shown.filter(({ id }) => !findRequest(ledger, id)),
   ].filter(isOpenRequest);
   const begun = jobs.flatMap(({ manual }) => (manual?.kind === "backfill" ? manual.id : []));
   for (const request of open) {
     const { id, periods, kind } = request;
     const hasNotBegun = (): boolean =>
-      remainingOf(ledger, request) === request.total && open.length === 1 && !begun.includes(id);
-    const hasCursor = isCurrent || rebuilt.backfill?.id === id || hasNotBegun();
+      remainingOf(request) === request.total && open.length === 1 && !begun.includes(id);
+    const hasProgress = isCurrent || rebuilt.lastBackfill === id || hasNotBegun();
     // A backfill that is still in the annotation `backfill` is accepted again, and gets its times then.
     const hasTimes = periods.length > 0 || (kind === "Backfill" && namedBackfill(owner)?.id === id);
-    if (hasCursor && hasTimes) continue;
+    if (hasProgress && hasTimes) continue;
     const message = `${requestName(request)} has ended, because the Ledger was deleted. To see what has run: ${commandFor(owner.metadata, "history")}`;
     const why = { reason: Reason.LedgerMissing, message };
     const job = manualJobName(owner.metadata.name, asManual(request), request.to);
@@ -53,8 +60,8 @@ export function withKnownRequests(
     ledger = withEntry(withRequestEnded(ledger, request, { state: "Cancelled", ...why }), entry);
   }
   // These annotations would be accepted as new, and would repeat the times that their Jobs have run.
-  const begunWithoutCursor = unacceptedBackfills(owner, ledger).filter(
-    ({ id }) => begun.includes(id) && backfillCursorOf(ledger, id) === undefined,
+  const begunWithoutProgress = unacceptedBackfills(owner, ledger).filter(
+    ({ id }) => begun.includes(id) && reachedBy(ledger, id) === undefined,
   );
-  return withDigests(ledger, begunWithoutCursor.map(asManual).map(digestOf));
+  return withDigests(ledger, begunWithoutProgress.map(asManual).map(digestOf));
 }

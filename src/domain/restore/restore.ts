@@ -8,7 +8,6 @@ import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { withEndIfExhausted } from "../requests/backfill-end.ts";
 import { nameTaken } from "../runs/end.ts";
 import { backlogOf, rangeOf, withListed, withUndecided } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
@@ -29,14 +28,21 @@ import { periodsIn } from "../formats/period-ranges.ts";
 import { cancelRetry, manualOfTry, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
-import { withRequestEnded } from "../requests/end.ts";
+import { withRequestEnded, withEndedElsewhere, withEndIfExhausted } from "../requests/end.ts";
 import {
   askedBackfills,
   timesOfAsked,
   unacceptedBackfills,
   type AskedBackfill,
 } from "../requests/open.ts";
-import { asManual, isOpenRequest, requestName } from "../ledger/request-queue.ts";
+import {
+  asManual,
+  isOpenRequest,
+  requestName,
+  reachedBy,
+  requestsIn,
+  withReached,
+} from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
 import { shortSchedule, type Loss } from "./mark.ts";
@@ -44,14 +50,13 @@ import type { Mark } from "../formats/mark.ts";
 import { addPast, missedRun } from "../ledger/lines.ts";
 import type { TimeRange } from "../formats/past-run.ts";
 import {
-  backfillCursorOf,
   digestOf,
   hasEnded,
-  hasIdOrCursor,
+  hasBegun,
   isTaken,
   requestsOf,
   withDigests,
-  withRequestTaken,
+  withTriggerTaken,
 } from "../requests/taken.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -136,7 +141,7 @@ function upToMark(before: Ledger, mark: Mark, scene: RestoreFacts): Ledger {
     ledger = record(ledger, entry, { first: tried, count: 1 }, scene);
   }
   ledger = withBackfills(withFactsOfMark(ledger, mark), mark, scene);
-  // Releases up to 0.2.0 do not move the cursor to the end of a finished backfill, so their checkpoints do not show that end.
+  // A ledger that was rebuilt did not know whether its backfill had times left. Only the schedule of its checkpoint tells.
   if (mark.backfill !== undefined)
     ledger = withEndIfExhausted(scene.owner, ledger, scene.scheduleOf(mark.schedule));
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
@@ -214,8 +219,8 @@ export function whyNot(
   if (manual.kind === "retry")
     return mark.retries?.includes(manual.id) ? undefined : Reason.MayHaveRun;
   const digest = digestOf(manual);
-  const isBehindCursor = mark.backfill?.digest === digest && tick <= mark.backfill.cursor;
-  return isBehindCursor || mark.done.includes(digest) ? Reason.MayHaveRun : undefined;
+  const isReached = mark.backfill?.digest === digest && tick <= mark.backfill.reached;
+  return isReached || mark.taken.includes(digest) ? Reason.MayHaveRun : undefined;
 }
 
 /** Removes the claim. If it has a placeholder and open attempts, it stays as an ended run, which keeps the placeholder's finalizer. */
@@ -308,7 +313,7 @@ export function asRestored(ledger: Ledger, { owner, now }: RestoreFacts, problem
 function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
-    ...withDigests(before, mark.done),
+    ...withDigests(before, mark.taken),
     ...present({ cursor: mark.cursor && mergedCursor(mark.cursor, before.cursor) }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
@@ -322,27 +327,26 @@ function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
 }
 
 /**
- * A checkpoint has only the cursor of its newest backfill, which goes on from there. Any other request that had begun and was still
- * open is held back, because from its cursor in the backup it would repeat times.
+ * A checkpoint has only the progress of its newest backfill, which goes on from there. Any other request that had begun and was still
+ * open is held back, because from its progress in the backup it would repeat times.
  */
 function withBackfills(
   before: Ledger,
-  { backfill, done, open = [] }: Mark,
+  { backfill, taken, openRequests: open = [] }: Mark,
   scene: RestoreFacts,
 ): Ledger {
-  const all = [...askedBackfills(scene.owner), ...(before.requests ?? [])];
+  const all = [...askedBackfills(scene.owner), ...requestsIn(before)];
   const known = new Map(all.map((one) => [digestOf(asManual(one)), one]));
   let ledger = before;
   for (const [digest, one] of known) {
-    if (digest === backfill?.digest || !done.includes(digest)) continue;
+    if (digest === backfill?.digest || !taken.includes(digest)) continue;
     if (open.includes(digest)) ledger = holdBackfill(ledger, one, scene);
-    else if (hasIdOrCursor(ledger, asManual(one)))
-      ledger = withRequestTaken(ledger, asManual(one), one.to);
+    else if (hasBegun(ledger, asManual(one))) ledger = withEndedElsewhere(ledger, one);
   }
   const newest = backfill && known.get(backfill.digest);
   if (backfill && newest === undefined) ledger = withDigests(ledger, [backfill.digest]);
-  if (backfill && newest && backfill.cursor > (backfillCursorOf(ledger, newest.id) ?? -Infinity))
-    ledger = withRequestTaken(ledger, asManual(newest), backfill.cursor);
+  if (backfill && newest && backfill.reached > (reachedBy(ledger, newest.id) ?? -Infinity))
+    ledger = withReached(ledger, newest.id, backfill.reached);
   const lost = open.filter((digest) => !known.has(digest));
   const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}. To see what has run: ${commandFor(scene.owner.metadata, "history")}`;
   return lost.length === 0 ? ledger : asRestored(withDigests(ledger, lost), scene, problem);
@@ -365,7 +369,7 @@ function holdBackfill(
       : timesOfAsked(asked, schedule);
   const held = rangeOf(
     times,
-    backfillCursorOf(ledger, id) ?? from - 1,
+    reachedBy(ledger, id) ?? from - 1,
     Math.min(to, Math.max(now, ticksFrom(ledger))),
   );
   // The annotation may ask for times of the future.
@@ -395,12 +399,12 @@ export function holdRequests(before: Ledger, scene: RestoreFacts): Ledger {
   for (const request of requestsOf(owner)) {
     if (request.kind === "trigger" && !isTaken(owner, ledger, request))
       ledger = asRestored(
-        withRequestTaken(ledger, request, 0),
+        withTriggerTaken(ledger, request.id),
         scene,
         heldTriggerText(request, owner),
       );
   }
-  for (const backfill of [...(ledger.requests ?? []), ...unacceptedBackfills(owner, ledger)])
+  for (const backfill of [...requestsIn(ledger), ...unacceptedBackfills(owner, ledger)])
     ledger = holdBackfill(ledger, backfill, scene);
   return ledger;
 }

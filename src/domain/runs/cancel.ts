@@ -53,7 +53,7 @@ export function withRequestCancelled(
   const backlog = schedule && backlogOf(ledger, schedule);
   const isLeftToSchedule = (tick: number): boolean =>
     backlog?.schedule.lastFire(backlog.from, tick) === tick;
-  const left = periodsLeft(ledger, request).filter(
+  const left = periodsLeft(request).filter(
     ({ tick }) => tick <= dueUpTo && !isLeftToSchedule(tick),
   );
   // Of the times whose periods are not fixed yet, only the number is known.

@@ -8,7 +8,8 @@ import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { present } from "../../base/present.ts";
 import { withYielded, withYieldCleared } from "../requests/order.ts";
-import { backfillCursorOf, withRequestTaken } from "../requests/taken.ts";
+import { withTriggerTaken } from "../requests/taken.ts";
+import { closedUpTo, findRecord, withReached } from "../ledger/request-queue.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
 
 type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
@@ -95,14 +96,14 @@ function decided({ lastTick }: Ledger, tick: number): Pick<Ledger, "lastTick"> {
 function carriedOut(ledger: Ledger, manual: Manual, tick: number): Ledger {
   const { id, kind } = manual;
   if (kind === "retry") return ledger;
-  if (kind === "trigger" && ledger.triggers?.includes(id) === true) {
-    throw new Error(`trigger ${id} is carried out already`);
+  if (kind === "trigger") {
+    if (ledger.triggers?.includes(id)) throw new Error(`trigger ${id} is carried out already`);
+    return withTriggerTaken(ledger, id);
   }
-  if (kind === "backfill" && tick <= (backfillCursorOf(ledger, id) ?? -Infinity)) {
+  const record = findRecord(ledger, id);
+  if (record !== undefined && tick <= (closedUpTo(record) ?? -Infinity))
     throw new Error(`run ${tick} of backfill ${id} was started already`);
-  }
-  const next = withRequestTaken(ledger, manual, tick);
-  return kind === "backfill" ? withEndIfDone(next, id) : next;
+  return withEndIfDone(withReached(ledger, id, tick), id);
 }
 
 /** The list with one more entry, of which only the newest MAX_REQUESTS stay. */

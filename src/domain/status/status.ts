@@ -3,7 +3,7 @@ import type { LockedCronJob, LockedCronJobStatus, LockStatus } from "../../api/t
 import { activeOf, isRecorded } from "../job/active.ts";
 import { storedMovedTime } from "../periods/moved-periods.ts";
 import { openTimesStatus, skipsStatus } from "../requests/open-times-status.ts";
-import { requestsStatus } from "../requests/status.ts";
+import { requestsStatus, backfillStatus } from "../requests/status.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
 import { conditions, type StatusFacts } from "./conditions.ts";
 import { rankOf } from "../replicas/election.ts";
@@ -11,7 +11,7 @@ import { lastResultOf, lastSuccessOf, usualRunSecondsOf } from "./last-runs.ts";
 import { checkSuccess } from "./success.ts";
 import { activeReference } from "../job/job.ts";
 import { listTimes } from "../ledger/backlog.ts";
-import { lastTimeOf, type Ledger } from "../formats/ledger.ts";
+import { type Ledger } from "../formats/ledger.ts";
 import { activeRuns, ticksFrom } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { triggerOf } from "../requests/annotations.ts";
@@ -138,7 +138,7 @@ function keptFrom({ status = {} }: LockedCronJob): LockedCronJobStatus {
 
 function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
   const { owner } = facts;
-  const { triggers, backfill, lastLaunched, lastFailure } = ledger;
+  const { triggers, lastLaunched, lastFailure } = ledger;
   // The answer to the request that stands there now, though a newer one may have come and gone.
   const asked = triggerOf(owner);
   const { namespace } = owner.metadata;
@@ -154,7 +154,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     requests: requestsStatus(ledger),
     openTimes: openTimesStatus(ledger),
     skips: ledger.openTimes?.skips && skipsStatus(ledger, currentOf(facts)),
-    backfill: backfill && { id: backfill.id, cursor: rfc3339(lastTimeOf(backfill)) },
+    backfill: backfillStatus(ledger),
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),
     lastEarlyTime: lastEarlyTime(facts, ledger),
     lastFailureTime: lastFailure === undefined ? undefined : rfc3339(lastFailure),

@@ -5,7 +5,6 @@ import { comingTime } from "../../client/requests/skip.ts";
 import { skipsOf } from "../../client/facts/coming-times.ts";
 import { findPeriodRow } from "../../client/periods/rows.ts";
 import { isLeftToLaterRun } from "../../client/periods/row.ts";
-import { lacksQueue } from "../../client/facts/requests.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
@@ -55,7 +54,7 @@ function SkipNext({ object }: { object: LockedCronJob }) {
   const { tick } = ledger
     ? tryOut(() => ({ tick: comingTime({ object, ledger, past: [] }, now) }))
     : {};
-  if (tick === undefined || lacksQueue(object)) return null;
+  if (tick === undefined) return null;
   return skipsOf({ object, ledger }).includes(tick)
     ? resolveButton(object, "Unskip", [tick])
     : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);

@@ -3,7 +3,12 @@ import type { RequestStatus } from "../../api/status.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import type { Seen } from "../../client/facts/records.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
-import { findRequest, isCancellable, isOpenRequest } from "../../domain/ledger/request-queue.ts";
+import {
+  findRequest,
+  isCancellable,
+  isOpenRequest,
+  requestsIn,
+} from "../../domain/ledger/request-queue.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 
 export interface Listed extends RequestStatus {
@@ -36,8 +41,8 @@ export function listedRequests(seen: Seen, later: readonly Seen[]): Listed[] {
     return { ...status, openIn: openIn.toSorted(), laterRefusals };
   }
   // Only the newest ended ones are shown, and a follower may still work on an older one.
-  const older = (ledger.requests ?? [])
+  const older = requestsIn(ledger)
     .filter(({ id }) => shown.every((one) => one.id !== id))
-    .map((one) => withFollowers(requestStatus(ledger, one)));
+    .map((one) => withFollowers(requestStatus(one)));
   return [...older.filter(goesOn), ...shown.map(withFollowers)];
 }

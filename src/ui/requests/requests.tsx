@@ -4,7 +4,6 @@ import { parseTime } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster/ask.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import { lacksQueue } from "../../client/facts/requests.ts";
 import { progressText } from "../../client/advice/requests.ts";
 import { cancellationOf } from "../../domain/requests/queued-request.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
@@ -82,7 +81,7 @@ function Item({ object, request }: Props) {
         <div>
           {state}
           {openIn.length > 0 && " here"}
-          {!lacksQueue(object) && `: ${progressText(request)}`}.{" "}
+          {`: ${progressText(request)}`}.{" "}
           {next !== undefined && (
             <>
               The next is the run of <Time at={parseTime(next)} of={object} />.{" "}

@@ -4,6 +4,7 @@ import type { Seen } from "../../client/facts/records.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { ledgerOf, useCluster, type Cluster } from "../cluster/cluster.ts";
 import { listedRequests, type Listed } from "./listed.ts";
+import { requestsIn } from "../../domain/ledger/request-queue.ts";
 
 /** The component is drawn again when they change. */
 export const useRequests = (object: LockedCronJob): Listed[] => requestsIn(useCluster(), object);
@@ -16,7 +17,7 @@ export function requestsIn({ jobs, ledgers }: Cluster, given: LockedCronJob): Li
     ledger: ledgerOf(object, ledgers.found.value.objects),
   });
   const seen = seenOf(objects.get(objectKey(given)) ?? given);
-  const hasDownstream = knownLedger(seen).requests?.some(({ downstream }) => downstream) === true;
+  const hasDownstream = requestsIn(knownLedger(seen)).some(({ downstream }) => downstream);
   return listedRequests(
     seen,
     hasDownstream ? jobsAfter(given, [...objects.values()]).map(seenOf) : [],

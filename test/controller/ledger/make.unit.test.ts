@@ -15,6 +15,7 @@ import {
   MINUTE,
   NOON,
 } from "../../../tools/samples/objects.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const KEY = "team/report";
 /** The clock of the context. */
@@ -123,7 +124,7 @@ describe("a ledger that is made", () => {
   });
 
   it("carries out no request again that a namesake has carried out", async () => {
-    const requests = { triggers: ["t1"], backfill: { id: "b1", cursor: NOON } };
+    const requests = { triggers: ["t1"], ...begunUpTo("b1", NOON) };
     const { context, written } = making({ old: aLedger({ owner: "owner-0", ...requests }) });
     await initLedger(context, KEY);
     expect(written[0]).toMatchObject(requests);

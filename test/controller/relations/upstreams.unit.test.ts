@@ -3,7 +3,7 @@ import { expect, it } from "vitest";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import { createUpstreams } from "../../../src/controller/relations/upstreams.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { withEnd } from "../../../src/domain/requests/taken.ts";
+import { withEndedElsewhere } from "../../../src/domain/requests/end.ts";
 import { parseSpec } from "../../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../../tools/samples/objects.ts";
 import { present } from "../../builders/snapshot.ts";
@@ -41,7 +41,10 @@ it("a claim wakes only the next job", () => {
 
 it.each<[string, Parameters<typeof wokenBy>[0]]>([
   ["a request without --downstream is withdrawn", { annotations: {} }],
-  ["a checkpoint ends a request", { ledger: withEnd(aLedger(), { id: "b1", to: NOON }) }],
+  [
+    "a checkpoint ends a request",
+    { ledger: withEndedElsewhere(aLedger(), { id: "b1", to: NOON }) },
+  ],
   ["a restore keeps a job from adopting requests", { ledger: aLedger({ adoptsAfter: NOON }) }],
 ])("all later jobs are woken when %s", (_, change) => {
   expect(wokenBy(change)).toEqual(["team/book", "team/mail"]);

@@ -20,7 +20,7 @@ import {
   saying,
   type Given,
 } from "./whole-decisions.ts";
-import { accepted } from "../../builders/queue.ts";
+import { accepted, begunUpTo } from "../../builders/queue.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
 
 type Annotations = Record<string, string>;
@@ -65,12 +65,12 @@ describe("a trigger that another one has replaced", () => {
       { ...replaced(), ...CLUSTER_PAUSE },
       idle(ONE_PM),
     ],
-    ["is not recorded if it was carried out long ago", replaced({ done: [digestOf(t1)] }), idle()],
+    ["is not recorded if it was carried out long ago", replaced({ taken: [digestOf(t1)] }), idle()],
   ]);
 });
 
 describe("the times that a backfill had left", () => {
-  const begun = { backfill: { id: "b1", cursor: hour(-2) } };
+  const begun = begunUpTo("b1", hour(-2));
   it.each([
     [
       "are missed when another backfill replaces it",
@@ -87,7 +87,7 @@ describe("the times that a backfill had left", () => {
     ["are those after its last run", changed(morning, {}, begun), -1, "BackfillCancelled"],
     [
       "are missed also if the job remembers it as taken",
-      changed(morning, {}, { ...begun, done: [digestOf(b1)] }),
+      changed(morning, {}, { ...begun, taken: [digestOf(b1)] }),
       -1,
       "BackfillCancelled",
     ],
@@ -158,17 +158,17 @@ describe("a request whose annotation comes back", () => {
   checkWhole([
     [
       "starts no second run of a trigger",
-      back(trigger("t1"), { done: [digestOf(t1)] }),
-      { ...passed, request: t1, cursor: 0 },
+      back(trigger("t1"), { taken: [digestOf(t1)] }),
+      { ...passed, request: t1, tick: 0 },
     ],
     [
       "starts no time of a backfill again",
-      back(morning, { done: [digestOf(b1)] }),
-      { ...passed, request: b1, cursor: hour(-1) },
+      back(morning, { taken: [digestOf(b1)] }),
+      { ...passed, request: b1, tick: hour(-1) },
     ],
     [
       "is passed over once",
-      back(trigger("t1"), { done: [digestOf(t1)], triggers: ["t1"] }),
+      back(trigger("t1"), { taken: [digestOf(t1)], triggers: ["t1"] }),
       idle(),
     ],
   ]);

@@ -30,7 +30,7 @@ const edited = { spec: { schedule: "5 * * * *" }, stored: { schedule: aLedger().
 describe("a cluster needs no ownership", () => {
   const copied = {
     annotations: { [TRIGGER_ANNOTATION]: "t1" },
-    stored: { done: [digestOf({ kind: "trigger", id: "t1" })] },
+    stored: { taken: [digestOf({ kind: "trigger", id: "t1" })] },
   };
   checkWhole([
     [
@@ -45,7 +45,7 @@ describe("a cluster needs no ownership", () => {
         do: "passRequest",
         reason: "RequestDone",
         request: { kind: "trigger", id: "t1" },
-        cursor: 0,
+        tick: 0,
       },
     ],
   ]);

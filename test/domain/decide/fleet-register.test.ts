@@ -1,6 +1,6 @@
 /** A cluster acts on what the voters say of the job, and tells them what they lack. */
 import { describe, expect, it } from "vitest";
-import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
+import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import { goneAt } from "../../../src/domain/fleet/decide-news.ts";
 import { GOES_FIRST } from "../../../src/domain/fleet/state.ts";
 import {
@@ -138,7 +138,7 @@ describe("an owner", () => {
     stored: { token: 1 },
   };
   const idleAndBusy: Member = { ...busy, ...DRAINED, stored: { ...busy.stored, lastTick: NOON } };
-  const annotations = { [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Override" };
+  const annotations = { [TRIGGER_ANNOTATION]: JSON.stringify({ id: "t1", policy: "Override" }) };
   const drained: Want = { ...idle(ONE_PM, reason), message: "this cluster is drained" };
   checkWhole([
     [

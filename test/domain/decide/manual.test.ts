@@ -1,10 +1,6 @@
 /** Runs that people ask for. */
 import { describe, expect, it } from "vitest";
-import {
-  BACKFILL_ANNOTATION,
-  TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
-} from "../../../src/api/names.ts";
+import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../../src/api/types.ts";
 import type { Decision } from "../../../src/domain/decide/steps.ts";
 import { waitingTriggers } from "../../../src/client/view/waiting.ts";
@@ -22,7 +18,7 @@ import {
 } from "../../../tools/samples/objects.ts";
 import { check } from "../../builders/decisions.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
-import { decideAccepted } from "../../builders/queue.ts";
+import { decideAccepted, begunUpTo } from "../../builders/queue.ts";
 
 type Snapshot = Parameters<typeof aSnapshot>[0];
 const asked = (
@@ -142,7 +138,7 @@ describe("a trigger", () => {
       "does not, when it overrides the policy",
       {
         ...active,
-        owner: asked({ [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Override" }),
+        owner: asked({ [TRIGGER_ANNOTATION]: JSON.stringify({ id: "t1", policy: "Override" }) }),
       },
       { ...launched, beside: true },
     ],
@@ -155,7 +151,7 @@ describe("a trigger", () => {
     [
       "with a policy that there is not is named, and keeps no tick from running",
       {
-        owner: asked({ [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Now" }),
+        owner: asked({ [TRIGGER_ANNOTATION]: JSON.stringify({ id: "t1", policy: "Now" }) }),
       },
       { do: "launch", tick: NOON, reason: "Due" },
     ],
@@ -163,14 +159,14 @@ describe("a trigger", () => {
       "with a policy that there is not is named",
       {
         ...idle,
-        owner: asked({ [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Now" }),
+        owner: asked({ [TRIGGER_ANNOTATION]: JSON.stringify({ id: "t1", policy: "Now" }) }),
       },
       {
         do: "nothing",
         event: expect.objectContaining({
           type: "Warning",
           reason: "InvalidAnnotation",
-          message: 'annotation lockedcron.io/trigger-policy "Now": write Obey or Override',
+          message: expect.stringContaining('"policy": "Override"'),
         }) as never,
       },
     ],
@@ -223,7 +219,7 @@ describe("a backfill", () => {
   });
   const manual = { id: "b1", kind: "backfill" as const };
   const done = (cursor: number, id = "b1"): Snapshot => ({
-    ledger: present(aLedger({ lastTick: NOON, backfill: { id, cursor } })),
+    ledger: present(aLedger({ lastTick: NOON, ...begunUpTo(id, cursor) })),
   });
   check([
     [
@@ -244,7 +240,7 @@ describe("a backfill", () => {
     [
       "ends with its range",
       { ...idle, owner: asked(range()), ...done(NOON - 3 * HOUR) },
-      { do: "endBackfill", id: "b1" },
+      { do: "nothing", reason: "NotDue" },
     ],
     [
       "with another id begins anew",
@@ -259,8 +255,11 @@ describe("a backfill", () => {
         ledger: present(
           aLedger({
             lastTick: NOON,
-            backfill: { id: "b2", cursor: NOON },
-            backfills: [{ id: "b1", cursor: NOON - 4 * HOUR }],
+            requests: [
+              { id: "b1", state: "Open", reached: NOON - 4 * HOUR },
+              { id: "b2", state: "Open", reached: NOON },
+            ],
+            lastBackfill: "b2",
           }),
         ),
       },

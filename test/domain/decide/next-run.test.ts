@@ -27,6 +27,7 @@ import {
   type Given,
   type Want,
 } from "./whole-decisions.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const [TEN, ELEVEN] = [NOON - 2 * HOUR, NOON - HOUR];
 const decided = { lastTick: NOON };
@@ -186,13 +187,13 @@ describe("the second replica leaves a request to the first for three seconds", (
     [
       "anew after each run of a backfill",
       asking(morning),
-      asking(morning, { backfill: { id: "b1", cursor: TEN } }),
+      asking(morning, begunUpTo("b1", TEN)),
       "nothing",
     ],
     [
       "but a trigger not anew after a run of a backfill",
       asking(trigger),
-      asking(trigger, { backfill: { id: "b1", cursor: TEN } }),
+      asking(trigger, begunUpTo("b1", TEN)),
       "launch",
     ],
     [

@@ -22,6 +22,7 @@ import {
   type Given,
   type Want,
 } from "./whole-decisions.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const decided = { stored: { lastTick: NOON } };
 const hours = (n: number): number => NOON + n * HOUR;
@@ -331,7 +332,7 @@ describe("a manual run", () => {
       spec: { concurrencyPolicy: "Allow" },
     };
   };
-  const upTo = (cursor: number) => ({ stored: { lastTick: NOON, backfill: { id: "b1", cursor } } });
+  const upTo = (cursor: number) => ({ stored: { lastTick: NOON, ...begunUpTo("b1", cursor) } });
   const invalid = (name: string) => ({ ...decided, annotations: { [name]: "{" } });
   const told = (name: string): Want => ({ ...idle(), event: warning("InvalidAnnotation", name) });
   checkWhole([
@@ -347,11 +348,7 @@ describe("a manual run", () => {
     ["of a backfill starts for a range of one time", backfill(), again(false)],
     ["of a backfill starts beside 249 others", among(249, backfill("Allow")), again(true)],
     ["of a backfill waits beside 250", among(250, backfill("Allow")), idle()],
-    [
-      "of a backfill ends with its range",
-      { ...backfill(), ...upTo(hours(-2)) },
-      { do: "endBackfill", id: "b1", to: hours(-2), reason: "RequestDone" },
-    ],
+    ["of a backfill ends with its range", { ...backfill(), ...upTo(hours(-2)) }, idle()],
     [
       "of a backfill repeats the last decided time",
       { ...backfill("Forbid", ONE_PM), ...upTo(hours(-1)) },

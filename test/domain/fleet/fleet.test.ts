@@ -77,7 +77,7 @@ describe("a ledger that follows the register", () => {
   it("keeps its trigger after twenty of other clusters", () => {
     const triggers = Array.from({ length: 20 }, (_, i) => `t${i}`);
     const ledger = learn(over(2, { triggers: ["mine"] }), after(ended(3, { triggers })), EU);
-    expect(ledger).toMatchObject({ triggers, done: [digestOf({ kind: "trigger", id: "mine" })] });
+    expect(ledger).toMatchObject({ triggers, taken: [digestOf({ kind: "trigger", id: "mine" })] });
   });
 
   it("takes an edited schedule with the anchor of the first edit, once its spec has it", () => {
@@ -247,8 +247,8 @@ describe("with requests in several clusters", () => {
     ["not by one that began before", { ...waited, parts: [idle(US), asking(EU)] }, {}, false],
     ["not before the fleet knew of it", { ...waited, parts: [idle(EU), idle(US)] }, {}, false],
     ["not by a run that the ledger knew of", waited, { lastLaunched: NOON }, false],
-    ["still after a run of another one", ranOf("other"), { passed: ["backfill"] }, true],
-    ["not after a run of it elsewhere", ranOf("again"), { passed: ["backfill"] }, false],
+    ["still after a run of another one", ranOf("other"), { yielded: ["backfill"] }, true],
+    ["not after a run of it elsewhere", ranOf("again"), { yielded: ["backfill"] }, false],
   ])("a backfill counts as passed %s", (_, shared, known, isPassed) => {
     const { owner, ledger, schedule } = here({}, over(2, known));
     assert(schedule.ok);
@@ -256,8 +256,8 @@ describe("with requests in several clusters", () => {
     owner.metadata.annotations = { [BACKFILL_ANNOTATION]: JSON.stringify(backfill) };
     const state = aState({ turn: 3 }, shared);
     const before = { owner, ledger, schedule: schedule.schedule };
-    const { passed } = withPassedElsewhere(learn(ledger, state, EU), before, state, EU);
-    expect(passed).toEqual(isPassed ? ["backfill"] : undefined);
+    const { yielded } = withPassedElsewhere(learn(ledger, state, EU), before, state, EU);
+    expect(yielded).toEqual(isPassed ? ["backfill"] : undefined);
   });
 });
 

@@ -2,7 +2,6 @@
 import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Decision } from "../../../src/domain/decide/steps.ts";
-import { withEndIfExhausted } from "../../../src/domain/requests/backfill-end.ts";
 import { claim } from "../../../src/domain/runs/claim.ts";
 import { endRun } from "../../../src/domain/runs/end.ts";
 import type { Entry, Ledger } from "../../../src/domain/formats/ledger.ts";
@@ -82,7 +81,7 @@ function fateIn(step: Decision, { request }: Kind): string {
 }
 
 /** The requests have let a scheduled run go first already. */
-const PASSED: World = { ledger: { passed: ["trigger", "backfill"] } };
+const PASSED: World = { ledger: { yielded: ["trigger", "backfill"] } };
 const unclaimed = (world: World): string =>
   KINDS.map((kind) => fateIn(stepIn(merged(PASSED, kind.unclaimed, world)), kind)).join(" ");
 const claimed = (world: World): string =>
@@ -252,8 +251,7 @@ describe("under a schedule that leaves no room", () => {
     let { ledger } = factsOf(merged());
     const order = [1, 2, 3, 4, 5, 6, 7, 8, 9].map((hours) => {
       const step = stepIn(merged({ annotations, ledger, now: NOON + hours * HOUR }));
-      const { owner } = factsOf(merged({ annotations }));
-      ledger = { ...withEndIfExhausted(owner, afterLaunch(ledger, step), undefined), runs: [] };
+      ledger = { ...afterLaunch(ledger, step), runs: [] };
       return step.reason;
     });
     expect(order.join(" ")).toBe("Due Triggered Backfill Due Triggered Backfill Due Backfill Due");

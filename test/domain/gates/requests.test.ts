@@ -3,10 +3,7 @@ import {
   BACKFILL_ANNOTATION,
   QUEUED_TRIGGER_PREFIX,
   STOP_ANNOTATION,
-  TAKEN_ANNOTATION,
   TRIGGER_ANNOTATION,
-  TRIGGER_BY_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
 } from "../../../src/api/names.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import { backfillRequested } from "../../../src/client/requests/backfill.ts";
@@ -14,17 +11,13 @@ import { runRequested } from "../../../src/client/requests/manual-runs.ts";
 import { stopRequested } from "../../../src/client/requests/stop.ts";
 import { suspended } from "../../../src/client/requests/suspend.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
-import {
-  afterTaken,
-  digestOf,
-  withDropped,
-  withRequestTaken,
-} from "../../../src/domain/requests/taken.ts";
+import { afterTaken, withDropped, withTriggerTaken } from "../../../src/domain/requests/taken.ts";
 import { replacedIn } from "../../../src/domain/requests/replaced.ts";
 import { MAX_QUEUED } from "../../../src/domain/requests/annotations.ts";
 import { triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { backfill, behind, stepIn } from "./world.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const idle = aLedger({ lastTick: NOON });
 const annotated = (annotations: Record<string, string>) => aLockedCronJob({}, { annotations });
@@ -56,7 +49,7 @@ describe("triggers of the command", () => {
       step = stepIn({ owner, ledger })
     ) {
       started.push(step.manual!.id);
-      ledger = withRequestTaken(ledger, step.manual!, step.tick);
+      ledger = withTriggerTaken(ledger, step.manual!.id);
     }
     expect(started).toEqual(ids);
     expect(Object.values(afterTaken(owner, ledger)).filter((value) => value === null)).toHaveLength(
@@ -82,9 +75,9 @@ describe("triggers of the command", () => {
   it("go on behind one that is not valid, which gets a warning", () => {
     const owner = asked(annotated({ [`${QUEUED_TRIGGER_PREFIX}0`]: "{" }), "t1");
     expect(stepIn({ owner, ledger: idle })).toMatchObject({ manual: { id: "t1" } });
-    expect(
-      stepIn({ owner, ledger: withRequestTaken(idle, trigger("t1"), 0) }).event?.message,
-    ).toContain("trigger.0");
+    expect(stepIn({ owner, ledger: withTriggerTaken(idle, "t1") }).event?.message).toContain(
+      "trigger.0",
+    );
   });
 
   it("can be stopped while they wait", () => {
@@ -112,23 +105,6 @@ describe("the option Override", () => {
     expect(stepIn({ owner: next, jobs, ledger: { ...ledger, triggers: ["t2"] } }).do).toBe(
       "nothing",
     );
-  });
-
-  it("in its own annotation is removed when its trigger is taken, and not before", () => {
-    const annotations = { [TRIGGER_ANNOTATION]: "t1", [TRIGGER_POLICY_ANNOTATION]: "Override" };
-    const taken = { [TAKEN_ANNOTATION]: digestOf(trigger("t1")) };
-    const after = aLedger({ triggers: ["t1"] });
-    expect(afterTaken(annotated(annotations), idle)).toEqual({});
-    expect(afterTaken(annotated(annotations), after)).toEqual({
-      ...taken,
-      [TRIGGER_POLICY_ANNOTATION]: null,
-    });
-    // A person has set it for the next trigger.
-    expect(afterTaken(annotated({ ...annotations, ...taken }), after)).toEqual({});
-    const ofOldCommand = { ...annotations, ...taken, [TRIGGER_BY_ANNOTATION]: '{"id":"t1"}' };
-    expect(afterTaken(annotated(ofOldCommand), after)).toEqual({
-      [TRIGGER_POLICY_ANNOTATION]: null,
-    });
   });
 });
 
@@ -177,14 +153,14 @@ describe("a request that is replaced in its annotation", () => {
       backfill(NOON - HOUR, NOON - HOUR, "b2"),
     );
     const upTo = (cursor: number) =>
-      stepIn({ owner, ledger: { ...idle, backfill: { id: "b1", cursor } } });
+      stepIn({ owner, ledger: { ...idle, ...begunUpTo("b1", cursor) } });
     expect(upTo(NOON - 4 * HOUR)).toMatchObject({ do: "cancelRequest", request: { total: 3 } });
     expect(upTo(NOON - HOUR)).toMatchObject({ do: "launch", manual: { id: "b2" } });
   });
 
   describe("or a backfill that is removed", () => {
     const asked = backfill(NOON - 5 * HOUR, NOON - HOUR);
-    const upTo = (cursor: number) => ({ ...idle, backfill: { id: "b1", cursor } });
+    const upTo = (cursor: number) => ({ ...idle, ...begunUpTo("b1", cursor) });
 
     it("is not recorded if it had finished, even if the schedule now has more times", () => {
       expect(stepIn({ owner: seen(asked, {}), ledger: upTo(NOON - HOUR) }).do).toBe("nothing");

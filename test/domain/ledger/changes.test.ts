@@ -1,7 +1,6 @@
 /** Each change of the ledger, with all that it changes and nothing else. */
 import { describe, expect, it } from "vitest";
 import { claim, remember } from "../../../src/domain/runs/claim.ts";
-import { backfillCursorOf } from "../../../src/domain/requests/taken.ts";
 import { endRun, nameTaken, releaseKept } from "../../../src/domain/runs/end.ts";
 import {
   grant,
@@ -24,6 +23,8 @@ import {
   HOUR,
   NOON,
 } from "../../../tools/samples/objects.ts";
+import { reachedBy } from "../../../src/domain/ledger/request-queue.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const { runId } = aRun();
 const entry = aDecision({ at: NOON + 5 });
@@ -91,10 +92,6 @@ describe("a claim", () => {
   const claimed = (ledger: Ledger, manual: Manual, tick = NOON) =>
     claim(ledger, { ...names, tick, by: "me/1", manual });
   const backfill = (id: string): Manual => ({ id, kind: "backfill" });
-  const [b1, b2] = [
-    { id: "b1", cursor: 1 },
-    { id: "b2", cursor: 2 },
-  ];
 
   it("with mutexes has its terms and no attempt", () => {
     const locks = { lock: { mutexes: ["team/db"] }, waiting };
@@ -111,23 +108,11 @@ describe("a claim", () => {
     expect(() => claimed(after, trigger)).toThrow("carried out already");
   });
 
-  it("of a backfill moves its cursor, and only forward", () => {
-    const after = claimed(aLedger({ backfill: b1 }), backfill("b1"));
-    expect([after.backfill, after.backfills]).toEqual([
-      { id: "b1", cursor: NOON, state: "Open" },
-      undefined,
-    ]);
+  it("of a backfill moves its progress, and only forward", () => {
+    const after = claimed(aLedger(begunUpTo("b1", NOON - HOUR)), backfill("b1"));
+    expect(after).toMatchObject(begunUpTo("b1", NOON));
     expect(() => claimed(after, backfill("b1"))).toThrow("started already");
-    expect(backfillCursorOf(claimed(aLedger(), backfill("b1"), 0), "b1")).toBe(0);
-  });
-
-  it("of an earlier backfill makes it the newest one again", () => {
-    const b0 = { id: "b0", cursor: 0 };
-    const after = claimed(aLedger({ backfill: b2, backfills: [b0, b1] }), backfill("b1"));
-    expect([after.backfill, after.backfills]).toEqual([
-      { id: "b1", cursor: NOON, state: "Open" },
-      [b0, b2],
-    ]);
+    expect(reachedBy(claimed(aLedger(), backfill("b1"), 0), "b1")).toBe(0);
   });
 });
 

@@ -13,6 +13,7 @@ import {
   HOUR,
   NOON,
 } from "../../../tools/samples/objects.ts";
+import { begunUpTo } from "../../builders/queue.ts";
 
 const entry = aDecision({ decision: "Finished", at: NOON + 5 });
 const waiting = { by: "me/1", since: NOON, until: NOON + HOUR, retryMs: 1_000 };
@@ -61,14 +62,10 @@ describe("a claim", () => {
 
   it("of a request is not refused because one of the other kind had its id", () => {
     const asking = (kind: "trigger" | "backfill") => claimOf(NOON, { manual: { id: "a", kind } });
-    expect(claim(aLedger({ triggers: ["a"] }), asking("backfill")).backfill).toEqual({
-      id: "a",
-      cursor: NOON,
-      state: "Open",
-    });
-    expect(
-      claim(aLedger({ backfill: { id: "a", cursor: NOON } }), asking("trigger")).triggers,
-    ).toEqual(["a"]);
+    expect(claim(aLedger({ triggers: ["a"] }), asking("backfill"))).toMatchObject(
+      begunUpTo("a", NOON),
+    );
+    expect(claim(aLedger(begunUpTo("a", NOON)), asking("trigger")).triggers).toEqual(["a"]);
   });
 });
 

@@ -17,8 +17,8 @@ const requested = {
 const full = aLedger({
   formerOwners: ["owner-0"],
   retries: [{ id: "1-2", tick: 1, at: 2 }],
-  passed: ["trigger"],
-  done: ["digest"],
+  yielded: ["trigger"],
+  taken: ["digest"],
   restore: { at: 1, problem: "lost" },
   mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
   lastLaunched: 1,
@@ -30,12 +30,14 @@ const full = aLedger({
   resumes: ["r1", "r2"],
   suspendedUntil: 5,
   triggers: ["t1"],
-  backfill: { id: "b2", cursor: 6 },
-  backfills: [{ id: "b1", cursor: 7 }],
+  lastBackfill: "b1",
   decisions: [{ ...aDecision(), job: "report-1", outcome: "Failed" }],
   past: { count: 1, lines: ["line"] },
   carried: [8],
-  requests: [aRequest({ state: "Done" })],
+  requests: [
+    aRequest({ state: "Done", reached: 6 }),
+    { id: "b1", state: "Done", reached: 7, to: 8 },
+  ],
   lastCluster: "east",
   handedOver: { at: 9, count: 1 },
   turn: { n: 1, is: "ours", from: 0 },
@@ -74,7 +76,7 @@ const fields = (prefix: string, names: string): string[] =>
 
 const REQUIRED = [
   ...fields("", "owner schedule anchor lastTick token missed decisions runs"),
-  ...fields("", "resumes.1 triggers.0 carried.0 backfills.0.id backfill.id backfill.cursor"),
+  ...fields("", "resumes.1 triggers.0 carried.0 requests.1.id requests.1.state"),
   ...fields("", "past.count past.lines past.lines.0 handedOver.at handedOver.count turn.n turn.is"),
   ...fields("decisions.0.", "at tick decision reason message replica"),
   ...fields("runs.0.", "tick token runId jobName lockKey lockValue why attempts"),
@@ -86,14 +88,17 @@ const REQUIRED = [
   ...fields("mayHaveRun.0.", "first last count at"),
   ...fields("runs.0.lock.semaphores.0.", "name slots"),
   "runs.1.waiting",
-  ...fields("requests.0.", "id kind source state at from to policy periods total"),
+  ...fields("requests.0.", "id source state at from to policy periods total"),
 ];
 const OPTIONAL = [
   ...fields(
     "",
     "lastLaunched cursor lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
   ),
-  ...fields("", "triggers backfill backfills past carried lastCluster handedOver turn turn.from"),
+  ...fields(
+    "",
+    "triggers lastBackfill requests.1.reached requests.1.to past carried lastCluster handedOver turn turn.from",
+  ),
   ...fields(
     "runs.0.",
     "refusal refusal.at stop pending lock keptUntil overruled manual manual.changes",
@@ -101,13 +106,13 @@ const OPTIONAL = [
   ...fields("runs.0.lock.", "leaseSeconds atLeastSeconds atMostSeconds onLost mutexes"),
   ...fields("runs.0.", "lockedAt formerOwner jobUID ended"),
   ...fields("decisions.0.", "job outcome recordedBy"),
-  ...fields("", "suspended formerOwners retries passed done restore restore.problem"),
+  ...fields("", "suspended formerOwners retries yielded taken restore restore.problem"),
   ...fields("", "mayHaveRun turn.behind turn.left turn.endedAt runs.0.mayRetry"),
   ...fields("", "runs.0.lock.semaphores runs.1.waiting.on.isExternal"),
   ...fields("runs.0.manual.requested.", "unverifiedUser verifiedUser tool env args"),
   "runs.1.waiting.on",
   ...fields("", "requests moved movedTimes unknownUntil"),
-  ...fields("requests.0.", "later remaining token skipped decided upstream downstream"),
+  ...fields("requests.0.", "reached later remaining token skipped decided upstream downstream"),
 ];
 
 describe("a stored ledger", () => {

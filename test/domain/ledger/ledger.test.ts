@@ -69,10 +69,11 @@ describe("a claim", () => {
       (old, id, i) => claim(old, aClaim({ tick: NOON + i, manual: { id, kind: "backfill" } })),
       aLedger(),
     );
-    expect(ledger.backfill).toEqual({ id: "b3", cursor: NOON + 3, state: "Open" });
-    expect(ledger.backfills).toEqual([
-      { id: "b2", cursor: NOON + 1, state: "Open" },
-      { id: "b1", cursor: NOON + 2, state: "Open" },
+    expect(ledger.lastBackfill).toBe("b3");
+    expect(ledger.requests).toEqual([
+      { id: "b2", reached: NOON + 1, state: "Open" },
+      { id: "b1", reached: NOON + 2, state: "Open" },
+      { id: "b3", reached: NOON + 3, state: "Open" },
     ]);
   });
 

@@ -39,7 +39,11 @@ const backfilled = (id: string, tick: number, token: number) =>
   over({ manual: { id, kind: "backfill" }, tick, token });
 const inStatus = (id: string, cursor: number) =>
   ({ backfill: { id, cursor: at(cursor) } }) as LockedCronJobStatus;
-const cursor = (id: string, ms: number) => ({ backfill: { id, cursor: ms } });
+/** Backfills of which only the progress is known. The newest one comes last. */
+const reached = (times: Record<string, number>): Partial<Ledger> => ({
+  requests: Object.entries(times).map(([id, ms]) => ({ id, state: "Unknown", reached: ms })),
+  lastBackfill: Object.keys(times).at(-1)!,
+});
 
 describe("a rebuilt ledger", () => {
   const outcomes = {
@@ -52,8 +56,7 @@ describe("a rebuilt ledger", () => {
     token: 4,
     missed: 3,
     triggers: ["t1"],
-    ...cursor("b2", 5),
-    backfills: [{ id: "b1", cursor: 1 }],
+    ...reached({ b1: 1, b2: 5 }),
   };
   it.each<[string, Given, Partial<Ledger>]>([
     ["is a new one when nothing remains", {}, {}],
@@ -93,16 +96,16 @@ describe("a rebuilt ledger", () => {
       },
       { triggers: ["t1", "t2", "t3", "t4"] },
     ],
-    ["has the backfill of the status", { status: inStatus("b1", NOON) }, cursor("b1", NOON)],
+    ["has the backfill of the status", { status: inStatus("b1", NOON) }, reached({ b1: NOON })],
     [
       "prefers the backfill of the last version",
-      { status: inStatus("b1", NOON), last: aLedger(cursor("b2", 5)) },
-      cursor("b2", 5),
+      { status: inStatus("b1", NOON), last: aLedger(reached({ b2: 5 })) },
+      reached({ b2: 5 }),
     ],
     [
       "prefers the backfill of the newest Job, as far as its own Jobs show",
       {
-        last: aLedger(cursor("b0", NOON)),
+        last: aLedger(reached({ b0: NOON })),
         jobs: [
           backfilled("b2", 20, 3),
           backfilled("b2", 10, 4),
@@ -111,7 +114,7 @@ describe("a rebuilt ledger", () => {
           over({ manual: { id: "b2", kind: "trigger" }, token: 5 }),
         ],
       },
-      { ...cursor("b2", 20), token: 5, triggers: ["b2"], backfills: [{ id: "b0", cursor: NOON }] },
+      { ...reached({ b0: NOON, b2: 20 }), token: 5, triggers: ["b2"] },
     ],
     [
       "opens the time of a claim that has no Job",
@@ -135,21 +138,21 @@ describe("a rebuilt ledger", () => {
     ],
     [
       "has the earlier backfills of the last version",
-      { last: aLedger({ backfills: seen.backfills }) },
-      { backfills: seen.backfills },
+      { last: aLedger(reached({ b1: 1, b2: 5 })) },
+      reached({ b1: 1, b2: 5 }),
     ],
     [
       "prefers the backfill of the status if that has the newest token",
       {
         status: { ...inStatus("b1", NOON), token: 2 },
-        last: aLedger({ ...cursor("b2", 5), token: 1 }),
+        last: aLedger({ ...reached({ b2: 5 }), token: 1 }),
       },
-      { ...cursor("b1", NOON), token: 2, backfills: [{ id: "b2", cursor: 5 }] },
+      { ...reached({ b2: 5, b1: NOON }), token: 2 },
     ],
     [
       "prefers the backfill of the last version to that of an older Job",
-      { last: aLedger({ ...cursor("b2", 5), token: 2 }), jobs: [backfilled("b1", 90, 1)] },
-      { ...cursor("b2", 5), token: 2 },
+      { last: aLedger({ ...reached({ b2: 5 }), token: 2 }), jobs: [backfilled("b1", 90, 1)] },
+      { ...reached({ b2: 5 }), token: 2 },
     ],
     [
       "keeps the last run of the last version, if the status is older",
@@ -167,15 +170,15 @@ describe("a rebuilt ledger", () => {
 
   it("takes a Job without a token for the oldest one, wherever it stands", () => {
     const jobs = [backfilled("b2", 20, 1), over({ manual: { id: "b1", kind: "backfill" } })];
-    expect(rebuilt({ jobs })).toMatchObject(cursor("b2", 20));
-    expect(rebuilt({ jobs: jobs.toReversed() })).toMatchObject(cursor("b2", 20));
+    expect(rebuilt({ jobs })).toMatchObject(reached({ b2: 20 }));
+    expect(rebuilt({ jobs: jobs.toReversed() })).toMatchObject(reached({ b2: 20 }));
   });
 
   it("has the backfill of the newest Job, wherever that stands", () => {
     const jobs = [backfilled("b1", 10, 1), backfilled("b2", 20, 2)];
     const given = { status: { token: 1 }, last: aLedger({ token: 1 }) };
-    expect(rebuilt({ ...given, jobs })).toMatchObject(cursor("b2", 20));
-    expect(rebuilt({ ...given, jobs: jobs.toReversed() })).toMatchObject(cursor("b2", 20));
+    expect(rebuilt({ ...given, jobs })).toMatchObject(reached({ b2: 20 }));
+    expect(rebuilt({ ...given, jobs: jobs.toReversed() })).toMatchObject(reached({ b2: 20 }));
   });
 
   it("keeps the newest 20 triggers", () => {

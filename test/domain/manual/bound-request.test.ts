@@ -1,7 +1,6 @@
 import { expect, it } from "vitest";
-import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
 import { triggerAnnotations, type Annotations } from "../../../src/client/requests/manual-runs.ts";
-import { backfillAnnotations } from "../../../src/client/requests/queue.ts";
+import { queueRequested, type WantedRuns } from "../../../src/client/requests/queue.ts";
 import { requesterText } from "../../../src/client/text/requested.ts";
 import { boundUser } from "../../../src/domain/requests/bound-request.ts";
 import { requestedOf, userAnnotations } from "../../../src/domain/requests/requested.ts";
@@ -9,9 +8,11 @@ import { aLockedCronJob, NOON } from "../../../tools/samples/objects.ts";
 
 const UID = "0b1e6c52-7d0e-4a53-9d55-2f6f1c0e8a11";
 const RANGE = { id: "a", from: NOON, to: NOON, policy: "Forbid" } as const;
+const backfillOf = (range: WantedRuns, now = NOON): Annotations =>
+  queueRequested({ object: aLockedCronJob() }, range, now).body.annotations;
 const PATCHES = {
   trigger: triggerAnnotations({ id: "a", override: false, changes: {} }, NOON),
-  backfill: backfillAnnotations(RANGE),
+  backfill: backfillOf(RANGE),
 };
 
 const set = (patch: Annotations) =>
@@ -50,9 +51,8 @@ it.each(["trigger", "backfill"] as const)(
 it("a name does not vouch for what another person has added under the same id", () => {
   const override = { "lockedcron.io/trigger.z": '{"id":"a","policy":"Override"}' };
   expect(namesOf("trigger", { later: override })).toEqual(["alice", undefined]);
-  const wider = backfillAnnotations({ ...RANGE, from: 0 });
-  expect(wider).toHaveProperty([BACKFILL_ANNOTATION]);
-  expect(namesOf("backfill", { later: wider })).toEqual(["alice", undefined]);
+  const wider = backfillOf({ ...RANGE, from: 0 }, NOON - 1);
+  expect(namesOf("backfill", { later: wider })).toEqual([undefined, undefined]);
 });
 
 it("the name of a tool cannot pass for a verified user", () => {

@@ -19,6 +19,7 @@ import {
 import { aRun, aStartedRun, at, HOUR } from "../../../tools/samples/objects.ts";
 import { aRequest, hour, hourly } from "../../builders/queue.ts";
 import { HOURLY, job } from "../gates/pipeline.ts";
+import { requestsIn } from "../../../src/domain/ledger/request-queue.ts";
 
 const report = job("report", HOURLY, [], undefined, { lastTick: hour(9), token: 7 });
 const [{ owner }, empty] = [report, report.ledger!];
@@ -71,7 +72,7 @@ describe("the acceptance", () => {
     const range = { from: hour(-1_001), to: hour(0) };
     const ledger = withTimeSkipped(accept(range), "a", hour(-2), WHY);
     expect(requestsStatus(ledger)).toMatchObject([{ state: "Open", total: 1_002, remaining: 2 }]);
-    const extended = withLaterTimes({ ...facts, ledger }, ledger.requests![0]!);
+    const extended = withLaterTimes({ ...facts, ledger }, requestsIn(ledger)[0]!);
     expect(extended.requests).toMatchObject([{ total: 1_002, periods: toRanges(hourly(-1, 0)) }]);
     expect(withTimeSkipped(extended, "a", hour(0), WHY).requests).toMatchObject([
       { state: "Done", skipped: 2 },
@@ -105,7 +106,7 @@ it("the status has the progress, and gives a lost ledger its requests back", () 
     ...WHY,
   };
   expect(shown).toEqual({ ...kept, next: at(hour(2)), user: "admin", downstream: true });
-  expect(requestStatus(empty, requestOfStatus(shown!))).toEqual(kept);
+  expect(requestStatus(requestOfStatus(shown!))).toEqual(kept);
 });
 
 it("a job does not adopt a request again that its ledger has forgotten", () => {

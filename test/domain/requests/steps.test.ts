@@ -5,10 +5,13 @@ import { lineOf } from "../../../src/domain/formats/past-run.ts";
 import { withRequestCancelled } from "../../../src/domain/runs/cancel.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import { at, HOUR } from "../../../tools/samples/objects.ts";
-import { aRequest, hour } from "../../builders/queue.ts";
+import { aRequest, hour, begunUpTo, accepted } from "../../builders/queue.ts";
 import { aSnapshot, present } from "../../builders/snapshot.ts";
 import { job, success } from "../gates/pipeline.ts";
 import { backfill, factsOf, stepIn } from "../gates/world.ts";
+import { type RunRequest } from "../../../src/domain/formats/request.ts";
+import { findRequest } from "../../../src/domain/ledger/request-queue.ts";
+import { ledgerOf } from "../../../src/domain/decide/types.ts";
 
 const now = hour(3.5);
 const decided = { anchor: hour(-9), lastTick: hour(3) };
@@ -23,17 +26,17 @@ it("a time that has succeeded since the request is passed, also during a suspens
   };
   expect(
     stepIn({ now, ledger, spec: { suspend: true }, annotations: backfill(hour(0), hour(0)) }),
-  ).toMatchObject({ do: "passRequest", cursor: hour(0) });
+  ).toMatchObject({ do: "passRequest", tick: hour(0) });
 });
 
-it("a backfill that an older release has begun keeps the schedule from before an edit", () => {
+it("a backfill of which only the progress is known keeps the schedule from before an edit", () => {
   const old = job("report", { schedule: "30 * * * *" }, []);
   const { owner, schedule, ledger } = factsOf({
     annotations: backfill(hour(0), hour(3)),
     ledger: {
       ...decided,
       schedule: specText(old.owner.spec),
-      backfill: { id: "b1", cursor: hour(0.5) },
+      ...begunUpTo("b1", hour(0.5), "Unknown"),
     },
   });
   expect(
@@ -43,32 +46,41 @@ it("a backfill that an older release has begun keeps the schedule from before an
   ).toMatchObject({ do: "acceptRequest", scheduleText: ledger.schedule });
 });
 
-it("the step that cancels a request says why", () => {
-  expect(stepIn({ now, ledger: { ...decided, requests: [aRequest()] } })).toMatchObject({
+it("the removal of the annotation cancels its own request, and no other", () => {
+  const stepFor = (request: RunRequest) =>
+    stepIn({ now, ledger: { ...decided, requests: [request] } });
+  expect(stepFor(aRequest({ isNamed: true }))).toMatchObject({
     do: "cancelRequest",
     reason: "BackfillCancelled",
     message: "a person or a deploy removed its annotation",
   });
+  expect(stepFor(aRequest()).do).toBe("launch");
 });
 
 describe("an annotation whose range has no time left", () => {
-  const stepFor = (to: number, stored = {}) =>
-    stepIn({
-      now,
-      askedForMs: () => HOUR,
-      annotations: backfill(hour(3.1), hour(to)),
-      ledger: { ...decided, ...stored },
+  function endOf(to: number, stored = {}, askedMs = HOUR) {
+    const { owner, schedule, ledger } = factsOf({
+      annotations: backfill(hour(2.9), hour(to)),
+      spec: { schedule: "0 */2 * * *" },
+      ledger: { ...decided, schedule: specText({ schedule: "0 */2 * * *" }), ...stored },
     });
+    const snapshot = { now, owner, schedule, ledger: present(ledger), askedForMs: () => askedMs };
+    return findRequest(ledgerOf(accepted(aSnapshot(snapshot))), "b1");
+  }
 
-  it("ends with a warning, but not before its range has passed", () => {
-    expect(stepFor(3.2)).toMatchObject({ do: "endBackfill", warns: true });
-    expect(stepFor(3.9).do).toBe("nothing");
+  it("is refused after a minute, but not before its range has passed", () => {
+    expect(endOf(3.2)).toMatchObject({ state: "Refused", reason: "RequestRefused" });
+    expect([endOf(3.9), endOf(3.2, {}, 59_000)]).toEqual([undefined, undefined]);
   });
 
-  it("ends without one only if an older release has started its last run", () => {
-    const begun = { id: "b1", cursor: hour(3) };
-    expect(stepFor(3.2, { backfill: begun }).message).toContain("has started all its runs");
-    expect(stepFor(3.2, { backfill: { ...begun, state: "Open" } })).toMatchObject({ warns: true });
+  it("is done at once if it may have started its last run", () => {
+    expect(endOf(3.2, begunUpTo("b1", hour(3), "Unknown"), 0)?.state).toBe("Done");
+    expect(endOf(3.2, begunUpTo("b1", hour(3.2)), 0)?.state).toBe("Done");
+  });
+
+  it("is cancelled after a minute if it was known to have times left", () => {
+    expect(endOf(3.2, begunUpTo("b1", hour(3)))?.state).toBe("Cancelled");
+    expect(endOf(3.2, begunUpTo("b1", hour(3)), 0)).toBeUndefined();
   });
 });
 
@@ -96,6 +108,6 @@ it.each([
       request,
       why,
     ).requests!;
-    expect(ended!.message!.split("of me. ")[1]).toBe(rest);
+    expect((ended as RunRequest).message!.split("of me. ")[1]).toBe(rest);
   },
 );

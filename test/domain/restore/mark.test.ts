@@ -11,7 +11,7 @@ import {
   afterTaken,
   hasDigest,
   withDigests,
-  withRequestTaken,
+  withTriggerTaken,
 } from "../../../src/domain/requests/taken.ts";
 import {
   aLedger,
@@ -21,6 +21,9 @@ import {
   aStartedRun,
 } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/scene.ts";
+import { begunUpTo, aRequest } from "../../builders/queue.ts";
+import { withRequestEnded } from "../../../src/domain/requests/end.ts";
+import { withReached } from "../../../src/domain/ledger/request-queue.ts";
 
 const refused = { attempts: [anAttempt({ settled: true })] };
 const ranAtNoon = { lastTick: hour(0), lastLaunched: hour(0) };
@@ -59,11 +62,11 @@ describe("a mark", () => {
     ];
     const ledger = aLedger({
       triggers: ["t1", "t2"],
-      backfill: { id: "b", cursor: hour(0) },
+      ...begunUpTo("b", hour(0)),
       runs,
     });
-    const { done, backfill } = markOf(ledger, 2);
-    expect([done, backfill?.cursor]).toEqual([[digestOf(trigger("t1"))], hour(0) - 1]);
+    const { taken, backfill } = markOf(ledger, 2);
+    expect([taken, backfill?.reached]).toEqual([[digestOf(trigger("t1"))], hour(0) - 1]);
   });
 
   it("is read as it was written, and has no id that a user wrote", () => {
@@ -75,8 +78,7 @@ describe("a mark", () => {
 
   it("is small whatever the ledger has", () => {
     let ledger = aLedger({ schedule: "x".repeat(50_000) });
-    for (let n = 0; n < 2_000; n++)
-      ledger = withRequestTaken(ledger, trigger(`${n}`.repeat(60)), 0);
+    for (let n = 0; n < 2_000; n++) ledger = withTriggerTaken(ledger, `${n}`.repeat(60));
     expect(markText(markOf(ledger, 2)).length).toBeLessThan(8_000);
   });
 
@@ -89,10 +91,10 @@ describe("a mark", () => {
     good.slice(0, -1),
     good.replace(/^0/, "9".repeat(20)),
     good.replace('"tried":0', '"tried":"soon"'),
-    good.replace('"done":[]', '"done":[1]'),
-    good.replace('"done"', '"backfill":{},"done"'),
-    good.replace('"done"', '"backfill":{"cursor":1},"done"'),
-    good.replace('"done"', '"suspended":"yes","done"'),
+    good.replace('"taken":[]', '"taken":[1]'),
+    good.replace('"taken"', '"backfill":{},"taken"'),
+    good.replace('"taken"', '"backfill":{"reached":1},"taken"'),
+    good.replace('"taken"', '"suspended":"yes","taken"'),
   ])("is not read from %j", (text) => expect(parseMark(text)).toBeUndefined());
 
   it("of a mutex is its token", () => {
@@ -148,27 +150,29 @@ describe("a request", () => {
   it.each(["trigger", "backfill"] as const)(
     "%s stays done after any number of others from commands",
     (kind) => {
-      let ledger = withRequestTaken(aLedger(), { kind, id: "from-git" }, 0);
-      for (let n = 0; n < 3 * MAX_DONE; n++)
-        ledger = withRequestTaken(ledger, { kind, id: random(n) }, 0);
+      const take = (ledger: Ledger, id: string): Ledger =>
+        kind === "trigger"
+          ? withTriggerTaken(ledger, id)
+          : withRequestEnded(withReached(ledger, id, 0), aRequest({ id }), { state: "Done" });
+      let ledger = take(aLedger(), "from-git");
+      for (let n = 0; n < 3 * MAX_DONE; n++) ledger = take(ledger, random(n));
       const stored = parseLedger(serializeLedger(ledger));
       expect(stored.ok && hasDigest(owner, stored.ledger, { kind, id: "from-git" })).toBe(true);
       expect(hasDigest(owner, ledger, { kind, id: "new" })).toBe(false);
-      expect(ledger.done).toHaveLength(MAX_DONE);
+      expect(ledger.taken).toHaveLength(MAX_DONE);
     },
   );
 
   it("of a command counts as done after any number of triggers from manifests", () => {
     let ledger = aLedger();
-    for (let n = 0; n < 2 * MAX_DONE; n++)
-      ledger = withRequestTaken(ledger, { kind: "trigger", id: `release-${n}` }, 0);
+    for (let n = 0; n < 2 * MAX_DONE; n++) ledger = withTriggerTaken(ledger, `release-${n}`);
     const isDone = (id: string) => hasDigest(owner, ledger, { kind: "trigger", id });
-    const named = ledger.done;
+    const named = ledger.taken;
     for (let n = 0; n < MAX_DONE; n++) {
       ledger = withDigests(ledger, [digestOf({ kind: "trigger", id: random(n) })]);
       expect(isDone(random(n))).toBe(true);
     }
-    expect(ledger.done).toEqual(expect.arrayContaining(named!));
+    expect(ledger.taken).toEqual(expect.arrayContaining(named!));
     expect(isDone(random(0))).toBe(false);
   });
 

@@ -30,6 +30,8 @@ import {
   MINUTE,
 } from "../../../tools/samples/objects.ts";
 import { aScene, hour, linesOf } from "../../builders/scene.ts";
+import { begunUpTo } from "../../builders/queue.ts";
+import { withReached } from "../../../src/domain/ledger/request-queue.ts";
 
 const ranAt = (n: number, more: Partial<Ledger> = {}): Ledger =>
   aLedger({ lastTick: hour(n), lastLaunched: hour(n), token: 10 + n, ...more });
@@ -111,17 +113,15 @@ describe("a ledger that is behind its mark", () => {
 
   it("knows the requests since the backup, and how far a backfill came", () => {
     const owner = aLockedCronJob({}, { annotations: backfill("b1") });
-    const begun = ranAt(0, { backfill: { id: "b1", cursor: hour(-9) } });
-    const mark = markAt(0, { triggers: ["t1"], backfill: { id: "b1", cursor: hour(-7) } });
+    const begun = ranAt(0, begunUpTo("b1", hour(-9)));
+    const mark = markAt(0, { triggers: ["t1"], ...begunUpTo("b1", hour(-7)) });
     const ledger = moved(begun, mark, aScene(owner));
-    expect(ledger.backfill).toEqual({ id: "b1", cursor: hour(-7), state: "Open" });
+    expect(ledger).toMatchObject(begunUpTo("b1", hour(-7)));
     expect(hasDigest(owner, ledger, { kind: "trigger", id: "t1" })).toBe(true);
-    const replaced = markAt(0, { backfills: [begun.backfill!], backfill: { id: "b2", cursor: 0 } });
-    expect(moved(begun, replaced, aScene(owner)).backfill).toEqual({
-      id: "b1",
-      cursor: hour(-5),
-      state: "Done",
-    });
+    const replaced = markAt(0, withReached(begunUpTo("b1", hour(-9)), "b2", 0));
+    expect(moved(begun, replaced, aScene(owner)).requests).toEqual([
+      { id: "b1", state: "Done", reached: hour(-9), to: hour(-5) },
+    ]);
   });
 
   it("starts nothing again even if its schedule is not valid now", () => {
@@ -140,8 +140,11 @@ describe("a restored ledger without a mark", () => {
   it("starts no request that was open in the backup", () => {
     const annotations = { [TRIGGER_ANNOTATION]: "t1", ...backfill("b1") };
     const scene = aScene(aLockedCronJob({}, { annotations }));
-    const ledger = holdRequests(ranAt(0, { backfill: { id: "b1", cursor: hour(-8) } }), scene);
-    expect(ledger).toMatchObject({ triggers: ["t1"], backfill: { cursor: hour(-5) } });
+    const ledger = holdRequests(ranAt(0, begunUpTo("b1", hour(-8))), scene);
+    expect(ledger).toMatchObject({
+      triggers: ["t1"],
+      requests: [{ id: "b1", state: "Cancelled" }],
+    });
     expect(ledger.mayHaveRun).toEqual([{ first: hour(-7), last: hour(-5), count: 3, at: now }]);
     expect(ledger.restore?.problem).toContain("lockedcron trigger report -n team");
     const { restore: _, ...again } = ledger;

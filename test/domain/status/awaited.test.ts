@@ -1,6 +1,6 @@
 /** What the overdue rule expects to get a Job. It judges by Jobs, pods and Mutexes, and not by the gates. */
 import { describe, expect, it } from "vitest";
-import { TRIGGER_ANNOTATION, TRIGGER_POLICY_ANNOTATION } from "../../../src/api/names.ts";
+import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { Standing } from "../../../src/domain/fleet/standing.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";
@@ -20,7 +20,7 @@ import { AFTER_LOAD, loadWith } from "../upstream.ts";
 const NOW = NOON + 1_000;
 const [TEN, ELEVEN] = [NOON - 2 * HOUR, NOON - HOUR];
 const trigger = { [TRIGGER_ANNOTATION]: "t1" };
-const override = { ...trigger, [TRIGGER_POLICY_ANNOTATION]: "Override" };
+const override = { [TRIGGER_ANNOTATION]: JSON.stringify({ id: "t1", policy: "Override" }) };
 const paused = { clusterPause: { until: Infinity } };
 const allow = { concurrencyPolicy: "Allow" } as const;
 const replace = { concurrencyPolicy: "Replace" } as const;

@@ -269,13 +269,11 @@ export function startableAt(m: Model, at: number): Due | Asked | undefined {
         (run) => at < Math.min(run.stoppingAt, run.podOverAt, run.deletedAt, run.endedAt),
       ));
   const isOwned = mostActive(m.rules) < Infinity;
-  const mayStart = ({ request: { kind, beside, policyOf, site }, time }: Asked): boolean =>
+  const mayStart = ({ request: { kind, beside, site }, time }: Asked): boolean =>
     (beside ? mayOverlap : kind === "trigger" ? isFree : hasRoom(maxActive)) &&
     // In a fleet, only the owner can count the active runs, and no backfill is forwarded. So they run "after any active run elsewhere".
     (active.every((run) => run.site === site) ||
       (maxActive === 1 && !(kind === "backfill" && isOwned && allows("requestWaits")))) &&
-    // The operator may be about to remove the annotation that an earlier request has left.
-    (policyOf === undefined || isFree) &&
     // A backfill does not pass a time that the schedule has still to decide.
     !m.times.some(
       (due) => due.time <= time && at < decidedAt(due) && (due.isSure || decidedAt(due) < Infinity),

@@ -32,7 +32,7 @@ export function* keepsRequests(m: Model): Iterable<Violation> {
     }
     if (run !== undefined) yield* [...runsOnce(m, asked, run), ...inOrder(m, asked, run)];
   }
-  for (const { id, at, replacedAt = Infinity, until = Infinity, policyOf } of m.requests) {
+  for (const { id, at, replacedAt = Infinity, until = Infinity } of m.requests) {
     const own = m.asked.filter(({ request }) => request.id === id);
     const isClaimed = (one: Asked): boolean => m.claims.some(({ job }) => job === one.job);
     // The history records the remaining times "unless they have succeeded" (docs/reference/command-line.md#cancel).
@@ -53,16 +53,6 @@ export function* keepsRequests(m: Model): Iterable<Violation> {
       const isUnseen = replacedAt < noticedAt(m, at) || meets(m.excuses, replacedAt, recordAt);
       const exemption = isUnseen ? "unseenRequest" : undefined;
       yield { kind: "a replaced request is not recorded", at: recordAt, text: id, exemption };
-    }
-    const takenAt = m.runs.find(
-      ({ request }) => request !== undefined && request === policyOf,
-    )?.createdAt;
-    if (afterClear(m.excuses, takenAt ?? Infinity, 2 * STEP_MS) < at) {
-      yield {
-        kind: "an option outlives its request",
-        at,
-        text: `${id} gets Override from ${policyOf}`,
-      };
     }
   }
 }

@@ -199,8 +199,6 @@ export interface Request {
   replacedAt?: number;
   /** The value of the variable that it sets. */
   env?: string | undefined;
-  /** The id of an earlier request whose annotation `trigger-policy` was still there. */
-  policyOf?: string | undefined;
   /** Its runs may overlap with others. */
   beside: boolean;
   /** In a fleet: the cluster that was asked. */

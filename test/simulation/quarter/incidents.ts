@@ -141,7 +141,7 @@ async function cancel(scene: Scene): Promise<void> {
       `cancel ${name}`,
       `cancel ${name} --id ${id}`,
       `cancel ${name} --all`,
-      `annotate ${job.name} lockedcron.io/backfill-`,
+      `cancel ${job.name} --all`,
     ),
   );
 }

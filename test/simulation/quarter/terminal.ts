@@ -25,7 +25,6 @@ const UUID = /[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}/g;
 const NEEDS_ROWS = /^(confirm|skip|retry .* --all)\b/;
 /** Then the person ends a command that still waits. */
 const PATIENCE_MS = 300_000;
-const BACKFILL = "lockedcron.io/backfill";
 
 function changesOf({ argv }: Command): Container {
   const valuesOf = (flag: string): string[] =>
@@ -70,14 +69,6 @@ export function createTerminal(cluster: Simulated, books: Books): Terminal {
     };
   }
 
-  function annotate(command: Command): void {
-    const place = placeOf(command.argv[1]!);
-    command.code = 0;
-    if (api.get("lockedcronjobs", place).metadata.annotations?.[BACKFILL] === undefined) return;
-    api.patch("lockedcronjobs", place, { metadata: { annotations: { [BACKFILL]: null } } });
-    command.wroteAt = time.now;
-  }
-
   function createFromCronJob(command: Command): void {
     const cronJob = structuredClone(api.get("cronjobs", placeOf(command.argv[1]!))) as CronJob;
     Object.assign(cronJob.spec.jobTemplate!.spec.template.spec.containers[0]!, changesOf(command));
@@ -112,8 +103,7 @@ export function createTerminal(cluster: Simulated, books: Books): Terminal {
     };
     const number = books.commands.push(command);
     say?.(`$${number} ${line}${advisedBy ? " (as recommended)" : ""}`);
-    if (argv[0] === "annotate") annotate(command);
-    else if (argv[0] === "create") createFromCronJob(command);
+    if (argv[0] === "create") createFromCronJob(command);
     else {
       const killed = Promise.withResolvers<undefined>();
       const own = clientOf(command, killedAt, () => killed.resolve(undefined));

@@ -1,6 +1,5 @@
 /** The times and periods of requests, through edits and in pipelines, with the real commands. */
 import { describe, expect, it } from "vitest";
-import { BACKFILL_ANNOTATION } from "../../../src/api/names.ts";
 import { itInAll } from "../../harness/long.ts";
 import { after, bill, days, daysOf, failDays, runOf, states } from "./december.ts";
 import { withJobs } from "./world.ts";
@@ -193,24 +192,19 @@ describe("--downstream", () => {
       expect(Object.keys(pipeline).map((name) => daysOf(w, name))).toEqual([all, all, all, [4]]);
     }));
 
-  it.each(["command", "annotation"])(
-    "is cancelled in all jobs when the first one is done: %s",
-    (how) =>
-      withJobs(pipeline, async (w) => {
-        w.pods("tax", { seconds: 40 });
-        await w.ask(`backfill bill ${days(3, 4)} --downstream --id a --yes`);
-        await w.wait(20);
-        await (how === "command"
-          ? w.ask("cancel bill")
-          : w.annotate("bill", { [BACKFILL_ANNOTATION]: null }));
-        await w.wait(60);
-        expect(Object.keys(pipeline).flatMap((name) => states(w, name))).toEqual([
-          "a Done",
-          "a Cancelled",
-          "a Done",
-          "a Cancelled",
-        ]);
-        expect([daysOf(w, "tax"), daysOf(w, "week")]).toEqual([[3], []]);
-      }),
-  );
+  it("is cancelled in all jobs when the first one is done", () =>
+    withJobs(pipeline, async (w) => {
+      w.pods("tax", { seconds: 40 });
+      await w.ask(`backfill bill ${days(3, 4)} --downstream --id a --yes`);
+      await w.wait(20);
+      await w.ask("cancel bill");
+      await w.wait(60);
+      expect(Object.keys(pipeline).flatMap((name) => states(w, name))).toEqual([
+        "a Done",
+        "a Cancelled",
+        "a Done",
+        "a Cancelled",
+      ]);
+      expect([daysOf(w, "tax"), daysOf(w, "week")]).toEqual([[3], []]);
+    }));
 });

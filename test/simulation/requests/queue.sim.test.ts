@@ -160,10 +160,17 @@ describe("requests that wait", () => {
 });
 
 /** `a` has started its first run, and `b` waits. */
-const withTwo = (play: (w: World) => Promise<unknown>) =>
+const withTwo = (
+  play: (w: World) => Promise<unknown>,
+  firstBy: "command" | "kubectl" = "command",
+) =>
   withJobs({ bill }, async (w) => {
     w.pods("bill", { seconds: 20 });
-    await w.ask(`backfill bill ${days(1, 3)} --id a --yes`);
+    if (firstBy === "command") await w.ask(`backfill bill ${days(1, 3)} --id a --yes`);
+    else {
+      w.annotate("bill", byHand("a", 1, 3));
+      await w.wait(1);
+    }
     await w.ask(`backfill bill ${days(5, 6)} --id b --yes`);
     await w.wait(5);
     await play(w);
@@ -187,18 +194,18 @@ describe("a cancellation", () => {
       expect(daysOf(w)).toEqual([1, 5, 6, 2, 3]);
     }));
 
-  it("by kubectl counts although the next command comes before any replica", () =>
+  it("by the removal of the annotation ends only the request that it had", () =>
     withTwo(async (w) => {
       await w.withoutOperator(async () => {
         w.annotate("bill", { [BACKFILL_ANNOTATION]: null });
         await w.ask(`backfill bill ${days(9)} --id c --yes`);
       });
-      await w.wait(60);
+      await w.wait(90);
       expect([daysOf(w), states(w)]).toEqual([
-        [1, 9],
-        ["a Cancelled", "b Cancelled", "c Done"],
+        [1, 5, 6, 9],
+        ["a Cancelled", "b Done", "c Done"],
       ]);
-    }));
+    }, "kubectl"));
 
   it("by another id in the annotation ends the request that it had, and an open range can be edited", () =>
     withTwo(async (w) => {
@@ -212,7 +219,7 @@ describe("a cancellation", () => {
         [1, 5, 6, 8, 9],
         ["a Cancelled", "b Done", "c Done"],
       ]);
-    }));
+    }, "kubectl"));
 
   it("leaves a time that waits to the schedule", () =>
     withJobs({ bill: { schedule: "1 12 * * *", suspend: true } }, async (w) => {
@@ -255,7 +262,7 @@ describe("nothing runs twice, and no request ends unseen,", () => {
         [1, 2, 3],
         ["a Done", "b Cancelled"],
       ]);
-    }));
+    }, "kubectl"));
 
   it("when the replica dies after it has skipped more times than the Ledger has lines", () =>
     withJobs({ bill, close: { ...bill, ...after("bill") } }, async (w) => {
@@ -286,7 +293,7 @@ describe("nothing runs twice, and no request ends unseen,", () => {
       await w.withoutOperator(() => w.ask(`restored --declare --operator-namespace ${NAMESPACE}`));
       await w.wait(60);
       expect([daysOf(w), states(w)]).toEqual([[1], ["a Cancelled", "b Cancelled"]]);
-      expect(w.get("bill").status?.backfill).toEqual({ id: "b", cursor: "2026-12-06T23:59:59Z" });
+      expect(w.get("bill").status?.backfill).toEqual({ id: "a", cursor: "2026-12-01T02:00:00Z" });
       await w.ask(`restored bill --start ${days(2, 3)}`);
       await w.ask("cancel bill");
       await w.ask(`restored bill --start ${days(2, 3)}`);

@@ -1,56 +1,141 @@
-/** This release and 0.3.0 take turns at random on one job, while people skip, edit and suspend it. */
-import { expect, it } from "vitest";
-import { rfc3339 } from "../../../src/base/text.ts";
-import { releaseOf } from "../fleet/billing.ts";
+/** Requests across the upgrade, with the controllers of earlier releases from the git history. */
+import { describe, expect, it } from "vitest";
+import {
+  BACKFILL_ANNOTATION,
+  QUEUED_REQUEST_PREFIX,
+  QUEUED_TRIGGER_PREFIX,
+  TRIGGER_ANNOTATION,
+} from "../../../src/api/names.ts";
+import { errorOfStatus } from "../../../src/kube/errors.ts";
+import type { KubeClient } from "../../../src/kube/verbs.ts";
+import { releaseOf, untilMinute, withBilling } from "../fleet/billing.ts";
 import { THIS_RELEASE } from "../fleet/world.ts";
-import { diceOf } from "../plan.ts";
 import { withJobs, type World } from "./world.ts";
 
-const released = await releaseOf("f7d0af7b");
-const MINUTE = 60_000;
-const SCHEDULES = ["* * * * *", "*/2 * * * *", "1-59/3 * * * *"];
+const RELEASES = { "0.2.0": await releaseOf("e8655f6c"), "0.4.0": await releaseOf("182d52b2") };
+const RANGE = { id: "december", from: "2026-12-01T00:00:00Z", to: "2026-12-06T23:59:59Z" };
+const DAYS = [1, 2, 3, 4, 5, 6].map((day) => `12-0${day}T02:00`);
+const BY_KUBECTL = { [BACKFILL_ANNOTATION]: JSON.stringify(RANGE) };
 
-async function play(w: World, seed: number): Promise<void> {
-  const { pick, between, chance } = diceOf(seed);
-  const edit = () => w.edit("load", { schedule: pick(...SCHEDULES) });
-  const incidents = [
-    () => w.run("skip load --next"),
-    edit,
-    async () => {
-      w.edit("load", { suspend: true });
-      await w.wait(between(60, 200));
-      edit();
-      await w.wait(5);
-      w.edit("load", { suspend: false });
-    },
-    () => w.pods("load", { fails: chance(0.5), seconds: pick(1, 40) }),
-  ];
-  for (let turn = 0; turn < 12; turn++) {
-    Object.assign(w.replicas.release, pick(released, THIS_RELEASE));
-    await w.withoutOperator(() => w.wait(pick(1, 1, 150)));
-    await w.wait(25);
-    await pick(...incidents)();
-    await w.wait(between(5, 130));
-  }
-}
+const install = (w: World, release: typeof THIS_RELEASE, meanwhile = (): unknown => undefined) =>
+  w.withoutOperator(() => [Object.assign(w.replicas.release, release), meanwhile()]);
 
-it.each(Array.from({ length: 40 }, (_, i) => i + 1))("periods join, with seed %i", (seed) =>
-  withJobs(
-    { load: { schedule: SCHEDULES[0] } },
-    async (w) => {
-      await w.until("12:01:15");
-      await play(w, seed);
-      Object.assign(w.replicas.release, THIS_RELEASE);
-      w.pods("load", {});
-      await w.withoutOperator(() => {});
+/** The daily job `bill`, whose runs take a minute, under an earlier release. */
+const withOld = (release: keyof typeof RELEASES, play: (w: World) => Promise<unknown>) =>
+  withJobs({}, async (w) => {
+    await install(w, RELEASES[release]);
+    w.pods("bill", { seconds: 60 });
+    w.create("bill", { schedule: "0 2 * * *" });
+    await w.wait();
+    await play(w);
+  });
+
+describe.each(["0.2.0", "0.4.0"] as const)("a backfill that %s has half done", (release) => {
+  it.each([
+    ["its ledger", () => {}],
+    ["its checkpoint and status", (w: World) => w.api.delete("ledgers", w.keyOf("bill"))],
+  ])("goes on from %s", (_, lose) =>
+    withOld(release, async (w) => {
+      w.annotate("bill", BY_KUBECTL);
+      await w.wait(150);
+      expect(w.times("bill")).toEqual(DAYS.slice(0, 3));
+      await install(w, THIS_RELEASE, () => lose(w));
       await w.wait(600);
-      const periods = w.periods("load").map((period) => period.split(" "));
-      expect(periods.slice(1).map(([from]) => from)).toEqual(
-        periods.slice(0, -1).map(([, to]) => to),
-      );
-      await w.ask("retry load --all --wait");
-      await w.ask(`history load --periods --check --to ${rfc3339(w.stage.time.now - 4 * MINUTE)}`);
-    },
-    { seed },
-  ),
+      expect(w.times("bill")).toEqual(DAYS);
+      expect(w.periods("bill").slice(1)).toEqual(DAYS.slice(1).map((to, n) => `${DAYS[n]} ${to}`));
+      expect(w.requests("bill")).toMatchObject([{ id: RANGE.id, state: "Done" }]);
+    }),
+  );
+});
+
+it.each([
+  ["before", true],
+  ["after", false],
+])(
+  "what the command of 0.4.0 has written twice runs once, if the upgrade is %s its start",
+  (_, isDown) =>
+    withOld("0.4.0", async (w) => {
+      const ask = () =>
+        w.annotate("bill", {
+          ...BY_KUBECTL,
+          [`${QUEUED_REQUEST_PREFIX}1`]: JSON.stringify({
+            ...RANGE,
+            uid: w.get("bill").metadata.uid,
+          }),
+          [TRIGGER_ANNOTATION]: "now",
+          [`${QUEUED_TRIGGER_PREFIX}1`]: JSON.stringify({ id: "now" }),
+        });
+      if (!isDown) {
+        ask();
+        await w.wait(150);
+      }
+      await install(w, THIS_RELEASE, () => isDown && ask());
+      await w.wait(600);
+      expect(w.times("bill").slice(1)).toEqual(DAYS);
+    }),
+);
+
+it.each(["0.2.0", "0.4.0"] as const)("commands change no job of %s, and still read", (release) =>
+  withOld(release, async (w) => {
+    const before = w.get("bill");
+    for (const line of [
+      "trigger bill",
+      "backfill bill --from 2026-12-01 --to 2026-12-02 --yes",
+      "skip bill --next",
+      "suspend bill",
+    ]) {
+      const { code, error } = await w.run(line);
+      expect([code, error]).toEqual([1, expect.stringContaining("its operator is older")]);
+    }
+    expect(w.get("bill")).toEqual(before);
+    for (const line of ["status bill", "history bill", "list"]) await w.ask(line);
+    await install(w, THIS_RELEASE);
+    await w.wait(60);
+    await w.ask("trigger bill");
+  }),
+);
+
+it.each([
+  ["0.2.0", "its operator is older"],
+  ["0.4.0", "was cancelled"],
+] as const)("a backfill under %s fails for a user who may not read ledgers", (release, why) =>
+  withOld(release, async (w) => {
+    const list: KubeClient["list"] = (type, ...rest) =>
+      type.plural === "ledgers"
+        ? Promise.reject(errorOfStatus({ code: 403, reason: "Forbidden" }))
+        : w.client.list(type, ...rest);
+    const argv = "backfill bill --from 2026-12-01 --to 2026-12-02 --yes".split(" ");
+    const { code, error } = await w.commandThrough({ ...w.client, list }, argv);
+    expect([code, error]).toEqual([1, expect.stringContaining(why)]);
+  }),
+);
+
+it.each(["eu", "us"] as const)(
+  "a backfill moves between two clusters of which %s has 0.4.0",
+  (old) =>
+    withBilling(
+      {},
+      async (billing) => {
+        const { eu, us, periods, work } = billing;
+        billing[old === "eu" ? "us" : "eu"].install(THIS_RELEASE);
+        work.lastsMs = 15_000;
+        await untilMinute(1.5);
+        const range = { id: "morning", from: "2027-01-14T11:01:00Z", to: "2027-01-14T11:20:00Z" };
+        const metadata = { annotations: { [BACKFILL_ANNOTATION]: JSON.stringify(range) } };
+        for (const { api } of [eu, us])
+          api.patch("lockedcronjobs", { namespace: "team", name: "bill" }, { metadata });
+        for (const [n, site] of [eu, us, eu].entries()) {
+          site.order("drained");
+          await untilMinute(3 + 1.5 * n);
+          site.order(null);
+        }
+        await untilMinute(15);
+        const past = periods.filter((period) => period.includes("--"));
+        expect(past.map((period) => period.slice(3))).toEqual(
+          Array.from({ length: 20 }, (_, n) => `${n - 60}-${n - 59}`),
+        );
+        expect(new Set(past.map((period) => period.slice(0, 2))).size).toBe(2);
+      },
+      RELEASES["0.4.0"],
+    ),
 );

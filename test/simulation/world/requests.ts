@@ -1,9 +1,5 @@
 /** People ask for manual runs: with the code of the commands, or with `kubectl annotate`. */
-import {
-  TRIGGER_ANNOTATION,
-  TRIGGER_POLICY_ANNOTATION,
-  QUEUED_REQUEST_PREFIX,
-} from "../../../src/api/names.ts";
+import { TRIGGER_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../../src/api/names.ts";
 import type { LockedCronJob, StoredRecord } from "../../../src/api/types.ts";
 import { ownLedger } from "../../../src/client/cluster/ask.ts";
 import { backfillRequested } from "../../../src/client/requests/backfill.ts";
@@ -23,11 +19,9 @@ import { VARIABLE } from "./witness.ts";
 type Asking = Extract<Act, { beside: boolean }>;
 
 /** What is written, and what the person expects of it. */
-interface Written extends Pick<Request, "kind" | "beside" | "env" | "policyOf"> {
+interface Written extends Pick<Request, "kind" | "beside" | "env"> {
   annotations: Record<string, string | null>;
   times: number[];
-  /** No later request may take its place, wherever it is written. */
-  isKept?: boolean;
 }
 
 function annotationsOf({ body, text }: Change): Written["annotations"] {
@@ -52,26 +46,11 @@ export function createRequests({ time, api, say }: Stage) {
     if (by === "command")
       return {
         ...asked,
-        isKept: true,
         ...runRequested(object, { id, override: beside, changes }, time.now).body,
       };
-    const annotations: Written["annotations"] = {
-      [TRIGGER_ANNOTATION]: env === undefined ? id : JSON.stringify({ id, ...changes }),
-    };
-    if (beside || by === undefined)
-      annotations[TRIGGER_POLICY_ANNOTATION] = beside ? "Override" : null;
-    if (
-      TRIGGER_POLICY_ANNOTATION in annotations ||
-      object.metadata.annotations?.[TRIGGER_POLICY_ANNOTATION] === undefined
-    ) {
-      return { ...asked, annotations };
-    }
-    return {
-      ...asked,
-      annotations,
-      beside: true,
-      policyOf: holders.get(keyOf(object, TRIGGER_POLICY_ANNOTATION))?.id,
-    };
+    const fields = { ...(beside && { policy: "Override" }), ...changes };
+    const text = beside || env !== undefined ? JSON.stringify({ id, ...fields }) : id;
+    return { ...asked, annotations: { [TRIGGER_ANNOTATION]: text } };
   }
 
   function backfill(subject: Subject, object: LockedCronJob, step: Asking, id: string): Written {
@@ -116,7 +95,7 @@ export function createRequests({ time, api, say }: Stage) {
   }
 
   function write(subject: Subject, object: LockedCronJob, id: string, written: Written): void {
-    const { annotations, times, isKept, ...asked } = written;
+    const { annotations, times, ...asked } = written;
     const runs = times.map((tick) => ({
       time: tick,
       job: manualJobName(subject.name, { id, kind: asked.kind }, tick),
@@ -129,9 +108,7 @@ export function createRequests({ time, api, say }: Stage) {
     for (const annotation of Object.keys(annotations)) {
       const before = holders.get(keyOf(object, annotation));
       holders.set(keyOf(object, annotation), request);
-      if (annotation === TRIGGER_POLICY_ANNOTATION) continue;
       if (before !== undefined) before.replacedAt = time.now;
-      if (isKept === true) holders.delete(keyOf(object, annotation));
     }
     say?.(`       ${id} asks for ${runs.map(({ job }) => job).join(", ")}`);
     api.patch("lockedcronjobs", object.metadata, { metadata: { annotations } });

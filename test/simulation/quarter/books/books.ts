@@ -123,7 +123,7 @@ export interface Run {
 }
 
 export interface Command {
-  /** Without the program. Two verbs are kubectl's: `annotate` removes `lockedcron.io/backfill`, and `create` makes a Job from a CronJob, changed by `--command=`, `--args=` and `--env=`. */
+  /** Without the program. One verb is kubectl's: `create` makes a Job from a CronJob, changed by `--command=`, `--args=` and `--env=`. */
   argv: string[];
   startedAt: number;
   endedAt: number;

@@ -162,9 +162,7 @@ export function cancelsOf(books: Books, request: Request, name: string) {
       isOrFollows(books, name, one.argv[1]!) &&
       (flagOf(one, "--id") ?? request.id) === request.id,
   );
-  return [...named, ...writesOf(books, "annotate", request.name)].filter(
-    ({ wroteAt }) => wroteAt >= request.command.startedAt,
-  );
+  return named.filter(({ wroteAt }) => wroteAt >= request.command.startedAt);
 }
 
 export const requestOfRun = (requests: Request[], run: Run): Request | undefined =>

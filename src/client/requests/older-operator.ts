@@ -1,0 +1,23 @@
+/** An operator that is older than this program may ignore or cancel what it writes. So the commands and the page change none of its jobs. */
+import type { LockedCronJob } from "../../api/types.ts";
+import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
+import { Refusal } from "../../domain/requests/change.ts";
+
+/**
+ * The operator rewrites each ledger once its last older replica has ended, so the stored format tells. Without the ledger, only a
+ * status that lacks `requests` does.
+ * @param ledger undefined if the job has none, or the person may not read it
+ * @throws Refusal
+ */
+export function refuseOlderOperator(
+  { metadata, status }: LockedCronJob,
+  ledger: Ledger | undefined,
+): void {
+  const isOlder = ledger
+    ? isOutdated(ledger)
+    : status?.token !== undefined && status.requests === undefined;
+  if (!isOlder) return;
+  throw new Refusal(
+    `${metadata.name}: its operator is older than this program, so nothing was changed. Upgrade the operator and wait for the end of its rollout, or use the lockedcron of the operator's release`,
+  );
+}
