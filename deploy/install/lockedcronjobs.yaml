@@ -3124,6 +3124,7 @@ spec:
            id: {description: Its id., type: string}
            cursor: {description: "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.", type: string, format: date-time}
          lock:
+          x-kubernetes-preserve-unknown-fields: true
           description: The lock of the newest active run.
           type: object
           properties:

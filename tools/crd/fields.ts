@@ -62,18 +62,22 @@ export function statusFields(document: OpenApiDocument): Fields {
         "The latest scheduled time that was run again. If only a checkpoint or another cluster knows that the backfill has ended, the end of its range.",
       ),
     }),
-    lock: object("The lock of the newest active run.", {
-      key: text("Its key in Redis."),
-      holder: text("The id of the run."),
-      mutexes: {
-        description:
-          "The mutexes that the run holds or waits for, and its slots, as namespace/name.",
-        type: "array",
-        items: { type: "string" },
-        "x-kubernetes-list-type": "atomic",
-      },
-      renewedBy: text("A live replica that renews it."),
-    }),
+    lock: {
+      // A backup may have `validUntil` here, and kubectl would refuse to restore an object with an unknown field.
+      "x-kubernetes-preserve-unknown-fields": true,
+      ...object("The lock of the newest active run.", {
+        key: text("Its key in Redis."),
+        holder: text("The id of the run."),
+        mutexes: {
+          description:
+            "The mutexes that the run holds or waits for, and its slots, as namespace/name.",
+          type: "array",
+          items: { type: "string" },
+          "x-kubernetes-list-type": "atomic",
+        },
+        renewedBy: text("A live replica that renews it."),
+      }),
+    },
     restore: restoreField(),
     fleet: fleetStatusField(),
     cronJob: cronJobStatusField(),
