@@ -1,8 +1,7 @@
 /** During a rollout, processes with either import of 0.4.0 use the same nodes. Their code comes from the git history. */
 import path from "node:path";
-import { afterAll, beforeAll, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { createQuorumLock, QuorumLock } from "../../src/lock/index.ts";
-import { describeInAll } from "../harness/long.ts";
 import { clientsOn } from "./clients.ts";
 import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
 import { type ReleasedSource, sourceOf } from "./stored/source.ts";
@@ -14,7 +13,7 @@ const IMPORTS = {
   "lockedcron/lock": "src/lock/compat/index.ts",
 };
 
-describeInAll("beside 0.4.0", () => {
+describe("beside 0.4.0", () => {
   let source: ReleasedSource;
   beforeAll(() => {
     source = sourceOf("182d52b2");

@@ -93,6 +93,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/kube/reflector-faults.test.ts": "test/kube/reflector.test.ts",
   "test/lock/once/nestjs.test.ts": "test/lock/once/replicas.test.ts",
   "test/lock/package.test.ts": "test/release/package.unit.test.ts",
+  "test/lock/released.test.ts": "test/lock/stored.test.ts",
   "test/release/bundle.unit.test.ts": "test/release/package.unit.test.ts",
   "test/release/publish.test.ts": "test/house/workflows.test.ts",
   "test/restore/etcd.test.ts": "tools/demo/main.ts",
