@@ -216,11 +216,20 @@ export interface FailedRun {
 }
 
 /** Keeps the runs that are over. It does so later, and loses nothing that a run needs. */
+/** A version of a ledger, and the schedule that this version has. */
+export interface PeriodSource {
+  owner: LockedCronJob;
+  ledger: Ledger;
+  schedule: Schedule | undefined;
+}
+
 export interface HistoryBook {
   /** The newest runs in this ledger are a batch. */
   add(key: Key, ledger: Ledger): void;
   /** The batch of a process that has ended may be lost. So the first write after the start of this one adds the lines again. */
-  addAfterRestart(key: Key, before: Ledger, ledger: Ledger): void;
+  addAfterRestart(key: Key, before: Ledger, ledger: Ledger, periods?: PeriodSource): void;
+  /** Stores in the History the periods that the lines of a migrated ledger lack. */
+  storePeriods(key: Key, periods: PeriodSource): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
   addFailed(key: Key, ledger: Ledger, run: FailedRun): void;
   /** Writes its batch at once. @returns whether it has one that is worth waiting for */

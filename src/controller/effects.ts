@@ -17,7 +17,7 @@ import {
   endRequest,
   extendRequest,
 } from "./ledger/queue.ts";
-import { noteLines, resolve } from "./ledger/resolve.ts";
+import { resolve } from "./ledger/resolve.ts";
 import {
   againIn,
   decideAgain,
@@ -124,7 +124,6 @@ const EFFECTS: {
   cancelRequest,
   endRequest,
   resolve,
-  noteLines,
   rebase,
   noteSuspend,
   resume,

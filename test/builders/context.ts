@@ -128,6 +128,7 @@ export function aContext(
       history: calls("history", {
         add: () => undefined,
         addAfterRestart: () => undefined,
+        storePeriods: () => undefined,
         addFailed: () => undefined,
         flush: () => false,
         check: () => Promise.resolve(undefined),

@@ -24,7 +24,6 @@ const BEFORE = recordsOf(
     token: 1,
     openTimes: {
       since: 0,
-      lines: 0,
       ranges: [{ first: NOON, ms: HOUR, count: 1, state: "Failed" }],
       skips: [{ tick: NOON + 2 * HOUR, by: {} }],
     },

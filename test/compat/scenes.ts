@@ -525,7 +525,7 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.create({ schedule, timeZone: "UTC", concurrencyPolicy: "Queue" });
       await s.ledgerHas('"anchor"');
       await s.command("skip", "--next", "--note=stocktaking");
-      await s.ledgerHas('"passedOn"');
+      await s.ledgerHas('"skipped"');
     },
   },
   // The edit moves today's run from the evening to a time that is over.

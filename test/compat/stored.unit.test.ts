@@ -31,7 +31,7 @@ import { buildStatus } from "../../src/domain/wiring/status.ts";
 import { holdOf, holdText } from "../../src/domain/takeover/hold.ts";
 import { decideTakeover } from "../../src/domain/takeover/takeover.ts";
 import { descendsFrom, isAhead } from "../../src/domain/restore/mark.ts";
-import { markText, parseMark, parseToken } from "../../src/domain/formats/mark.ts";
+import { markText, parseMark, parseToken } from "../../src/domain/formats/mark-json.ts";
 import { MEMBERS, registerOf } from "../../src/fleet/names.ts";
 import { clustersIn } from "../../src/fleet/membership/roster.ts";
 import { storedIn } from "../../src/fleet/paxos/vote.ts";
@@ -63,6 +63,10 @@ it("a claim that d0ec88d has made ahead of its time keeps its ledger", () => {
   expect(mustStay({ ...ledger, runs: [ahead] })).toBe(true);
 });
 
+/** Release 0.4.0 ends the line of an external Job with the Job's name, and has another name in the cell `job`. */
+const withJobInItsCell = (line: string): string =>
+  line.replace(/(,from-cronjob,)[^,]+(,.*?),+(by-hand-\w+)$/, "$1$3$2");
+
 /** The stored fields that version 8 has in the same form. What becomes of the others has tests of its own. */
 function unchangedIn(text: string) {
   const old = JSON.parse(text);
@@ -74,7 +78,11 @@ function unchangedIn(text: string) {
     "backfills",
     "done",
     "passed",
+    "lastMissed",
   ];
+  delete old.openTimes?.lines;
+  delete old.openTimes?.passedOn;
+  if (old.past) old.past.lines = old.past.lines.map(withJobInItsCell);
   if (old.ahead) converted.push("ahead", "lastTick", "token", "runs");
   old.runs = old.runs.map(({ of, ...run }: Run & { of?: string }) => ({
     ...run,
@@ -388,8 +396,10 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
       // Whoever can write to Redis could forge such a line.
       if (kept.past !== undefined) {
         const lines = kept.past.lines.filter((line: string) => !/&verified=1\b/.test(line));
-        kept.past = { ...kept.past, lines };
+        kept.past = { ...kept.past, lines: lines.map(withJobInItsCell) };
       }
+      delete kept.openTimes?.lines;
+      delete kept.openTimes?.passedOn;
       expect(jsonOf(markText(parseMark(markFor(name))!))).toMatchObject(kept);
     });
 

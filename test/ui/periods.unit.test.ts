@@ -100,7 +100,6 @@ describe("the chosen times", () => {
   const ledger = {
     ...newLedger({ owner: "", schedule: "", anchor: NOW }),
     openTimes: {
-      lines: 0,
       ranges: [{ first: 10 * DAY, ms: DAY, count: 90, state: "Failed" as const }],
     },
   };

@@ -86,7 +86,7 @@ it("giving up two chosen days from before the first period leaves the days betwe
     [2, 9].map((one) => ({ tick: day(one), previous: day(one - 1) })),
     "Failed",
   );
-  const openTimes = { since: day(16) - 1_000, lines: 5, ranges };
+  const openTimes = { since: day(16) - 1_000, ranges };
   const records = recordsOf(days(16, 20), "0 2 * * *", { openTimes });
   const word = { id: "a", ...batchFlags(records.ledger, [day(2), day(9)]) };
   const textOf = (more: Partial<Word>) =>
@@ -187,7 +187,7 @@ describe("a row", () => {
 });
 
 describe("a skip in advance", () => {
-  const openTimes = { lines: 2, skips: [{ tick: day(3), by: {} }] };
+  const openTimes = { skips: [{ tick: day(3), by: {} }] };
   const records = recordsOf(days(1, 2), "0 2 * * *", { openTimes });
 
   it("gives its period to the next time", () => {

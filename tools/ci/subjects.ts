@@ -18,7 +18,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "src/{domain,controller}/{decide,gates,wiring,formats,ledger,runs,mutexes,locks,marks}/**": ["test/controller/{model,outages}/**", "test/chaos/{launches,runs,mutexes,application-mutex,goes-on}.*"],
   "src/{domain,controller}/{*,{caches,health,membership,queue,replicas}/**}": ["test/chaos/*", "test/upgrade/rollout.*"],
   "src/{domain,controller}/{job,runs,locks}/**": ["test/run-locks/*", "test/conformance/*"],
-  "src/{domain,controller}/{formats,ledger,legacy,history,marks,periods,requests,restore}/**": ["test/{restore,upgrade}/*", "test/chaos/upgrade-proof.*", "test/crd/{history,interruptions,restored}.*"],
+  "src/{domain,controller}/{formats,ledger,migrations,history,marks,periods,requests,restore}/**": ["test/{restore,upgrade}/*", "test/chaos/upgrade-proof.*", "test/crd/{history,interruptions,restored}.*"],
   "src/{domain,controller}/{status,conflicts,wiring,objects,relations}/**": ["test/crd/{argocd,commands,kstatus}.*", "test/chaos/alerts.*"],
   "src/{domain/objects,domain/requests,domain/suspend,client/requests}/**": ["test/crd/{*deploys,flux,operate,requested,suspend}.*", "test/chaos/runs.*"],
   "src/{domain/takeover,controller/takeover,cli/commands/migrate}/**": ["test/{takeover,conformance}/*", "test/crd/migrate*"],

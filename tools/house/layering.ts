@@ -53,14 +53,18 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
 // oxfmt-ignore
 export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   domain: [
-    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "migrations", "legacy", "periods", "requests",
+    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "migrations", "periods", "requests",
     "after", "runs", "restore", "gates", "decide", "status", "conflicts", "fleet", "takeover", "wiring",
   ],
   client: ["yaml", "text", "facts", "time", "advice", "periods", "forecast", "view", "requests", "cluster"],
 };
 
 /** They open stored data, and so import migrations/, which lies above them because it needs the rules of lines and cursors. */
-const DOORS = ["src/domain/formats/ledger-json.ts", "src/domain/formats/mark.ts"];
+const DOORS = [
+  "src/domain/formats/ledger-json.ts",
+  "src/domain/formats/mark-json.ts",
+  "src/domain/formats/history.ts",
+];
 
 /** In domain and controller, only these files and the extensions themselves import fleets and takeovers. They hold no rule. */
 export const WIRING: readonly string[] = [

@@ -180,14 +180,8 @@
       - ["stopped.length === 0", "false"]
     src/domain/decide/upkeep.ts:
       - ["finished.length <= limit", "((finished.length) < (limit))"]
-    src/domain/formats/ledger-json.ts:
-      - ["run.formerOwner === undefined", "false"]
+    src/domain/formats/ledger-schema.ts:
       - ["json === undefined", "false"]
-
-- reason: Another term of the maximum is at least 1.
-  mutants:
-    src/domain/formats/ledger-json.ts:
-      - ["1", "0", "undefined ? 1"]
 
 - reason: The message is only for a clock that is off by more than 30 seconds.
   mutants:

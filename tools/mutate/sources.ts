@@ -4,9 +4,9 @@ import path from "node:path";
 import { mutantsOf, type Mutant } from "./mutants.ts";
 
 export const SOURCES = [
-  "src/domain/{decide,after,gates,requests,runs,periods,periods/open-times,legacy}/*.ts",
+  "src/domain/{decide,after,gates,requests,runs,periods,periods/open-times,migrations}/*.ts",
   "src/domain/fleet/{decide,decide-news,hand-over}.ts",
-  "src/domain/formats/{ledger-json,open-times-json,period-ranges,span}.ts",
+  "src/domain/formats/{ledger-json,ledger-schema,open-times-json,period-ranges,span}.ts",
   "src/domain/ledger/{ledger,backlog,cursor,done-spans,open-times,request-queue,run-kind,missed-text}.ts",
   "src/domain/history/{outcome,cursor-lines,done-lines,last-success}.ts",
   "src/domain/{restore/rebuild,restore/requests,replicas/clock,status/overdue,job/pending,takeover/follow}.ts",

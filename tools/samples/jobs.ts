@@ -226,7 +226,7 @@ export async function writePast(
           ? [{ tick, previous: runs[i - 1]?.tick }]
           : [],
       );
-      const list: OpenTimes = { since: (runs[0]?.tick ?? 1) - 1, lines: past.count };
+      const list: OpenTimes = { since: (runs[0]?.tick ?? 1) - 1 };
       const contents = serializeLedger({
         ...ledger,
         ...(needsEachTime({ spec }) && {

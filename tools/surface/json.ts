@@ -62,7 +62,6 @@ const RUN: Required<Omit<Notice["run"], "spanFrom">> = {
   podFailures: 2,
   mayHaveDone: NOON - 60_000,
   told: { from: NOON - 120_000, to: NOON - 60_000 },
-  alias: "report-m000000001",
 };
 
 function eventOf(what: Notice["what"]): { type: string } {

@@ -23,7 +23,7 @@ import {
 } from "../../client/periods/proof.ts";
 import { writtenTimes } from "../../client/facts/schedule.ts";
 import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
-import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { spanOf, within } from "../../domain/formats/span.ts";
 import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
@@ -175,7 +175,7 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
 function spanAction({ object, ledger }: Records, rows: readonly PeriodRow[]): Action | undefined {
   const end = rows.findIndex((row) => !isUnproven(row));
   const [first, ...others] = end < 0 ? rows : rows.slice(0, end);
-  if (first === undefined || currentList(ledger)?.since === undefined) return undefined;
+  if (first === undefined || ledger?.openTimes?.since === undefined) return undefined;
   if (others.length === 0 && !first.span) return undefined;
   const from = first.span ? spanOf(first).from + 1000 : first.tick;
   return toConfirmSpan(object, from, (others.at(-1) ?? first).tick);

@@ -201,11 +201,7 @@ const dayOf = (line: string): number => Date.parse(line.split(",", 1)[0] ?? "");
 
 /** The line of a manual run has one more cell. Programs rely on the number of columns. */
 function cellsOf(head: readonly string[], line: string): (string | number)[] {
-  return line.split(",", head.length).map((cell, index) => {
-    // The stored cell of an external Job has its alias.
-    if (head[index] === "job") return runOfLine(line)?.job ?? cell;
-    return /^-?\d+$/.test(cell) ? Number(cell) : cell;
-  });
+  return line.split(",", head.length).map((cell) => (/^-?\d+$/.test(cell) ? Number(cell) : cell));
 }
 
 /** Without the empty cells. */

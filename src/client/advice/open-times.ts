@@ -9,7 +9,6 @@ import { Refusal } from "../../domain/requests/change.ts";
 import {
   between,
   countOf,
-  currentList,
   isRepeatable,
   lastOf,
   needsEachTime,
@@ -143,7 +142,7 @@ export const unknownTimesText = (
 
 /** @throws Refusal if the job keeps no list */
 export function requireList({ object, ledger }: Seen): OpenTimes {
-  const list = currentList(ledger);
+  const list = ledger?.openTimes;
   if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
   const why = needsEachTime(object)
     ? "the operator has not recorded a run since the job began to need each time"

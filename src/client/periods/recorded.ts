@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import { isOfTrigger, manualOfTry, runsAtWork } from "../../domain/ledger/retries.ts";
-import { spannedLines, type SpannedLine } from "../../domain/legacy/lines.ts";
+import { spannedLines, type SpannedLine } from "../../domain/history/line-periods.ts";
 import { lastOf, openAt, overlapping } from "../../domain/ledger/open-times.ts";
 import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { outcomesOf } from "../../domain/history/outcome.ts";

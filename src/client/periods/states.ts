@@ -5,7 +5,6 @@ import { hasStarted, passesPeriodOn, isScheduled } from "../../domain/ledger/lin
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import {
-  currentList,
   isCompleteAt,
   needsEachTime,
   openAt,
@@ -51,7 +50,7 @@ export function withCoverage(
 
   /** After an edit, two backfills do the halves of a day in doubt. The day is no longer open, and either half may be a second run. */
   function mayBeListed(row: PeriodRow): boolean {
-    const list = currentList(ledger);
+    const list = ledger?.openTimes;
     return !isCompleteAt(list, row.tick) || overlapping(list?.ranges, spanOf(row)).length > 0;
   }
 

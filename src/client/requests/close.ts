@@ -22,7 +22,6 @@ import {
 import {
   between,
   countOf,
-  currentList,
   isRepeatable,
   lastOf,
   openAt,
@@ -272,7 +271,7 @@ function timesLeftOut(
   { from, to }: Span,
   rows: readonly PeriodRow[],
 ): string[] {
-  const { ranges, since } = currentList(ledger) ?? {};
+  const { ranges, since } = ledger?.openTimes ?? {};
   const active = countOf(between(ranges, from, to)) - countOf(closableIn(ledger, from, to));
   return [
     (ranges ?? since) === undefined &&

@@ -8,12 +8,7 @@ import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { hasStarted, isOfUnknownWork, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import {
-  currentList,
-  isRepeatable,
-  lastOf,
-  needsEachTime,
-} from "../../domain/ledger/open-times.ts";
+import { isRepeatable, lastOf, needsEachTime } from "../../domain/ledger/open-times.ts";
 import { isDone, isOpenState, linesOfTimes } from "../../domain/history/outcome.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
@@ -278,7 +273,7 @@ const ENDS: Readonly<Record<Run["outcome"], string>> = {
 const UNWANTED: readonly unknown[] = [Reason.ScheduleChanged, Reason.BackfillCancelled];
 
 const newestOpen = ({ ledger }: Records): number | undefined =>
-  currentList(ledger)?.ranges?.map(lastOf).at(-1);
+  ledger?.openTimes?.ranges?.map(lastOf).at(-1);
 
 /** An older one takes its place only if that is listed as open: the same command, typed twice, must not repeat finished work. */
 function newest(records: Records, all: readonly Run[], now: number): Run {

@@ -15,7 +15,8 @@ import { parseLedger } from "../../domain/formats/ledger-json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore/restore.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
-import type { HistoryBook } from "../context.ts";
+import { withInferredPeriods } from "../../domain/migrations/history.ts";
+import type { HistoryBook, PeriodSource } from "../context.ts";
 import type { Owners } from "../interfaces.ts";
 import { localAgeMs, localStamp } from "../clocks.ts";
 import { NO_RESTORE_MS } from "../restore/index.ts";
@@ -41,6 +42,8 @@ interface Batch {
   lines: readonly string[];
   /** The ledger that had the newest lines, and when; monotonic, ms. */
   source?: { ledger: PastOf; at: Stamp } | undefined;
+  /** By these, the write stores the periods that lines lack. */
+  periods?: PeriodSource | undefined;
   /** Of runs that failed. Each reads its log once: at the next try the pod may be gone. */
   logs: readonly { job: string; read: () => Promise<FailedLog> }[];
 }
@@ -84,7 +87,7 @@ export function createHistoryBook(
       await write(
         o,
         key,
-        { before, lines, logs: added },
+        { before, lines, logs: added, periods: batch.periods },
         { owner, isSwept, most: runsToKeep(key) },
       );
       if (batches.get(key) === batch) batches.delete(key);
@@ -92,13 +95,20 @@ export function createHistoryBook(
     },
   });
 
-  function add(key: Key, { lines, logs, source }: Batch, delayMs: number): void {
+  function add(key: Key, { lines, logs, source, periods }: Batch, delayMs: number): void {
     const before = batches.get(key) ?? NO_RUNS;
     // What has no room in the history need not wait for it.
     const all = [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key));
     const kept = logsToRead(o, key, all, [...before.logs, ...logs]);
     const { since = localStamp(o.localClock) } = before;
-    batches.set(key, { since, source: source ?? before.source, lines: all, logs: kept });
+    batches.set(key, {
+      since,
+      source: source ?? before.source,
+      lines: all,
+      logs: kept,
+      // The older version of the ledger is from before any edit since.
+      periods: before.periods ?? periods,
+    });
     queue.addAfter(key, delayMs);
   }
 
@@ -110,8 +120,13 @@ export function createHistoryBook(
 
   return {
     add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
-    addAfterRestart(key, before, ledger) {
-      if (mayHaveLostBatch(before, startedAt)) add(key, batchOf(ledger, []), DELAY_MS);
+    addAfterRestart(key, before, ledger, periods) {
+      if (mayHaveLostBatch(before, startedAt))
+        add(key, { ...batchOf(ledger, []), periods }, DELAY_MS);
+    },
+    storePeriods(key, periods) {
+      if (periods.ledger.past !== undefined)
+        add(key, { ...batchOf(periods.ledger, []), periods }, 0);
     },
     addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.
@@ -179,12 +194,13 @@ interface Addition {
   before: HistoryObject | undefined;
   lines: readonly string[];
   logs: readonly FailedLog[];
+  periods: PeriodSource | undefined;
 }
 
 async function write(
   o: HistoryOptions,
   key: Key,
-  { before, lines, logs }: Addition,
+  { before, lines, logs, periods }: Addition,
   { owner, isSwept, most }: Keeping,
 ) {
   const { client } = o;
@@ -193,7 +209,8 @@ async function write(
   if (!isWanted && (before === undefined || kept.problem !== undefined)) return;
   // The batch waits, so its runs go into the object that replaces this one.
   if (kept.problem !== undefined) throw new Error(kept.problem);
-  const history = addRuns(kept, lines, most);
+  const { runs, days } = addRuns(kept, lines, most);
+  const history = { runs: periods ? withInferredPeriods(runs, periods) : runs, days };
   const tries = triesIn(o, key, history.runs, kept.logs.length + logs.length);
   const next = { ...history, logs: addLogs(kept.logs, logs, o.keepFailedLogs, tries) };
   const object = await objectWith(next, key, owner, before);

@@ -1,13 +1,19 @@
 /** Compare-and-set on the ledger: the only way to change it. */
 import { splitKey, type Key } from "../../api/names.ts";
 import { serializeLedger } from "../../domain/formats/ledger-json.ts";
-import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
+import {
+  isOutdated,
+  LEDGER_VERSION,
+  type Entry,
+  type Ledger,
+} from "../../domain/formats/ledger.ts";
+import { specText } from "../../domain/schedule/spec.ts";
 import { isBatch, isResolution, newIn, leavesPeriod } from "../../domain/ledger/lines.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { withMissedLines } from "../../domain/periods/missed-lines.ts";
 import { writeNeedsHistory, withOpenTimes } from "../../domain/periods/open-times/record.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
-import type { Basics, Needs, Writes } from "../context.ts";
+import type { Basics, Needs, PeriodSource, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
@@ -75,11 +81,19 @@ async function confirmed<S extends StepInput>(
   ledger: Ledger,
 ): Promise<Written<S>> {
   reportPast(context, input.key, input.owner, input.ledger, ledger);
-  context.history.addAfterRestart(input.key, input.ledger, ledger);
+  const periods = periodSourceOf(input);
+  if (periods && isOutdated(input.ledger)) context.history.storePeriods(input.key, periods);
+  context.history.addAfterRestart(input.key, input.ledger, ledger, periods);
   // ORDER: before a POST that this version allows. The checkpoint is kept in Redis and in memory. It shows that a restored
   // ledger has lost this version, and the ledger is then moved past its times. Without Redis, the POST still follows.
   await context.marks.raise(input.key, record);
-  return { written: { ...input, record, ledger } };
+  return { written: { ...input, record, ledger: { ...ledger, version: LEDGER_VERSION } } };
+}
+
+/** undefined unless the step knows the schedule that its ledger has. */
+function periodSourceOf({ owner, ledger, calendar }: StepInput): PeriodSource | undefined {
+  const isKnown = calendar?.ok === true && owner && specText(owner.spec) === ledger.schedule;
+  return isKnown ? { owner, ledger, schedule: calendar.schedule } : undefined;
 }
 
 /** Tells of the runs that this write has ended. The history gets them in batches. */

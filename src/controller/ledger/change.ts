@@ -14,7 +14,6 @@ import { apartFromBackfill } from "../../domain/gates/backfill.ts";
 import { parseTime } from "../../base/text.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
-import { withList } from "../../domain/ledger/open-times.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { type ParseScheduleResult } from "../../domain/schedule/index.ts";
 import type { Needs, Step, Writes } from "../context.ts";
@@ -160,10 +159,7 @@ export async function writeMissed(
   const entry = entryOf(context, tick, "Missed", { reason, message });
   const missed = miss(ledger, decided, count, entry);
   const next = skip
-    ? withLastLine(
-        withList(missed, { lines: ledger.openTimes?.lines ?? ledger.past?.count ?? 0 }),
-        present({ previous, ...skip }),
-      )
+    ? withLastLine(missed, present({ previous, ...skip }))
     : withInheritedGiveUp(
         withMissedPeriod(missed, previous),
         entry,

@@ -5,7 +5,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
 import { ledgerTroubleOf, withProblem } from "../../domain/decide/ledger.ts";
 import { firstLedger } from "../../domain/restore/first.ts";
-import type { Ledger } from "../../domain/formats/ledger.ts";
+import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
@@ -131,6 +131,12 @@ async function fill(
   }
   if (isRestored) warn(context, { owner }, EventReason.Restored, restoredText(ledger, scene));
   reportPast(context, key, owner, own ?? old ?? mark ?? {}, ledger);
+  if (old !== undefined && isOutdated(old))
+    context.history.storePeriods(key, {
+      owner,
+      ledger: old,
+      schedule: scene.scheduleOf(old.schedule),
+    });
   // The History gets the last lines of the predecessor, too.
   if (ledger.past !== undefined) context.history.add(key, ledger);
   if (ledger.restore?.at !== scene.now) reportMissed(context, { key, owner }, ledger, scene.now);

@@ -3,6 +3,8 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { runOfLine, type PastRun, type Requested } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
+import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
+import { aliasOf } from "../../domain/ledger/run-kind.ts";
 import { withLastLine } from "../../domain/ledger/lines.ts";
 import { queuedStops } from "../../domain/requests/queued-request.ts";
 import { withRequested } from "../../domain/requests/requested.ts";
@@ -31,8 +33,10 @@ export async function withStopper(
   context: Needs<"withVerifiedUser">,
   { owner, ledger: before }: StepInput,
   ledger: Ledger,
-  { tick, job, alias }: PastRun,
+  { tick, job }: PastRun,
 ): Promise<Ledger> {
+  const external = activeExternalJobs(before).find(({ name }) => name === job);
+  const alias = owner && external && aliasOf(owner.metadata.name, external.uid);
   // A scheduled run that was stopped before it had its Job is recorded without the name.
   const name =
     alias ??

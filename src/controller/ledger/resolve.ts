@@ -5,7 +5,7 @@ import { withResolution } from "../../domain/requests/resolve.ts";
 import type { Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { decideAgain } from "../step.ts";
-import { awaitHistory, commit, writeLedger } from "./cas.ts";
+import { awaitHistory, writeLedger } from "./cas.ts";
 import { personOf } from "./persons.ts";
 
 export const resolve: Step<"resolve", Writes> = async (context, input, { asked }) => {
@@ -24,7 +24,3 @@ export const resolve: Step<"resolve", Writes> = async (context, input, { asked }
   else recordEvent(context, input, "Normal", EventReason.TimesResolved, message);
   return decideAgain(isRefused ? "refused" : "recorded");
 };
-
-/** Each write brings the list up to date. */
-export const noteLines: Step<"noteLines", Writes> = (context, input) =>
-  commit(context, input, input.ledger, "noted");

@@ -12,13 +12,8 @@ import {
   MARK_TTL_MS,
   markOf,
 } from "../../domain/restore/mark.ts";
-import {
-  markText,
-  parseMark,
-  parseToken,
-  tokenText,
-  type Mark,
-} from "../../domain/formats/mark.ts";
+import { markText, parseMark, parseToken, tokenText } from "../../domain/formats/mark-json.ts";
+import type { Mark } from "../../domain/formats/mark.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { Context, Marks } from "../context.ts";

@@ -4,7 +4,7 @@
  */
 import { splitKey, type Key } from "../../api/names.ts";
 import { backoffMs } from "../../base/backoff.ts";
-import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { MAX_PAST_RUNS, newLines, withLines } from "../../domain/history/history.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { historyIn } from "../../kube/history.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
@@ -36,7 +36,7 @@ const [AWAITED_READS, MOST_READS] = [3, 10];
 const PAUSE = { baseMs: 1_000, maxMs: 60_000 };
 
 const joined = (older: readonly string[], newer: readonly string[], most: number): string[] =>
-  [...new Set([...older, ...newer])].slice(-Math.max(most, older.length));
+  withLines(older, newer).slice(-Math.max(most, older.length));
 
 export async function readHistory(
   client: SharedOptions["client"],
@@ -58,7 +58,7 @@ export function createPasts(
   async function load(key: Key, known: Known, reads: number): Promise<void> {
     const runs = await readHistory(client, key).catch(() => NO_LINES);
     if (all.get(key) !== known) return;
-    const isWhole = runs.some((line) => known.first.includes(line));
+    const isWhole = newLines(runs, known.first).length < known.first.length;
     known.lines = joined(runs, known.lines, runsToKeep(key));
     known.isLoading = !isWhole && reads < AWAITED_READS;
     if (!isWhole && reads < MOST_READS) {

@@ -22,7 +22,7 @@ import { ledgerFor } from "../ledger/make.ts";
 import type { SharedOptions } from "../options.ts";
 import { createPasts, readHistory, type Pasts } from "./past.ts";
 import { createUsers } from "../caches/users.ts";
-import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../domain/history/history.ts";
+import { MAX_NEEDED_RUNS, MAX_PAST_RUNS, withLines } from "../../domain/history/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { needsPeriods } from "../../domain/after/needs.ts";
 import { requestsIn } from "../../domain/ledger/request-queue.ts";
@@ -150,14 +150,13 @@ function createReaders(
 ): Pick<Relations, "readPast" | "readTimes"> {
   return {
     readPast: async (key, { past }) =>
-      runsOfLines([...new Set([...(await readHistory(o.client, key)), ...(past?.lines ?? [])])]),
+      runsOfLines(withLines(await readHistory(o.client, key), past?.lines)),
     async readTimes(key) {
       const older = await readHistory(o.client, key);
       const owner = living(key);
       if (owner === undefined) return NO_TIMES;
       const { ledger, schedule } = sourcesOf(parts, key, owner);
-      return resultsOf(owner, ledger, schedule, [...older, ...(ledger?.past?.lines ?? [])])
-        .inherited;
+      return resultsOf(owner, ledger, schedule, withLines(older, ledger?.past?.lines)).inherited;
     },
   };
 }

@@ -9,13 +9,7 @@ import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, manualOfTry } from "../ledger/retries.ts";
 import type { Rerun } from "../formats/request.ts";
-import {
-  currentList,
-  isCompleteAt,
-  needsEachTime,
-  openAt,
-  overlapping,
-} from "../ledger/open-times.ts";
+import { isCompleteAt, needsEachTime, openAt, overlapping } from "../ledger/open-times.ts";
 import { isLeftOut, isOpenState, stateOfLine } from "../history/outcome.ts";
 import { cursorOfPeriods, endOfLastPeriod } from "../periods/cursor-record.ts";
 import { isClosed, mayBeDone } from "../periods/coverage.ts";
@@ -260,7 +254,7 @@ function isClosedLongAgo(
   { ledger, scheduled, hasSameTimes, follower }: Upstream,
   time: number,
 ): boolean {
-  const list = currentList(ledger);
+  const list = ledger?.openTimes;
   if (ledger === undefined || !isCompleteAt(list, time) || openAt(list, time)) return false;
   if (list?.done && within(list.done.unknown ?? [], spanOf({ tick: time })).length === 0)
     return false;

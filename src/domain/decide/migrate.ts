@@ -19,7 +19,7 @@ export function migration(input: DecisionInput, ledger: Ledger | undefined): Dec
 }
 
 /** A migrated claim may be due up to so much later, ms. */
-const EARLY_CLAIM_MS = 15_000;
+const EARLY_CLAIM_MS = 30_000;
 
 /** What has to happen before any other step is taken on a migrated ledger. */
 export function decideMigration(

@@ -13,7 +13,6 @@ import type { Ledger } from "../formats/ledger.ts";
 import { hasEnded, needsNoAcceptance } from "../requests/taken.ts";
 import type { Backfill } from "../formats/request.ts";
 import { replacedIn } from "../requests/replaced.ts";
-import { isBehind } from "../ledger/open-times.ts";
 import { nextResolution } from "../requests/resolve.ts";
 import { newRequest } from "../requests/accept.ts";
 import { isReadyToAdopt, offeredRequest } from "../after/adopt.ts";
@@ -58,23 +57,16 @@ export function decideQueue(
   if (ledger === undefined || !isAlive(owner)) return undefined;
   const hasNothingToChange =
     upstream === undefined &&
-    !isBehind(ledger) &&
     !ledger.openTimes?.ranges &&
     hasNoRequests(owner, ledger) &&
     replacedIn(owner).length === 0;
   if (hasNothingToChange) return undefined;
   if (isClockWrong(input) || ledgerTroubleOf(input.ledger)) return undefined;
-  for (const decideOne of [noteLines, resolve, endElsewhere, cancel, extend, accept, adopt]) {
+  for (const decideOne of [resolve, endElsewhere, cancel, extend, accept, adopt]) {
     const step = decideOne({ input, owner, ledger });
     if (step !== undefined && unlessPaused(input, step)) return step;
   }
   return undefined;
-}
-
-/** Releases up to 0.2.0 add lines to the ledger, and leave the list of open times as it is. */
-function noteLines({ ledger }: Known): Decision | undefined {
-  const message = "an older release has recorded runs";
-  return isBehind(ledger) ? { do: "noteLines", reason: Reason.LedgerVersion, message } : undefined;
 }
 
 /** Records a confirmation or a skip that a person has asked for. */

@@ -36,8 +36,6 @@ export type Action =
   | { do: "endRequest"; request: RunRequest }
   /** Records what a person has said of scheduled times. */
   | { do: "resolve"; asked: Resolution }
-  /** The list of open times gets the lines that a release up to 0.2.0 has written. */
-  | { do: "noteLines" }
   /** The ledger takes an edited schedule. */
   | { do: "rebase"; schedule: string }
   /** Stores a ledger that was migrated on read. `schedule`: the one that the ledger has. */
@@ -197,7 +195,6 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   cancelRequest: ["misses"],
   endRequest: [],
   resolve: ["misses"],
-  noteLines: ["misses"],
   dropRequest: ["isEdit"],
   rebase: ["misses", "isEdit"],
   migrate: ["misses"],

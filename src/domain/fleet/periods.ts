@@ -1,6 +1,6 @@
 /**
- * What the register has of a job's periods. Each release since 3fed74e7 refuses a register with a field that it does not know, so
- * the periods are an entry of `took` in one of the parts. Releases up to 0.3.0 keep that entry like the id of a trigger. Pure.
+ * What the register has of a job's periods. A replica refuses a register with a field that it does not know, so the periods are an
+ * entry of `took` in one of the parts, among the ids of triggers. Pure.
  */
 import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";

@@ -7,6 +7,7 @@ import * as v from "valibot";
 import { GROUP } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { fits, openObject, text } from "./schema.ts";
+import { migrateLine } from "../migrations/lines.ts";
 import { OUTCOMES } from "./past-run.ts";
 
 export interface FailedLog {
@@ -60,7 +61,7 @@ export async function readHistory(
     text === "" ? [] : (await unpack(text)).split("\n").filter((line) => line !== "");
   try {
     const kept = {
-      runs: await lines(runs),
+      runs: (await lines(runs)).map(migrateLine),
       days: await lines(days),
       logs: (await lines(logs)).map((line) => JSON.parse(line) as FailedLog),
     };
@@ -69,7 +70,7 @@ export async function readHistory(
     if (!kept.days.every((line) => DAY_LINE.test(line)))
       return unreadable(object, "spec.days has an unknown line");
     if (!fits(LOGS, kept.logs)) return unreadable(object, "spec.logs has an unknown line");
-    // Lines of runs are never changed. So an unknown one stays as it is.
+    // An unknown line of a run stays as it is.
     return kept;
   } catch {
     return unreadable(object, "its texts cannot be unpacked");

@@ -23,7 +23,6 @@ import {
   type Schema,
 } from "./schema.ts";
 import { type Entry, type Ledger, type Retry } from "./ledger.ts";
-import { OLD_LEDGER_FIELDS } from "./legacy-fields-json.ts";
 import { isRecord } from "../../base/is-record.ts";
 
 /** spec.lock of a run, as the annotation of its Job has it; undefined when it is not valid. */
@@ -231,7 +230,6 @@ export const LEDGER = openObject<Ledger>()({
   past: v.optional(openObject<Past>()({ count: number, lines: v.pipe(texts, v.readonly()) })),
   lastLaunched: v.optional(number),
   cursor: v.optional(CURSOR),
-  ...OLD_LEDGER_FIELDS,
   lastSuccess: v.optional(number),
   succeeded: v.optional(openObject<Ledger["succeeded"]>()({ tick: number, at: number })),
   lastFailure: v.optional(number),

@@ -9,7 +9,6 @@ import type { Run, ExternalJob } from "./run.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { FleetPart } from "./turn.ts";
 import type { RequestQueue } from "./request.ts";
-import type { OldLedgerFields } from "./legacy-fields.ts";
 import type { Past, MayHaveRun } from "./past-run.ts";
 import type { PeriodCursor } from "./cursor.ts";
 import type { OpenTimes } from "./open-times.ts";
@@ -33,8 +32,7 @@ export interface Ledger
     SuspensionState,
     RestoreState,
     RequestQueue,
-    FleetPart,
-    OldLedgerFields {}
+    FleetPart {}
 
 /** Whose ledger it is. restore/rebuild.ts and restore/succession.ts write these fields when restore/first.ts creates the ledger. */
 export interface Identity {

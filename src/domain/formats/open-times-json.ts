@@ -19,7 +19,6 @@ import type {
 import type { TimeSpan } from "./span.ts";
 import { anyName, flag, instant, integer, number, openObject, text, texts } from "./schema.ts";
 import type { FormerDate, OpenRange, OpenTimes, PlannedSkip, SharedTimes } from "./open-times.ts";
-import { OLD_LIST_FIELDS } from "./legacy-fields-json.ts";
 
 export const REQUESTED = openObject<Requested>()({
   unverifiedUser: v.optional(text),
@@ -88,7 +87,6 @@ const SHARED_TIME_FIELDS = {
   ranges: v.optional(v.array(RANGE)),
   unknown: v.optional(openObject<TimeRange>()({ first: instant, last: instant, count: number })),
   skips: v.optional(v.array(openObject<PlannedSkip>()({ tick: instant, by: REQUESTED }))),
-  ...OLD_LIST_FIELDS,
   changes: v.optional(v.record(text, number)),
 };
 
@@ -96,7 +94,6 @@ export const SHARED_TIMES = openObject<SharedTimes>()(SHARED_TIME_FIELDS);
 export const OPEN_TIMES = openObject<OpenTimes>()({
   ...SHARED_TIME_FIELDS,
   since: v.optional(instant),
-  lines: number,
   done: v.optional(DONE_SPANS),
   formerDates: v.optional(v.array(openObject<FormerDate>()({ tick: instant, date: text }))),
 });

@@ -4,7 +4,6 @@
  */
 import type { OpenState } from "../../api/status.ts";
 import type { Requested, TimeRange } from "./past-run.ts";
-import type { OldListFields } from "./legacy-fields.ts";
 import type { DoneSpans } from "./done-spans.ts";
 
 /** `count` periods of `ms` each, without a gap. The first one ends at `first`. A time without a period has 0 ms. */
@@ -28,7 +27,7 @@ export interface PlannedSkip {
 }
 
 /** What the clusters of a fleet share of the list. */
-export interface SharedTimes extends OldListFields {
+export interface SharedTimes {
   /** Oldest first. No range reaches into the next one. */
   ranges?: OpenRange[];
   /** Up to `count` further times in this span are open. The list had no room for them, or could not name them. */
@@ -42,9 +41,7 @@ export interface SharedTimes extends OldListFields {
 export interface OpenTimes extends SharedTimes {
   /** Each time that has become open since then is listed, ms. Absent while the job does not need each time. */
   since?: number;
-  /** `past.count` of the ledger when the list was last brought up to date. Releases up to 0.2.0 add lines, and leave the list alone. */
-  lines: number;
-  /** Absent until a release after 0.3.0 has written a line. */
+  /** Absent until a write has counted the lines that the job had before. */
   done?: DoneSpans;
   /** Oldest first. periods/former-dates.ts writes them at an edit of the schedule. */
   formerDates?: FormerDate[];

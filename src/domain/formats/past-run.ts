@@ -28,25 +28,20 @@ export interface PastRun {
   count?: number;
   /** The interval of `@every` when they were missed. */
   intervalSeconds?: number;
-  /** Where its period began, ms. Releases up to 0.3.0 left it out for most scheduled successes: see legacy/lines.ts. */
+  /** Where its period began, ms. history/line-periods.ts infers it for a line that lacks it. */
   previous?: number;
   /** Of a manual run, a confirmation or a skip. */
   requested?: Requested;
   stoppedBy?: Requested;
   /**
    * The failed pods of its Job, plus the restarts of the program's containers. If pods were removed unseen, there may have been more,
-   * but 0 is certain. Absent: it is not known, as in each line of 0.3.0 and before.
+   * but 0 is certain. Absent: it is not known.
    */
   podFailures?: number;
   /** Of a manual run: the scheduled time whose work it may have done, ms. See history/manual-repairs.ts. */
   mayHaveDone?: number;
   /** Of a manual run that has succeeded: the work of the date or the period that it was told. See periods/manual-work.ts. */
   told?: TimeSpan;
-  /**
-   * The name that an external Job would have as a trigger. The line has it in the cell `job`, because 0.3.0 knows a trigger only
-   * by such a name. That release would take `bill-by-hand` of 09:00 for a scheduled run, and begin the next period there.
-   */
-  alias?: string;
   /**
    * A person has confirmed or given up all from here to `tick`, ms, whatever times that has. The line has no `previous`, because
    * a backfill of `tick` would get that whole span as its period.
@@ -115,14 +110,8 @@ export const COLUMNS = [
 ] as const;
 
 /**
- * The line of a run. Further cells follow COLUMNS, up to the last one that is not empty. Each release passes over the cells that it
- * does not know, so a new cell goes to the end:
- *
- * - Since release 3fed74e7: who asked.
- * - Since 0.3.0: the seconds of the period, who stopped the run, and the interval.
- * - After 0.3.0: the pod failures, the time that a manual run may have done, the name of an external Job, and the begin of a
- *   confirmed span.
- * - After 0.4.0: the work that a manual run was told.
+ * The line of a run. Further cells follow COLUMNS, up to the last one that is not empty. A reader passes over the cells that it does
+ * not know, so a new cell goes to the end. The seventh further cell stays empty: see migrations/lines.ts.
  */
 export function lineOf(run: PastRun): string {
   const { tick, startedAt, outcome, seconds, exitCode, attempt, token, job, count } = run;
@@ -134,11 +123,11 @@ export function lineOf(run: PastRun): string {
     run.intervalSeconds ?? "",
     run.podFailures ?? "",
     run.mayHaveDone === undefined ? "" : rfc3339(run.mayHaveDone),
-    run.alias === undefined ? "" : job,
+    "",
     run.spanFrom ?? "",
     run.told ? intervalOf(run.told) : "",
   ];
-  return [
+  return joinCells([
     rfc3339(tick),
     outcome,
     safeWord(run.reason),
@@ -149,10 +138,10 @@ export function lineOf(run: PastRun): string {
     attempt,
     token,
     safeWord(run.replica),
-    run.alias ?? job,
+    job,
     count,
-    ...furtherCells.slice(0, furtherCells.findLastIndex((cell) => cell !== "") + 1),
-  ].join(",");
+    ...furtherCells,
+  ]);
 }
 
 /** A person as the query of a URL, which has no comma and no line break. */
@@ -207,7 +196,7 @@ export function runOfLine(line: string): PastRun | undefined {
     interval,
     podFailures,
     mayHaveDone,
-    externalJob,
+    _unused,
     spanFrom,
     told,
   ] = rest;
@@ -225,8 +214,7 @@ export function runOfLine(line: string): PastRun | undefined {
       exitReason: exitReason === "" ? undefined : exitReason,
       attempt: numberIn(attempt),
       token: numberIn(token),
-      job: externalJob || job || undefined,
-      alias: externalJob ? job : undefined,
+      job: job || undefined,
       mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
       told: told ? parseInterval(told) : undefined,
       spanFrom: numberIn(spanFrom),
@@ -239,6 +227,24 @@ export function runOfLine(line: string): PastRun | undefined {
     }),
   };
 }
+
+/** All of COLUMNS, and the further cells up to the last one that is not empty. */
+export function joinCells(cells: readonly (string | number | undefined)[]): string {
+  const last = cells.findLastIndex((cell) => (cell ?? "") !== "");
+  return cells.slice(0, Math.max(COLUMNS.length, last + 1)).join(",");
+}
+
+const PERIOD_CELL = COLUMNS.length + 1;
+
+/** The line with this period. Its other cells stay as they are, also those of a newer release. */
+export function withPeriodCell(line: string, ms: number | undefined): string {
+  const cells = line.split(",");
+  cells[PERIOD_CELL] = ms === undefined ? "" : String(ms / 1000);
+  return joinCells(cells);
+}
+
+export const hasPeriodCell = (line: string): boolean =>
+  Boolean(line.split(",", PERIOD_CELL + 1)[PERIOD_CELL]);
 
 /** The runs of the lines that this release can read. */
 export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>

@@ -7,7 +7,7 @@ import type { Changes } from "./changes.ts";
 export interface Run {
   /** The scheduled time, ms since the epoch. */
   tick: number;
-  /** The scheduled time before it, where its period begins, ms. Releases up to bd616cb6 do not store it. */
+  /** The scheduled time before it, where its period begins, ms. Absent in a trigger, and in a run that was rebuilt from its Job. */
   previous?: number;
   runId: string;
   jobName: string;

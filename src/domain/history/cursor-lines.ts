@@ -1,10 +1,11 @@
-/** This file says how a line of the history moves the cursor of periods (docs/design/scheduling.md#periods). Pure. */
+/** This file says how the lines of the history move the cursor of periods (docs/design/scheduling.md#periods). Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
-import type { PastRun } from "../formats/past-run.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { spanOf, spanOfEqual } from "../formats/span.ts";
-import { knownUpTo, movedTo, skippedPeriod, withSkip } from "../ledger/cursor.ts";
+import { knownUpTo, movedTo, newestTime, skippedPeriod, withSkip } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
 
 /**
@@ -30,3 +31,22 @@ const confirmsSkippedPeriod = (line: PastRun, skipped: RunPeriod | undefined): b
   skipped !== undefined &&
   spanOfEqual(line).from <= spanOf(skipped).from &&
   line.tick <= skipped.tick;
+
+/**
+ * The stored cursor, with what the ledger has got without it. A ledger is rebuilt from the status, whose last run is Wednesday, and
+ * from a version whose cursor stands at Monday. Without this, Thursday would begin on Monday. The next write stores the result.
+ */
+export function storedCursor(ledger: Ledger): PeriodCursor {
+  const { cursor, lastTick, lastLaunched = 0 } = ledger;
+  const isCurrent = cursor?.lastTick === lastTick && lastLaunched <= (cursor.at ?? 0);
+  return isCurrent ? cursor : afterRecords(cursor ?? { lastTick: 0 }, ledger);
+}
+
+/** The cursor after the ledger's lines, its newest Job and its claims. */
+export function afterRecords(before: PeriodCursor, ledger: Ledger): PeriodCursor {
+  const lines = runsOfLines(ledger.past?.lines);
+  const cursor = movedTo(lines.reduce(afterLine, before), ledger.lastLaunched);
+  const claims = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
+  const { lastTick } = knownUpTo(cursor, Math.max(newestTime(cursor), ...claims));
+  return { ...cursor, lastTick: Math.min(lastTick, ledger.lastTick) };
+}

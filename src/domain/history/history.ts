@@ -1,6 +1,6 @@
 /** What is kept of the runs of one LockedCronJob that are over: the newest in full, and one line for each day. Pure. */
 import { isResolution } from "../ledger/lines.ts";
-import { OUTCOMES, runOfLine } from "../formats/past-run.ts";
+import { hasPeriodCell, OUTCOMES, runOfLine, withPeriodCell } from "../formats/past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { History } from "../formats/history.ts";
 
@@ -9,14 +9,28 @@ export const MAX_PAST_RUNS = 500;
 export const MAX_NEEDED_RUNS = 2_000;
 const MAX_DAYS = 366;
 
+/** The lines that `known` lacks. The History may have stored the period of a line that the ledger still has without it. */
+export function newLines(known: readonly string[], lines: readonly string[]): string[] {
+  const exact = new Set(known);
+  const isCompleted = (line: string): boolean => {
+    const time = line.slice(0, line.indexOf(","));
+    return known.some((one) => one.startsWith(time) && withPeriodCell(one, undefined) === line);
+  };
+  return lines.filter((line) => !exact.has(line) && (hasPeriodCell(line) || !isCompleted(line)));
+}
+
+export const withLines = (older: readonly string[], newer: readonly string[] = []): string[] => [
+  ...older,
+  ...newLines(older, newer),
+];
+
 /** Adds the lines that are not there yet. A long history stays long, because a job that needs it may be created again. */
 export function addRuns(
   { runs, days }: History,
   lines: readonly string[],
   most = MAX_PAST_RUNS,
 ): History {
-  const known = new Set(runs);
-  const added = lines.filter((line) => !known.has(line));
+  const added = newLines(runs, lines);
   return {
     runs: [...runs, ...added].slice(runs.length > MAX_PAST_RUNS ? -MAX_NEEDED_RUNS : -most),
     days: added.reduce(countIn, days).slice(-MAX_DAYS),

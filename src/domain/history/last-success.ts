@@ -20,7 +20,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 
 /**
  * The newest scheduled time that has succeeded; 0 if there is none. It is undefined after a restore, and if `lastSuccess` was
- * raised without `succeeded`: by another cluster, or by a release up to bd616cb6 (the builds of 0.1.0).
+ * raised without `succeeded`: by another cluster, or by a rebuild from the status.
  */
 function newestSuccess(ledger: Ledger): number | undefined {
   const { succeeded, lastSuccess } = ledger;

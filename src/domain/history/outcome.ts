@@ -15,14 +15,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { jobsOfTriggers } from "../ledger/retries.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { isManual } from "../schedule/spec.ts";
-import {
-  between,
-  currentList,
-  isCompleteAt,
-  lastOf,
-  openAt,
-  periodsOf,
-} from "../ledger/open-times.ts";
+import { between, isCompleteAt, lastOf, openAt, periodsOf } from "../ledger/open-times.ts";
 import type { OpenRange, OpenTimes } from "../formats/open-times.ts";
 
 /**
@@ -124,7 +117,7 @@ export function outcomesOf(
   window: Window = {},
 ): Map<number, TimeOutcome> {
   const outcomes = new Map<number, TimeOutcome>();
-  const list = currentList(ledger);
+  const list = ledger?.openTimes;
   for (const line of linesOfTimes(owner, past)) {
     // The confirmation of a span is no result of the time at which that span ends.
     if (line.spanFrom !== undefined) continue;

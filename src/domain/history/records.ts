@@ -1,4 +1,4 @@
-/** This type holds the records by which the periods of a job are judged. Both legacy/ and periods/ read them. */
+/** This type holds the records by which the periods of a job are judged. */
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { DoneSpans } from "../formats/done-spans.ts";

@@ -6,17 +6,12 @@ import type { OpenState } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { bisect } from "../../base/bisect.ts";
 import { orNone, present } from "../../base/present.ts";
-import type { Past, TimeRange } from "../formats/past-run.ts";
+import type { TimeRange } from "../formats/past-run.ts";
 import { periodsIn, toRanges, type RunPeriod } from "../formats/period-ranges.ts";
 import type { TimeSpan } from "../formats/span.ts";
 import { lacksTemplate } from "../objects/variables.ts";
 import { unitOfWork } from "./each-time.ts";
 import type { OpenTimes, OpenRange, SharedTimes } from "../formats/open-times.ts";
-
-interface WithList {
-  openTimes?: OpenTimes;
-  past?: Past;
-}
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_OPEN_RANGES = 200;
@@ -32,21 +27,12 @@ export function needsEachTime({ spec, status }: Pick<LockedCronJob, "spec" | "st
   );
 }
 
-/** Whether the ledger has lines that the list does not know. Releases up to 0.2.0 add lines, and leave the list alone. */
-export const isBehind = ({ openTimes, past }: WithList): boolean =>
-  openTimes !== undefined && openTimes.lines !== (past?.count ?? 0);
-
-/** The list; undefined while it lacks what a release up to 0.2.0 has recorded. */
-export const currentList = (ledger: WithList | undefined): OpenTimes | undefined =>
-  ledger === undefined || isBehind(ledger) ? undefined : ledger.openTimes;
-
 /** The ledger with these fields of its list changed. A field that is undefined is removed. */
-export function withList<L extends WithList>(
+export function withList<L extends { openTimes?: OpenTimes }>(
   ledger: L,
   change: { [K in keyof OpenTimes]?: OpenTimes[K] | undefined },
 ): L {
-  const { lines = ledger.past?.count ?? 0, ...rest } = { ...ledger.openTimes, ...change };
-  return { ...ledger, openTimes: { ...present(rest), lines } };
+  return { ...ledger, openTimes: present({ ...ledger.openTimes, ...change }) };
 }
 
 /** The last scheduled time of a range, ms. */

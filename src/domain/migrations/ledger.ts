@@ -10,6 +10,8 @@ import type { Run } from "../formats/run.ts";
 import { allOf, openObject, text } from "../formats/schema.ts";
 import { withJobAndOutcome } from "./status.ts";
 import { OLD_REQUEST_FIELDS, withMigratedRequests, type OldRequestFields } from "./requests.ts";
+import { migratePast } from "./lines.ts";
+import { migratePeriods, OLD_PERIOD_FIELDS, type OldPeriodFields } from "./periods.ts";
 
 /** Old JSON calls `formerOwner` `of`. */
 type OldRun = Run & { of?: string };
@@ -25,11 +27,13 @@ interface OldFields {
 
 export type OldLedger = Omit<Ledger, "runs"> &
   Omit<OldFields, "runs"> &
-  OldRequestFields & { runs: OldRun[] };
+  OldRequestFields &
+  OldPeriodFields & { runs: OldRun[] };
 
 export const OLD_LEDGER = allOf(
   LEDGER,
   OLD_REQUEST_FIELDS,
+  OLD_PERIOD_FIELDS,
   openObject<OldFields>()({
     runs: v.array(openObject<OldFields["runs"][number]>()({ of: v.optional(text) })),
     ahead: v.optional(RUN),
@@ -41,12 +45,13 @@ export const OLD_LEDGER = allOf(
 /** `version` stays as it is stored, so that the operator knows what it has still to write. */
 export function migrateLedger(old: OldLedger): Ledger {
   const { ahead, coordinated: _, needsVersion: __, ...rest } = old;
-  const ledger: Ledger = {
+  const ledger = {
     ...withMigratedRequests(rest),
     runs: old.runs.map(withFormerOwner),
     decisions: old.decisions.map(withJobAndOutcome),
+    ...present({ past: old.past && migratePast(old.past) }),
   };
-  return ahead === undefined ? ledger : withEarlyClaim(ledger, ahead);
+  return migratePeriods(ahead === undefined ? ledger : withEarlyClaim(ledger, ahead));
 }
 
 const withFormerOwner = ({ of, ...run }: OldRun): Run => ({

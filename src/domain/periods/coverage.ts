@@ -13,9 +13,9 @@ import { hasStarted } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
-import { hasAllLines, withUncountedLines } from "../legacy/done.ts";
-import { spannedLines, type SpannedLine } from "../legacy/lines.ts";
-import { currentList, isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
+import { hasAllLines, withUncountedLines } from "../history/uncounted.ts";
+import { spannedLines, type SpannedLine } from "../history/line-periods.ts";
+import { isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
 import { isOpenState, linesOfTimes, stateOfLine } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -143,7 +143,7 @@ function evidenceOfSpans(done: DoneSpans, jobs: readonly string[]): Evidence[] {
 }
 
 function evidenceOfLines(records: PeriodRecords, lines: readonly SpannedLine[]): Evidence[] {
-  const list = currentList(records.ledger);
+  const list = records.ledger?.openTimes;
   const results = lines.map(({ line, begin }): Evidence => ({
     ...spanOf({ tick: line.tick, previous: begin }),
     apply: (tally) => addLine(tally, line, isCompleteAt(list, line.tick)),
@@ -207,7 +207,7 @@ function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evide
   // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too. Those of a lost run stay in doubt.
   const rankOf = (range: OpenRange): number =>
     range.state === "MayHaveRun" ? 2 : Number(isRepeatable(range));
-  const ranges = (currentList(ledger)?.ranges ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
+  const ranges = (ledger.openTimes?.ranges ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {

@@ -11,10 +11,9 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { storedCursor, withLearnedSkip, withStoredCursor } from "../legacy/cursor.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { specText } from "../schedule/spec.ts";
-import { afterLine } from "../history/cursor-lines.ts";
+import { afterLine, storedCursor } from "../history/cursor-lines.ts";
 import {
   knownUpTo,
   mergedCursor,
@@ -141,7 +140,7 @@ const withClaimedPeriod = (line: PastRun, before: Ledger): PastRun => ({
 /** The cursor from before this write, with what the write has learned from a checkpoint or the fleet. */
 export function cursorBeforeLines(ledger: Ledger, before: Ledger): PeriodCursor {
   const learned = ledger.cursor === before.cursor ? undefined : ledger.cursor;
-  return withLearnedSkip(mergedCursor(storedCursor(before), learned), ledger, before);
+  return mergedCursor(storedCursor(before), learned);
 }
 
 /**
@@ -173,10 +172,7 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
   // `putBack` lowers the `lastTick` of the ledger when it reopens a time, and that of the cursor follows.
   if (cursor.lastTick > ledger.lastTick) cursor = { ...cursor, lastTick: ledger.lastTick };
   if (newestTime(cursor) === 0) return ledger;
-  return withStoredCursor(
-    lines.some(isDroppedByEdit) ? withClaimsJoined(ledger, cursor) : ledger,
-    cursor,
-  );
+  return { ...(lines.some(isDroppedByEdit) ? withClaimsJoined(ledger, cursor) : ledger), cursor };
 }
 
 /** Moves the cursor forward to `at`. This is for a step that knows the end of a period which no line of its write shows. */

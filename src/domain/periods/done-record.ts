@@ -9,8 +9,13 @@ import { runsOfLines, type PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
-import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "../legacy/done.ts";
-import { spannedLines } from "../legacy/lines.ts";
+import {
+  hasAllLines,
+  hashOfNewest,
+  needsNoHistory,
+  withUncountedLines,
+} from "../history/uncounted.ts";
+import { spannedLines } from "../history/line-periods.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { needsEachTime, openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
@@ -100,7 +105,7 @@ function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created
   return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;
 }
 
-/** Notes in the spans that they have each result of this version of the ledger. legacy/done.ts reads that note. */
+/** Notes in the spans that they have each result of this version of the ledger. history/uncounted.ts reads that note. */
 const withAllCounted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>
   withCounted(done, {
     line: hashOfNewest(past),
@@ -140,9 +145,8 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
 }
 
 /**
- * The parts of a success that another cluster may have done too, without telling: that cluster is lost, or has a release up to
- * 0.3.0, which keeps no spans. The lost cluster may have run Monday, so a success of Monday here does not show that it was done
- * once.
+ * The parts of a success that another cluster may have done too, without telling: a lost cluster may have run Monday, so a
+ * success of Monday here does not show that it was done once.
  */
 function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
   const { owner, before, schedule } = facts;

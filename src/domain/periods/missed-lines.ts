@@ -9,7 +9,6 @@ import { Reason } from "../../api/reasons.ts";
 import { withLastLine, newIn, isResolution, isScheduled } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { backlogOf } from "../ledger/backlog.ts";
-import { withStoredCursor } from "../legacy/cursor.ts";
 import { cursorBeforeLines } from "./cursor-record.ts";
 import type { TimesFacts } from "./facts.ts";
 import { withFirstTimeApart } from "./first.ts";
@@ -44,7 +43,7 @@ function withHeldPeriods(ledger: Ledger, facts: TimesFacts & { before: Ledger })
   const fresh = newIn(facts.before.past, past);
   if (past === undefined || !runsOfLines(fresh).some(lacksHeldPeriod)) return ledger;
   // The backup may have a skip that a backfill has taken back since. Only the checkpoint shows that.
-  const before = withStoredCursor(facts.before, cursorBeforeLines(ledger, facts.before));
+  const before = { ...facts.before, cursor: cursorBeforeLines(ledger, facts.before) };
   const completed = fresh.map((text) => {
     const line = runOfLine(text);
     if (line === undefined || !lacksHeldPeriod(line)) return text;

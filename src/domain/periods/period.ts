@@ -14,7 +14,7 @@ import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
 import { isDoubtful } from "../history/done-lines.ts";
 import { doneParts } from "../ledger/done-spans.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { beginOfOldLine } from "../legacy/lines.ts";
+import { inferredBegin } from "../history/line-periods.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
 import { findRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
@@ -159,7 +159,7 @@ function recordedBegin(facts: PeriodFacts, tick: number): number | undefined {
   const stored = records.findLast((run) => run.tick === tick && run.previous !== undefined);
   if (stored !== undefined) return stored.previous;
   const written = schedule.previous(tick) ?? undefined;
-  if (scheduledLines.length > 0) return beginOfOldLine({ ...facts, past }, tick) ?? written;
+  if (scheduledLines.length > 0) return inferredBegin({ ...facts, past }, tick) ?? written;
   const isDropped = lines.some(({ reason }) => reason === Reason.ScheduleChanged);
   if (isDropped && !hasTime(schedule, tick)) return beginOfDropped(facts, tick) ?? written;
   const isRequested = tick <= ledger.anchor || isOnlyRequested(schedule, tick);

@@ -143,7 +143,11 @@ function fromPredecessor(
   }
   const old = withEndIfExhausted(scene.owner, o.namesake, scene.scheduleOf(o.namesake.schedule));
   const ledger = fromLedger(old, scene);
-  return o.isCopy ? withRestoredJobs(ledger, scene, o.pods) : withOwnTimes(ledger, scene);
+  if (!o.isCopy) return withOwnTimes(ledger, scene);
+  const restored = withRestoredJobs(ledger, scene, o.pods);
+  // The time of a Job that was not restored is open.
+  const hasNewTimes = ledger.openTimes !== undefined && restored.past !== ledger.past;
+  return hasNewTimes ? withOpenTimes(restored, { ...scene, before: ledger }) : restored;
 }
 
 /** Adds these runs, whose Job may be gone, as active. Each trigger for which a predecessor has a Job counts as carried out. */

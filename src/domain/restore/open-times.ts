@@ -5,13 +5,7 @@ import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import {
-  asRanges,
-  withTimesInDoubt,
-  isBehind,
-  openAt,
-  withTimesOpen,
-} from "../ledger/open-times.ts";
+import { asRanges, withTimesInDoubt, openAt, withTimesOpen } from "../ledger/open-times.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { listOfStatus } from "../requests/open-times-status.ts";
 
@@ -29,9 +23,8 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
   const active = runs.filter(
     (run) => isTracked(run) && !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run),
   );
-  const known = isBehind(ledger) ? withLostLines(list) : list;
   return withTimesOpen(
-    known,
+    list,
     active.flatMap((run) => asRanges([run], "MayHaveRun")),
   );
 }
@@ -51,7 +44,6 @@ function withLostLines(list: OpenTimes): OpenTimes {
 /**
  * The ledger with the open times of the checkpoint. If later versions may be lost, these times are in doubt: Saturday is listed as
  * failed, but a retry on Monday may have done it.
- * ORDER: before the restore adds its lines, because the list counts each line that the ledger has now as folded in.
  * @param isNewest no version after the checkpoint can be lost
  */
 export function withListOfMark(
@@ -61,9 +53,7 @@ export function withListOfMark(
 ): Ledger {
   const own =
     ledger.openTimes && (mark === undefined ? ledger.openTimes : withLostLines(ledger.openTimes));
-  const list = mark?.openTimes
-    ? { ...present({ done: own?.done }), ...mark.openTimes, lines: ledger.past?.count ?? 0 }
-    : own;
+  const list = mark?.openTimes ? { ...present({ done: own?.done }), ...mark.openTimes } : own;
   return list === undefined
     ? ledger
     : { ...ledger, openTimes: isNewest ? list : withTimesInDoubt(list, "MayHaveRun") };
@@ -82,7 +72,7 @@ export function withKnownList(
   if (last !== undefined && last.token >= rebuilt.token) return rebuilt;
   const shown = listOfStatus(status);
   if (rebuilt.openTimes === undefined && Object.keys(shown).length === 0) return rebuilt;
-  const list = { lines: rebuilt.past?.count ?? 0, ...rebuilt.openTimes, ...shown };
+  const list = { ...rebuilt.openTimes, ...shown };
   return {
     ...rebuilt,
     openTimes: withLostLines(withTimesOpen(list, rebuilt.openTimes?.ranges ?? [])),

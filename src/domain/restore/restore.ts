@@ -61,6 +61,7 @@ import {
 import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
+import { cursorAfterOldMark } from "../migrations/periods.ts";
 import { mergedCursor } from "../ledger/cursor.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
@@ -314,7 +315,11 @@ function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
     ...withDigests(before, mark.taken),
-    ...present({ cursor: mark.cursor && mergedCursor(mark.cursor, before.cursor) }),
+    ...present({
+      cursor: mark.cursor
+        ? mergedCursor(mark.cursor, before.cursor)
+        : cursorAfterOldMark(before, mark),
+    }),
     token: Math.max(token, before.token),
     ...(token >= before.token && present({ movedTimes: mark.movedTimes })),
     // The restored schedule may lack the time that was tried, or may be invalid. That time must be decided all the same.

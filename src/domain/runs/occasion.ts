@@ -11,7 +11,7 @@ import { pendingBackfills } from "../requests/open.ts";
 
 /** The scheduled time of a run, with its period, the last success, and the backfill that has this time still to run. */
 export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
-  // Releases up to bd616cb6 store no period in a claim.
+  // A migrated claim may lack its period.
   const previous = run.previous ?? periodStart(facts, run);
   const { ledger, schedule } = facts;
   const isMoved = hasMovedPeriods(ledger, schedule) && !isOfTrigger(run.manual);

@@ -11,7 +11,6 @@ import type { ExternalJob } from "../formats/run.ts";
 import { lastResult, withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import { withManualWork } from "../periods/manual-work.ts";
-import { aliasOf } from "../ledger/run-kind.ts";
 import { countsForHealth } from "../ledger/health.ts";
 import type { ManualFacts } from "../periods/facts.ts";
 
@@ -58,7 +57,7 @@ export interface ExternalEnd {
 
 /** Its result counts like that of a trigger, but it gets no try. */
 export function withExternalEnd(facts: ManualFacts, { job, seen, exit, now }: ExternalEnd): Ledger {
-  const { owner, ledger } = facts;
+  const { ledger } = facts;
   const { name, uid, tick, requested } = job;
   const { result, ...ending } = endOf(job, seen, now);
   // No watch has the pods of a stopped one, and its program may finish within the grace period.
@@ -67,7 +66,6 @@ export function withExternalEnd(facts: ManualFacts, { job, seen, exit, now }: Ex
     ...result,
     tick,
     job: name,
-    alias: aliasOf(owner.metadata.name, uid),
     replica: FROM_CRON_JOB,
     ...present({
       exitCode: exit?.exitCode,

@@ -101,7 +101,6 @@ export function cloudEventOf(url: string, cluster: string, notice: Notice): Lett
     podFailures: _podFailures,
     mayHaveDone: _mayHaveDone,
     told: _told,
-    alias: _alias,
     ...facts
   } = run;
   const kind = what.toLowerCase();

@@ -9,7 +9,7 @@ import { shownJobTime } from "../../client/time/local.ts";
 import type { Records } from "../../client/facts/records.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { between, currentList, openAt, periodsOf } from "../../domain/ledger/open-times.ts";
+import { between, openAt, periodsOf } from "../../domain/ledger/open-times.ts";
 import { MAX_SKIPS } from "../../domain/requests/resolve.ts";
 
 /** Oldest first. Several times are all in the list of open times. */
@@ -17,7 +17,7 @@ export type Batch = readonly number[];
 
 /** Listed times go together as a span, unless that has an open time which is not chosen. */
 export function batchesOf(ledger: Ledger | undefined, ticks: readonly number[]): Batch[] {
-  const list = currentList(ledger);
+  const list = ledger?.openTimes;
   const batches: number[][] = [];
   for (const tick of ticks) {
     const batch = batches.at(-1);
@@ -35,7 +35,7 @@ export function batchesOf(ledger: Ledger | undefined, ticks: readonly number[]):
 
 /** A retry can also name its times. */
 export const retryBatches = (ledger: Ledger | undefined, ticks: readonly number[]): Batch[] =>
-  ticks.length <= MOST_NAMED && ticks.every((tick) => openAt(currentList(ledger), tick))
+  ticks.length <= MOST_NAMED && ticks.every((tick) => openAt(ledger?.openTimes, tick))
     ? [ticks]
     : batchesOf(ledger, ticks);
 

@@ -12,7 +12,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { readLedger } from "../../client/cluster/ask.ts";
 import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import type { Seen } from "../../client/facts/records.ts";
-import { currentList, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useKept } from "../periods/use-kept.ts";
 import type { Run } from "../runs/run.ts";
@@ -39,7 +39,7 @@ export function useRunsOfTime(object: LockedCronJob, tick: number): RunsOfTime {
     (run) => run.tick === tick && run.manual !== "trigger",
   );
   const last = runs.at(-1);
-  const listed = openAt(currentList(useRecords(object).ledger), tick);
+  const listed = openAt(useRecords(object).ledger?.openTimes, tick);
   const failed = last?.state === "Failed" && mayHaveFinished(last) ? last.job : undefined;
   const ofRow = row?.state === "InDoubt" ? (last?.job ?? rfc3339(tick)) : undefined;
   const inDoubt =

@@ -192,7 +192,6 @@ describe("a ledger that was lost", () => {
     lastTick: NOON + HOUR,
     lastLaunched: NOON,
     cursor: { at: NOON + HOUR, lastTick: NOON + HOUR },
-    lastMissed: NOON + HOUR,
     lastSuccess: NOON + 1_000,
     anchor: NOON - MINUTE,
     token: 7,

@@ -4,7 +4,7 @@ import type { MarkStore } from "../../../src/controller/interfaces.ts";
 import { AWAIT_REDIS_MS, createMarkBook } from "../../../src/controller/marks/book.ts";
 import { createMemory, MAX_ENDED } from "../../../src/controller/marks/memory.ts";
 import { MARK_TTL_MS, markOf } from "../../../src/domain/restore/mark.ts";
-import { markText } from "../../../src/domain/formats/mark.ts";
+import { markText } from "../../../src/domain/formats/mark-json.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aLedger, aStartedRun, NOON } from "../../../tools/samples/objects.ts";
 import { hour } from "../../builders/scene.ts";

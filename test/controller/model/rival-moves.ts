@@ -2,7 +2,7 @@
 import { API_VERSION, LAUNCH_FINALIZER, MUTEX_KIND } from "../../../src/api/names.ts";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { slotsOf } from "../../../src/domain/ledger/slots.ts";
-import { parseToken, tokenText } from "../../../src/domain/formats/mark.ts";
+import { parseToken, tokenText } from "../../../src/domain/formats/mark-json.ts";
 import { tokenFromClock } from "../../../src/domain/ledger/ledger.ts";
 import { fenceNamed, writeFence } from "./api-server.ts";
 import { once } from "./memo.ts";

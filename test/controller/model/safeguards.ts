@@ -9,7 +9,7 @@ import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import { mustStay } from "../../../src/domain/ledger/ledger.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";
-import { parseMark } from "../../../src/domain/formats/mark.ts";
+import { parseMark } from "../../../src/domain/formats/mark-json.ts";
 import { ledgerOf } from "./describe.ts";
 import type { Request, Tamper } from "./types.ts";
 

@@ -189,6 +189,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
       history: {
         add: () => undefined,
         addAfterRestart: () => undefined,
+        storePeriods: () => undefined,
         addFailed: () => undefined,
         flush: () => false,
         check: () => Promise.resolve(undefined),

@@ -22,7 +22,6 @@ const full = aLedger({
   restore: { at: 1, problem: "lost" },
   mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
   lastLaunched: 1,
-  lastMissed: 1,
   cursor: { at: 1, lastTick: 1 },
   lastSuccess: 2,
   lastFailure: 3,
@@ -93,7 +92,7 @@ const REQUIRED = [
 const OPTIONAL = [
   ...fields(
     "",
-    "lastLaunched cursor lastMissed lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
+    "lastLaunched cursor lastSuccess lastFailure consecutiveFailures resumes suspendedUntil",
   ),
   ...fields(
     "",

@@ -54,11 +54,6 @@ describe("the period of noon begins", () => {
       48,
     ],
     ["at the last time of a rarer schedule", facts([run(ago(12))]), 12],
-    [
-      "at a time that 0.3.0 has missed, and whose line has left the ledger",
-      facts([], { lastTick: ago(0.5), lastLaunched: ago(1.5), lastMissed: ago(0.5) }),
-      0.5,
-    ],
     ["at the last time of a more frequent one", facts([run(ago(0.25))]), 0.25],
     [
       "before the times that an edit has dropped",

@@ -5,7 +5,6 @@ import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
   withTimesClosed,
   countOf,
-  currentList,
   isCompleteAt,
   lastOf,
   openAt,
@@ -23,6 +22,7 @@ import {
 } from "../../../src/domain/requests/open-times-status.ts";
 import { periodsToRetry } from "../../../src/domain/requests/open-times.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import { migrated } from "../../builders/migrated.ts";
 import { diceOf } from "../../simulation/plan.ts";
 
 const hour = (count: number) => NOON + count * HOUR;
@@ -34,7 +34,6 @@ const range = (first: number, count = 1, state: OpenState = "Failed"): OpenRange
 });
 const owner = aLockedCronJob({ schedule: "0 * * * *", concurrencyPolicy: "Queue" });
 
-/** As a replica of an older release writes it. */
 const withLine = (ledger: Ledger, time: number, outcome: "Failed" | "Succeeded"): Ledger => ({
   ...ledger,
   past: addPast(ledger.past, {
@@ -113,21 +112,26 @@ describe("the list of open times", () => {
   it("has no failure from before the upgrade", () => {
     expect(ended(withLine(aLedger(), -1, "Failed"), 1, "Failed").openTimes).toEqual({
       since: NOON,
-      lines: 2,
       ranges: [range(1)],
     });
   });
 
-  it("follows what an older replica has recorded, and doubts when lines are gone", () => {
-    let ledger = withLine(withLine(ended(aLedger(), 1, "Failed"), 1, "Succeeded"), 2, "Failed");
-    expect(currentList(ledger)).toBeUndefined();
-    ledger = written(ledger);
-    expect(currentList(ledger)?.ranges).toEqual([range(2)]);
+  it("doubts its times when a write adds more lines than the ledger keeps", () => {
+    const before = ended(aLedger(), 2, "Failed");
+    let ledger = before;
     for (let time = 3; time < 14; time++) ledger = withLine(ledger, time, "Succeeded");
-    expect(written(ledger, ledger, hour(14)).openTimes).toMatchObject({
+    expect(written(before, ledger, hour(14)).openTimes).toMatchObject({
       since: hour(14),
       ranges: [range(2, 1, "InDoubt")],
     });
+  });
+
+  it("doubts its times when an old ledger has lines that the list has not counted", () => {
+    const ledger = withLine(ended(aLedger(), 1, "Failed"), 1, "Succeeded");
+    const listOf = (lines: number) =>
+      migrated({ ...ledger, openTimes: { ...ledger.openTimes, lines } }).openTimes;
+    expect(listOf(2)).toEqual(ledger.openTimes);
+    expect([listOf(1)?.since, listOf(1)?.ranges]).toEqual([undefined, [range(1, 1, "InDoubt")]]);
   });
 
   it("doubts a time when another one has done any part of its period", () => {
@@ -144,7 +148,7 @@ describe("the list of open times", () => {
 
   it("doubts a time whose period overlaps that of a success, however short", () => {
     const ranges = [{ ...range(5), ms: 5 * HOUR }];
-    const ledger = aLedger({ openTimes: { since: NOON, lines: 0, ranges } });
+    const ledger = aLedger({ openTimes: { since: NOON, ranges } });
     const isDoubted = (time: number) =>
       ended(ledger, time, "Succeeded").openTimes?.ranges?.[0]?.state === "InDoubt";
     expect([0, 0.5, 1, 4, 5.5, 6].filter(isDoubted)).toEqual([0.5, 1, 4, 5.5]);

@@ -86,7 +86,7 @@ describe("coverage", () => {
 
   it("does not know a failed time that the list has closed without a line", () => {
     const ranges = asRanges([failure(1, 2)], "Failed");
-    const ledger = aLedger({ lastTick: hour(2), openTimes: { since: hour(0), lines: 0, ranges } });
+    const ledger = aLedger({ lastTick: hour(2), openTimes: { since: hour(0), ranges } });
     expect(hoursOf([failure(0, 1), failure(1, 2)], ledger)).toBe("unknown notDone notDone");
   });
 });
@@ -98,7 +98,7 @@ describe("records of an older release", () => {
       past.filter(({ outcome }) => outcome === "Failed"),
       "Failed",
     );
-    const ledger = aLedger({ openTimes: { since: hour(0), lines: 0, ranges } });
+    const ledger = aLedger({ openTimes: { since: hour(0), ranges } });
     expect(withCheckedList(ledger, { owner, past }).openTimes!.ranges).toMatchObject([
       { count: 2, state: "InDoubt" },
       { count: 1, state: "Failed" },
@@ -106,7 +106,7 @@ describe("records of an older release", () => {
   });
 
   it("make retry --all say that a failure from before the list is not known", () => {
-    const ledger = aLedger({ lastTick: hour(2), openTimes: { since: hour(2), lines: 0 } });
+    const ledger = aLedger({ lastTick: hour(2), openTimes: { since: hour(2) } });
     const textOf = (last: PastRun) =>
       notKnownText({ object: owner, ledger, past: [success(0, 1), last] }, ALL);
     expect(textOf(failure(1, 2))).toContain("is not known");

@@ -1,4 +1,4 @@
-/** The cursor of periods, and the fields in which release 0.3.0 has the same facts. */
+/** The cursor of periods, also of a ledger in which release 0.3.0 has the same facts in other fields. */
 import { describe, expect, it } from "vitest";
 import { addPast } from "../../../src/domain/ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../../../src/domain/formats/past-run.ts";
@@ -8,8 +8,9 @@ import { withCursor } from "../../../src/domain/periods/cursor-record.ts";
 import { withMissedLines } from "../../../src/domain/periods/missed-lines.ts";
 import { previousTime } from "../../../src/domain/periods/period.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
-import { markText, parseMark } from "../../../src/domain/formats/mark.ts";
+import { markText, parseMark } from "../../../src/domain/formats/mark-json.ts";
 import { aLedger, aLockedCronJob, aRun } from "../../../tools/samples/objects.ts";
+import { migrated } from "../../builders/migrated.ts";
 import { hour } from "../../builders/queue.ts";
 import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
 
@@ -88,17 +89,7 @@ describe("the line of a time that a restore holds back", () => {
 });
 
 describe("release 0.3.0", () => {
-  it("finds a skip and a miss in its own fields", () => {
-    const skipped = missed(STARTED, 2, SKIP);
-    expect(skipped).toMatchObject({
-      lastMissed: hour(2),
-      openTimes: { passedOn: passedOn(2, 1).passedOn },
-    });
-    expect(written(skipped, { runs: [BACKFILL] }).openTimes?.passedOn).toBeUndefined();
-    expect(missed(skipped, 3).lastMissed).toBe(hour(3));
-  });
-
-  it.each<[string, Partial<Ledger>, number]>([
+  it.each<[string, object, number]>([
     ["started a time", { lastLaunched: hour(4) }, 4],
     ["missed a time", { lastMissed: hour(4) }, 4],
     [
@@ -108,13 +99,16 @@ describe("release 0.3.0", () => {
     ],
     ["run a time in another cluster", {}, 4],
   ])("has %s behind the stored cursor", (_, fields, begin) => {
-    const ledger = { ...STARTED, lastTick: hour(4), ...fields };
+    const ledger = migrated({ ...STARTED, lastTick: hour(4), ...fields });
     expect(beginOf(ledger, 5)).toBe(hour(begin));
     expect(written(ledger, {}).cursor).toMatchObject({ at: hour(begin), lastTick: hour(4) });
   });
 
   it("has backfilled a time that this release has skipped", () => {
-    expect(beginOf({ ...missed(STARTED, 2, SKIP), openTimes: { lines: 1 } }, 3)).toBe(hour(2));
+    const skipped = { ...missed(STARTED, 2, SKIP), lastMissed: hour(2) };
+    expect(beginOf(migrated({ ...skipped, openTimes: { lines: 1 } }), 3)).toBe(hour(2));
+    const pending = { ...passedOn(2, 1), lines: 1 };
+    expect(beginOf(migrated({ ...skipped, openTimes: pending }), 3)).toBe(hour(1));
   });
 });
 

@@ -28,7 +28,7 @@ const close = job(
   undefined,
   {
     requests: [request],
-    openTimes: { since: 1, lines: 0 },
+    openTimes: { since: 1 },
   },
 );
 

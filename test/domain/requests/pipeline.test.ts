@@ -95,7 +95,7 @@ describe("a job with inherited times", () => {
   });
 
   it.each([
-    ["with", { openTimes: { since: 1, lines: 0, ranges: asRanges(hourly(0), "Failed") } }],
+    ["with", { openTimes: { since: 1, ranges: asRanges(hourly(0), "Failed") } }],
     ["without", {}],
   ])("recommends a check after a success, %s a list of open times", (_, stored) => {
     const past = [

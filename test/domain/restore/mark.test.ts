@@ -4,7 +4,7 @@ import { lossOf } from "../../../src/domain/decide/restore.ts";
 import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { futureIn, markOf } from "../../../src/domain/restore/mark.ts";
-import { markText, parseMark, parseToken } from "../../../src/domain/formats/mark.ts";
+import { markText, parseMark, parseToken } from "../../../src/domain/formats/mark-json.ts";
 import {
   digestOf,
   MAX_DONE,

@@ -27,7 +27,7 @@ describe("a Job from the CronJob", () => {
   );
 
   it.each(["bill-29999999", "bill-backfill01", "bill-rerun12345", "x"])(
-    "is a manual run under the name %s, also for release 0.3.0",
+    "is a manual run under the name %s",
     (name) =>
       withFailure({}, async (w) => {
         create(w, name);
@@ -36,9 +36,6 @@ describe("a Job from the CronJob", () => {
         expect(w.periods("bill").at(-1)).toBe("12:01 12:06");
         expect(JSON.parse(await w.ask("history bill -o json"))[1].job).toBe(name);
         expect(await w.ask("history bill -o csv")).toContain(`,${name},`);
-        expect(JSON.parse(w.ledgerText("bill")).past.lines[1].split(",")[10]).toMatch(
-          /^bill-m\w{9}$/,
-        );
       }),
   );
 

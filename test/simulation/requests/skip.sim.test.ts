@@ -22,7 +22,6 @@ describe("skip", () => {
           await w.ask(`skip tax --run ${at(3)}`);
           await w.wait(5);
           expect(await w.ask("status tax")).toMatch(/Skips:[^]*admin +stocktaking/);
-          expect(JSON.parse(w.ledgerText("tax")).version).toBe(7);
           await w.until("12:04:20");
           for (const name of ["tax", "mail"]) {
             expect(w.periods(name)).toEqual(["12:00 12:01", "12:01 12:04"]);

@@ -1,4 +1,5 @@
 /** `lockedcron logs`: what the containers of one run have written. */
+import { isExternal } from "../../../domain/ledger/run-kind.ts";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Job, LockedCronJob } from "../../../api/types.ts";
 import { readTemplate } from "../../../client/facts/template.ts";
@@ -242,7 +243,7 @@ function choose({ object, runs, past }: Known, { values, switches }: Call): Run 
   const run = runs.findLast((one) => one.job === wanted || one.tick === tick);
   if (run !== undefined) return run;
   const missed = past.findLast((one) => one.tick === tick);
-  if (missed?.alias !== undefined)
+  if (missed !== undefined && isExternal(missed))
     throw new Error(
       `the log of that run is gone, because Job ${missed.job} was deleted and created again`,
     );

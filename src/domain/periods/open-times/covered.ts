@@ -77,8 +77,8 @@ export function withManualRepairs<T extends SharedTimes>(
 }
 
 /**
- * Puts each open time in doubt whose work may be done, before a retry is accepted. Release 0.3.0 has listed some such times as
- * failed, and so does a write that cannot read the History.
+ * Puts each open time in doubt whose work may be done, before a retry is accepted. A write that cannot read the History
+ * lists some such times as failed.
  */
 export function withCheckedList(ledger: Ledger, { owner, past }: Lines): Ledger {
   const { openTimes: list } = ledger;

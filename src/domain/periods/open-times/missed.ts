@@ -5,7 +5,6 @@ import { isDroppedByEdit } from "../../ledger/lines.ts";
 import { ticksFrom } from "../../ledger/ledger.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts";
-import { backlogOfOldLine } from "../../legacy/missed.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
 import { cursorOfPeriods, endOfLastPeriod } from "../cursor-record.ts";
 import { previousTime } from "../period.ts";
@@ -70,21 +69,13 @@ function lastDecidedBefore(tick: number, { past }: Ledger, { before }: TimesFact
   return Math.max(0, ...times.filter((time) => time < tick));
 }
 
-/**
- * The undecided times among which the line's times were. A line of a release up to 0.2.0 was decided in an earlier write, so its
- * times are counted back.
- */
+/** The undecided times among which the line's times were; undefined if no schedule tells. */
 function backlogOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): Backlog | undefined {
   const { before, schedule } = facts;
-  if (schedule === undefined) return undefined;
-  const undecided = before && backlogOf(before, schedule);
-  const backlog =
-    undecided && undecided.from < line.tick ? undecided : backlogOfOldLine(schedule, line);
-  const from = backlog?.schedule.lastFire(
-    backlog.from,
-    lastDecidedBefore(line.tick, ledger, facts),
-  );
-  return backlog && { ...backlog, from: from ?? backlog.from };
+  const backlog = before && schedule && backlogOf(before, schedule);
+  if (backlog === undefined || backlog.from >= line.tick) return undefined;
+  const from = backlog.schedule.lastFire(backlog.from, lastDecidedBefore(line.tick, ledger, facts));
+  return { ...backlog, from: from ?? backlog.from };
 }
 
 /**

@@ -81,28 +81,25 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
     owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner);
   if (!isNeeded && ledger.openTimes === undefined) return ledger;
   const now = Math.floor(facts.now);
-  const { count = 0, lines = [] } = ledger.past ?? {};
-  const { since = now, ...stored }: OpenTimes = ledger.openTimes ?? {
-    lines: before?.past?.count ?? 0,
-  };
-  const added = count - stored.lines;
-  // Releases up to 0.2.0 add lines and leave the list alone. If more were added than the ledger keeps, a lost line may be the
-  // repair of an open Saturday. So each open time is in doubt, and the list is complete only from now on.
-  const hasGap = added < 0 || added > lines.length;
+  const { since = now, ...stored } = ledger.openTimes ?? {};
+  const added = (ledger.past?.count ?? 0) - (before?.past?.count ?? 0);
+  const lines = newIn(before?.past, ledger.past);
+  // One write of a restore may add more lines than the ledger keeps, and a lost line may be that of an open Saturday. So each open
+  // time is in doubt, and the list is complete only from now on.
+  const hasGap = added > lines.length;
   const doneBefore = spansBefore(ledger, facts);
   const done = doneBefore && spansAfter(doneBefore, ledger, facts);
   let list: OpenTimes = {
     ...stored,
     ...present({ done }),
-    lines: count,
     ...(isNeeded && { since: hasGap ? now : since }),
   };
   if (hasGap) list = withTimesInDoubt(list, "InDoubt");
-  const fresh = added > 0 ? runsOfLines(lines.slice(-added)) : [];
+  const fresh = runsOfLines(lines);
   for (const line of fresh) list = withLine(list, line, ledger, facts);
   list = withTimesNotInherited(list, fresh, ledger, facts);
   if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
-    const past = [...olderLines(facts), ...runsOfLines(newIn(before?.past, ledger.past))];
+    const past = [...olderLines(facts), ...fresh];
     const records = { owner, past, done: done ?? doneOf({ owner, past, ledger }) };
     const earlier = { owner, past: past.slice(0, -fresh.length), done: doneBefore };
     list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);

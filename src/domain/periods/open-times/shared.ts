@@ -17,12 +17,11 @@ import {
   withUnknown,
 } from "../../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../../formats/open-times.ts";
-import { oldFieldsOf } from "../../legacy/cursor.ts";
 
 /** The fields of the list that other ledgers get. */
 export function sharedOf(list: SharedTimes = {}): SharedTimes {
   const { ranges, unknown, skips, changes } = list;
-  return present({ ranges, unknown, skips, ...oldFieldsOf(list), changes });
+  return present({ ranges, unknown, skips, changes });
 }
 
 /** Whether the first list has each change of the second. */
@@ -112,7 +111,6 @@ export function mergeOpenTimes(own: SharedTimes, other: SharedTimes): SharedTime
       openInBoth,
     ),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
-    ...oldFieldsOf(a, b),
     changes: changesOfBoth(a, b),
   });
 }

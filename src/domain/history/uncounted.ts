@@ -1,35 +1,34 @@
 /**
- * This file turns lines of the history into done spans (docs/design/scheduling.md#periods-of-older-releases). Releases up to
- * 0.3.0 write only lines: before an upgrade, beside this release, and after a rollback. A ledger that has lost versions, and a
- * job that stores no spans, need this file with any release. Pure.
+ * This file turns lines of the history into done spans (docs/design/scheduling.md#lines-without-spans). A job that stores no spans has
+ * only its lines, and stored spans lack some after a rebuild, a restore, or a write that could not read the History. Pure.
  */
 import { hash32 } from "../../base/hash.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import type { Past, PastRun } from "../formats/past-run.ts";
-import { isDoubtful, withResult } from "../history/done-lines.ts";
+import { isDoubtful, withResult } from "./done-lines.ts";
 import { linesOfCopies } from "../ledger/lines.ts";
 import { isUncounted } from "../ledger/done-spans.ts";
 import type { DoneSpans } from "../formats/done-spans.ts";
 import { overlaps, spanOf, type TimeSpan } from "../formats/span.ts";
-import type { SpannedLine } from "./lines.ts";
+import type { SpannedLine } from "./line-periods.ts";
 
-/** The hash of the ledger's newest line. The spans store it, so that a further line of a release up to 0.3.0 shows. */
+/** The hash of the ledger's newest line. The spans store it, so that a further line shows. */
 export const hashOfNewest = (past: Past | undefined): number => hash32(past?.lines.at(-1) ?? "");
 
-/** Whether the spans have each line of the ledger. They do not after a release up to 0.3.0 has added one. */
+/** Whether the spans have each line of the ledger. */
 export const hasAllLines = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
   done?.counted?.line === hashOfNewest(past);
 
 /**
- * Whether the ledger still has each line that the spans lack. It keeps ten lines, so after a rollback in which 0.3.0 has run
- * thirty times, only the History has the first twenty.
+ * Whether the ledger still has each line that the spans lack. It keeps ten lines, so after thirty runs during which the
+ * History could not be read, only the History has the first twenty.
  */
 export const needsNoHistory = (done: DoneSpans | undefined, past: Past | undefined): boolean =>
   hasAllLines(done, past) ||
   past?.lines.some((line) => hash32(line) === done?.counted?.line) === true;
 
 /**
- * The spans with the results that they lack, such as those of releases up to 0.3.0. The fencing token shows whether a result is
+ * The spans with the results that they lack. The fencing token shows whether a result is
  * counted already, so that a Monday which is read twice does not become a double.
  * @param lines in the order of the history
  * @param past the history that they come from, which also has the manual runs

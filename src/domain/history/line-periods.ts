@@ -1,7 +1,7 @@
 /**
- * This file finds the span that each line of the history speaks of (docs/design/scheduling.md#periods-of-older-releases).
- * Releases up to 0.2.0 store no period in a line, and 0.3.0 stores none for most successes of a job without open times. Such a
- * period is inferred from the other lines and the schedule. Pure.
+ * This file finds the span that each line of the history speaks of (docs/design/scheduling.md#lines-without-spans). A line lacks its
+ * period if its run was rebuilt from a Job, if it stands for several times, and until migrations/history.ts has completed an old line.
+ * Such a period is inferred from the other lines and the schedule. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
@@ -18,8 +18,8 @@ import type { PastRun } from "../formats/past-run.ts";
 import { spanOfEqual } from "../formats/span.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import { linesOfTimes } from "../history/outcome.ts";
-import type { PeriodRecords } from "../history/records.ts";
+import { linesOfTimes } from "./outcome.ts";
+import type { PeriodRecords } from "./records.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 
 export interface SpannedLine {
@@ -29,8 +29,8 @@ export interface SpannedLine {
 }
 
 /**
- * The lines with the beginnings of their periods, in the order of the history. A beginning is inferred where a release up to
- * 0.3.0 has stored none, and for a line of several missed times. Triggers, which have no period, and requests that got no Job are
+ * The lines with the beginnings of their periods, in the order of the history. A beginning is inferred where the line has
+ * none, and for a line of several missed times. Triggers, which have no period, and requests that got no Job are
  * left out.
  */
 export function spannedLines(records: PeriodRecords): SpannedLine[] {
@@ -70,8 +70,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
 }
 
 /**
- * Where the line's first period begins by the present schedule; undefined if that lacks the time. This is the last resort for a
- * line of a release up to 0.3.0.
+ * Where the line's first period begins by the present schedule; undefined if that lacks the time. This is the last resort.
  */
 function writtenBegin(
   schedule: Schedule | undefined,
@@ -84,8 +83,8 @@ function writtenBegin(
 }
 
 /**
- * Returns a function that infers the beginning for a line of the schedule. Lines of times that were left out need that, and so do
- * most successes of releases up to 0.3.0.
+ * Returns a function that infers the beginning for a line of the schedule. Lines of times that were left out need that, and so does
+ * the success of a rebuilt run.
  *
  * Such a period began at the time before it, but that time's line may be lost. With only the lines of Monday and Friday left,
  * Friday must not count for four days. Each claim raises the token by one, so the tokens show whether a run lay between them.
@@ -145,24 +144,28 @@ function beginsByNeighbors(
 const lastBefore = (sorted: readonly PastRun[], time: number): PastRun | undefined =>
   sorted[bisect(sorted, ({ tick }) => tick >= time) - 1];
 
-/**
- * Where the period of a decided time begins whose line lacks it, as the lines of releases up to 0.3.0 may; undefined if the
- * records cannot tell.
- */
-export function beginOfOldLine(records: PeriodRecords, tick: number): number | undefined {
-  const { owner, ledger, schedule } = records;
+/** Where the period of a decided time begins whose line lacks it; undefined if the records cannot tell. */
+export function inferredBegin(records: PeriodRecords, tick: number): number | undefined {
   const { line, begin } =
     spannedLines(records).findLast((one) => one.line.tick === tick && isScheduled(one.line)) ?? {};
   if (begin === undefined || line?.count !== undefined) return undefined;
+  return certainBegin(records, tick, begin);
+}
+
+/** The inferred begin, cut to what a retry may get. The lines between this time and the one before it may be lost, or be in another cluster. */
+export function certainBegin(
+  { owner, ledger, schedule }: PeriodRecords,
+  tick: number,
+  begin: number,
+): number {
   const written = schedule?.previous(tick) ?? begin;
-  // The lines between this time and the recorded one before it may be lost, or be in another cluster.
   const mayLackLines = written > (ledger?.anchor ?? Infinity) || owner.spec.fleet !== undefined;
   return mayLackLines ? Math.max(begin, written) : begin;
 }
 
 /**
- * Whether no record has the period of a time that ran before the last edit. Release 0.2.0 has run the first time of a daily job,
- * and stored no period. The job is hourly now, so the schedule would give a retry of that day one hour. Such a retry is refused.
+ * Whether no record has the period of a time that ran before the last edit. The line of the first run of a daily job
+ * has no period. The job is hourly now, so the schedule would give a retry of that day one hour. Such a retry is refused.
  */
 export function hasLostPeriod(records: PeriodRecords, tick: number): boolean {
   const { ledger, past } = records;
@@ -171,6 +174,6 @@ export function hasLostPeriod(records: PeriodRecords, tick: number): boolean {
     tick <= (ledger?.anchor ?? 0) &&
     lines.some((line) => isScheduled(line) && line.token !== undefined) &&
     lines.every(({ previous }) => previous === undefined) &&
-    beginOfOldLine(records, tick) === undefined
+    inferredBegin(records, tick) === undefined
   );
 }
