@@ -77,7 +77,13 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
   const deploys = createDeploys(options, context, jobState, scheduler.busy);
-  const progress = watchProgress(options.localClock, members, watches, queue);
+  const progress = watchProgress(
+    options.localClock,
+    members,
+    watches,
+    queue,
+    () => phase() === "waiting",
+  );
   const beat = (): void =>
     [sweeper, earlyMarks, priorities, status, progress, caches.takeovers].forEach((part) =>
       part.beat(),

@@ -19,12 +19,14 @@ export function watchProgress(
   members: Pick<Membership, "count">,
   watches: Pick<Watches, "silentMs">,
   queue: Pick<WorkQueue, "stalledMs">,
+  /** It leaves all jobs to older replicas, so its queue stands on purpose. */
+  isWaiting: () => boolean = () => false,
 ): Progress {
   /** Since then this replica has renewed its Lease, so the API server answers. */
   let answeredSince = clock.monotonic();
 
   function beat(): void {
-    if (members.count() === 0) answeredSince = clock.monotonic();
+    if (members.count() === 0 || isWaiting()) answeredSince = clock.monotonic();
   }
 
   return {

@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import type { Lease } from "../../../src/api/types.ts";
 import { createController } from "../../../src/controller/controller.ts";
 import { leaseFor } from "../../../src/controller/membership/lease.ts";
+import type { Controller } from "../../../src/controller/options.ts";
 import { LEDGER_VERSION } from "../../../src/domain/formats/ledger.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { withJobs, type World } from "../requests/world.ts";
@@ -38,10 +39,11 @@ function olderReplica({ api, stage }: World, annotations: object = {}) {
 }
 
 /** Starts a replica, and notes what it tells and sends to Redis. */
-function newReplica({ replicas }: World, slot = 0) {
+function newReplica({ replicas }: World) {
   const seen = { waitsFor: [] as readonly string[], checkpoints: 0, lockStates: [] as string[] };
+  let controller: Controller | undefined;
   replicas.release.createController = ({ markStore, locks, hooks, ...o }) =>
-    createController({
+    (controller = createController({
       ...o,
       hooks: { ...hooks, waitsFor: (older) => (seen.waitsFor = older) },
       markStore: {
@@ -56,9 +58,9 @@ function newReplica({ replicas }: World, slot = 0) {
           return states;
         },
       },
-    });
-  replicas.start(slot);
-  return seen;
+    }));
+  replicas.start(0);
+  return Object.assign(seen, { standstill: () => controller!.standstill() });
 }
 
 /** The job `load` has no ledger yet, and no replica of this format runs. */
@@ -90,11 +92,12 @@ it("a new replica writes only its Lease and takes no rank, says why, and begins 
     const seen = newReplica(w);
     await w.wait(10);
     w.edit("load", { failedJobsHistoryLimit: 2 });
-    await w.until("12:05:58");
+    await w.until("12:06:58");
     expect(writes(w)).toEqual([]);
     expect(seen).toMatchObject({ waitsFor: ["old"], checkpoints: 0 });
     expect(leaseOfNew(w).metadata.annotations![NAMESPACES]).toBe("-");
     expect([...w.replicas.factsOf(0)]).toEqual([]);
+    expect(seen.standstill()).toBeUndefined();
 
     old.stop();
     await w.wait(3);
@@ -224,3 +227,29 @@ it("while it waits, it keeps the lock of an active run, and writes no checkpoint
       expect(new Set(seen.lockStates)).toEqual(new Set(["renewed"]));
     },
   ));
+
+it("a run does not wait while the ledgers of other jobs are rewritten for a minute", () => {
+  const isDue = (i: number) => i % 30 === 0;
+  const all = Array.from({ length: 61 }, (_, i) => [
+    `job-${i}`,
+    isDue(i) ? EACH_MINUTE : { schedule: "@yearly" },
+  ]);
+  const specs = Object.fromEntries(all);
+  return withJobs(specs, async (w) => {
+    w.replicas.crash({ do: "stop", at: 0, slot: 0, podGoes: true });
+    await w.wait(1);
+    for (const name of Object.keys(specs)) asOlderLedger(w, name);
+    const old = olderReplica(w);
+    w.replicas.release.createController = (o) => createController({ ...o, workers: 1 });
+    w.replicas.start(0);
+    await w.until("12:00:55");
+    const slow = { at: 0, forMs: Infinity, until: Infinity, delayMs: 1_000 };
+    w.stage.disturb({ do: "lateRequests", only: "ledgers", ...slow });
+    old.stop();
+    await w.until("12:01:15");
+    expect(["job-0", "job-30", "job-60"].flatMap(w.times)).toEqual(["12:01", "12:01", "12:01"]);
+    await w.wait(120);
+    const versions = Object.keys(specs).map((name) => JSON.parse(w.ledgerText(name)).version);
+    expect(new Set(versions)).toEqual(new Set([LEDGER_VERSION]));
+  });
+});
