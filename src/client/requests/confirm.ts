@@ -74,7 +74,8 @@ function confirmation(records: Records, word: Word, now: number): WordChange {
     ...(isLastFailure && { [RESUME_ANNOTATION]: job }),
   };
   const text = `confirmed that Job ${job} has done its work. The run of ${jobTime(object, tick)} counts as a success`;
-  // Only a scheduled time gets a line with the person and the note.
+  // Only a scheduled time gets a line with the person and the note. It needs the annotation too, which alone tells that the Job did
+  // the work, and not a person since. Otherwise a backfill that waits to repeat the time would take the line for newer work, and pass it.
   if (isTriggered)
     return {
       text: note === undefined ? text : `${text}\nThe note is not stored for this run.`,

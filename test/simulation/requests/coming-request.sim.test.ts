@@ -1,6 +1,7 @@
 /** A request with --downstream that has not reached a later job yet. */
 import { expect, it } from "vitest";
 import { QUEUED_REQUEST_PREFIX } from "../../../src/api/names.ts";
+import { RUN_MS } from "../../../src/controller/status/timing.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import { withJobs, type World } from "./world.ts";
@@ -55,6 +56,8 @@ it("the later job starts at once when that request is cancelled", () =>
     await w.ask("cancel bill");
     await w.wait(2);
     expect(w.times("mail")).toEqual(["12:03"]);
+    // The status follows a start after this time.
+    await w.wait(RUN_MS / 1000);
     expect(degradedOf(w)).toBeUndefined();
   }));
 
