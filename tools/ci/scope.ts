@@ -110,7 +110,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/in-fleet.test.ts": "test/ui/in-fleet.unit.test.ts",
   "test/ui/keycloak.test.ts": "test/ui/login.unit.test.ts",
   "test/simulation/requests/long-proof.sim.test.ts": "test/domain/periods/done.test.ts",
-  "test/simulation/requests/two-releases.sim.test.ts": "test/domain/periods/cursor.test.ts",
+  "test/simulation/requests/two-releases.sim.test.ts": "test/compat/stored.unit.test.ts",
   "test/simulation/rollout/releases.sim.test.ts": "test/simulation/rollout/waiting.sim.test.ts",
   "test/ui/no-operator.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/site.test.ts": "test/house/docs.test.ts",

@@ -136,7 +136,7 @@
       - ["refusal?.count ?? 0", "(refusal?.count)"]
       - ["attempts.at(-1)?.n ?? 0", "(attempts.at(-1)?.n)"]
     src/domain/runs/claim.ts:
-      - ["backfillCursorOf(ledger, id) ?? -Infinity", "(backfillCursorOf(ledger, id))"]
+      - ["closedUpTo(record) ?? -Infinity", "(closedUpTo(record))"]
 
 - reason: The check is for the compiler. The field that is read next is absent in each other case.
   mutants:

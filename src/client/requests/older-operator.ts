@@ -4,7 +4,7 @@ import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 
 /**
- * The operator rewrites each ledger once its last older replica has ended, so the stored format tells. Without the ledger, only a
+ * A ledger is rewritten once all replicas of its operator write today's format, so the stored format tells. Without the ledger, only a
  * status that lacks `requests` does.
  * @param ledger undefined if the job has none, or the person may not read it
  * @throws Refusal

@@ -100,8 +100,8 @@ function spansOfOneTime({ scheduled, lines }: Results, ledger: Ledger): TimeSpan
 }
 
 /**
- * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint of 0.3.0 was
- * left of its predecessor, Tuesday's line may be lost.
+ * A job has a line of Monday, is created again on Wednesday, and has its next line on Thursday. If only a checkpoint was left of its
+ * predecessor, Tuesday's line may be lost: the checkpoint may be older, and no line with a verified user is read from it.
  */
 function mayLackLines({ owner, ledger, schedule }: Results, before: number, tick: number): boolean {
   if (ledger?.formerOwners === undefined || schedule === undefined) return false;
