@@ -46,7 +46,7 @@ export function mergeRequests(older: Requests, newer: Requests): Requests {
 
 /**
  * The requests of the ledger in the form of the register. A backfill is among them only if the register does not know how far it is.
- * Otherwise twenty that have ended here long ago would push out the one that another cluster is running.
+ * So the register keeps the order in which its requests have last moved, and forgets the one that has rested longest.
  */
 export function requestsToTell(ledger: Ledger, shared: Shared): Requests {
   const { triggers = [], resumes, taken: done, requests = [], lastBackfill } = ledger;

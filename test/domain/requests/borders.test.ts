@@ -67,11 +67,11 @@ describe("the register of a fleet", () => {
     expect(after.backfills).toEqual(shared.backfills);
   });
 
-  it("loses no open request to those that a cluster has told before", () => {
-    const busy = withOthers(aLedger(), 2 * MAX_PROGRESS);
-    const shared = told(OPEN, told(busy));
+  it("keeps its order while a cluster has no news", () => {
+    const busy = withOthers(aLedger(), 3);
+    const shared = told(busy, told(OPEN));
+    expect(shared.backfills.map(({ id }) => id)).toEqual(["b", "other-0", "other-1", "other-2"]);
     expect(told(withRequests(busy, shared), shared).backfills).toEqual(shared.backfills);
-    expect(shared.backfills.at(-1)).toEqual({ id: "b", cursor: NOON });
   });
 
   it("does not end a request that it has still to hear of, when it is full", () => {

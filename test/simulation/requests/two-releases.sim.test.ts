@@ -6,6 +6,7 @@ import {
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
 } from "../../../src/api/names.ts";
+import { isOutdated } from "../../../src/domain/formats/ledger.ts";
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
 import { releaseOf, untilMinute, withBilling } from "../fleet/billing.ts";
@@ -117,6 +118,7 @@ it.each(["eu", "us"] as const)(
       {},
       async (billing) => {
         const { eu, us, periods, work } = billing;
+        await untilMinute(0.3);
         billing[old === "eu" ? "us" : "eu"].install(THIS_RELEASE);
         work.lastsMs = 15_000;
         await untilMinute(1.5);
@@ -130,6 +132,8 @@ it.each(["eu", "us"] as const)(
           site.order(null);
         }
         await untilMinute(15);
+        const upgraded = [eu, us].filter((site) => !isOutdated(site.ledger()));
+        expect(upgraded).toEqual([old === "eu" ? us : eu]);
         const past = periods.filter((period) => period.includes("--"));
         expect(past.map((period) => period.slice(3))).toEqual(
           Array.from({ length: 20 }, (_, n) => `${n - 60}-${n - 59}`),
