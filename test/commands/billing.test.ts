@@ -28,7 +28,7 @@ const patch = (name: string, spec: object) =>
     { namespace: site.namespace, name },
     { type: "merge", body: { spec } },
   );
-const setBackfill = (name: string, value: string | null) =>
+const setBackfill = (name: string, value: string) =>
   site.client.patch(
     resources.lockedCronJobs,
     { namespace: site.namespace, name },
@@ -299,7 +299,7 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
     });
     await ask("backfill", "c-load", ...range(1, 4), "--downstream", "--id=once", "--yes");
     await until("a run is active", async () => (await site.get("c-load")).status?.active?.[0]?.uid);
-    await setBackfill("c-load", null);
+    await ask("cancel", "c-load");
     expect(await outcomes("c-bill", 1)).toEqual(["Missed"]);
     expect(JSON.parse(await ask("history", "c-bill", "-o", "json"))).toMatchObject([
       { count: 4, reason: "BackfillCancelled" },

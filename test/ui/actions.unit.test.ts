@@ -22,6 +22,7 @@ test("a change decides by the newest state of the object that the person has see
   const written: unknown[] = [];
   const client = aClient({
     get: () => Promise.resolve({ ...seen, status: { activeCount: 2 } }),
+    list: () => Promise.resolve({ items: [] }),
     patch: (_: unknown, __: unknown, patch: unknown) => Promise.resolve(written.push(patch)),
   });
   const change = changing(client, seen, (object) => suspended(object, { until: Infinity }, NOON));

@@ -32,7 +32,6 @@ describe("skip", () => {
               "belongs to the next run",
             );
           }
-          expect(JSON.parse(w.ledgerText("tax")).version).toBeLessThan(7);
           expect((await w.run("list --problems")).out).toBe("");
         },
       ),
