@@ -9,7 +9,6 @@ import type { Option, Parsed } from "./config/option-kinds.ts";
 import { FIELDS, OPTIONS, type Field, type Values } from "./config/options.ts";
 import type { RedisNode, TlsFiles } from "./config/redis.ts";
 import { readLists, type RedisLists } from "./config/redis-lists.ts";
-import { usage } from "./config/usage.ts";
 import { present, type Present } from "./base/present.ts";
 import { createRedactor } from "./telemetry/index.ts";
 
@@ -26,7 +25,7 @@ export type Config = Omit<Present<Values>, RedisField | "namespace" | "replica">
 
 export type LoadedConfig =
   | { kind: "config"; config: Config; warnings: string[] }
-  | { kind: "help"; text: string }
+  | { kind: "help" }
   | { kind: "version" }
   | { kind: "invalid"; problems: ConfigProblem[]; text: string };
 
@@ -49,7 +48,7 @@ const NAMESPACE_FILE = "/var/run/secrets/kubernetes.io/serviceaccount/namespace"
 export function loadConfig(input: ConfigInput): LoadedConfig {
   const { argv, env, hostname = systemHostname, readFile = readText } = input;
   const flags = readArguments(argv);
-  if (flags.help) return { kind: "help", text: usage() };
+  if (flags.help) return { kind: "help" };
   if (flags.version) return { kind: "version" };
 
   const variables = readVariables(env);

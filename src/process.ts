@@ -28,7 +28,7 @@ export async function runProcess(
   const loaded = loadConfig({ argv, env });
   switch (loaded.kind) {
     case "help":
-      process.stdout.write(loaded.text);
+      process.stdout.write((await import("./config/usage.ts")).usage());
       return 0;
     case "version":
       process.stdout.write(versionText(argv, process.stdout.isTTY));

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { configSecrets, loadConfig } from "../src/config.ts";
 import type { Config, ConfigInput, ConfigProblem } from "../src/config.ts";
-import { optionRows } from "../src/config/usage.ts";
+import { optionRows, usage } from "../src/config/usage.ts";
 import { createRedactor } from "../src/telemetry/index.ts";
 
 const THREE = "redis://a,redis://b,redis://c";
@@ -160,8 +160,8 @@ describe("sources", () => {
   });
 
   it("--help goes before everything that is wrong, and names every setting", () => {
-    const loaded = load({ argv: ["--nonsense", "--help"] });
-    const text = loaded.kind === "help" ? loaded.text : "";
+    expect(load({ argv: ["--nonsense", "--help"] })).toEqual({ kind: "help" });
+    const text = usage();
     for (const { flag, variable } of optionRows()) expect(text).toContain(flag ?? variable);
   });
 

@@ -1,5 +1,5 @@
-/** Flags: how they are declared, read and shown in --help. For the operator and for each command of `lockedcron`. */
-import { Command, Option } from "commander";
+/** Flags: how they are declared and read. For the operator and for each command of `lockedcron`. */
+import { parseArgs, type ParseArgsOptionsConfig } from "node:util";
 import { closest } from "./closest.ts";
 
 export interface Flag {
@@ -50,7 +50,7 @@ export interface ParsedFlags {
   readonly switches: ReadonlySet<string>;
 }
 
-/** Never throws. It returns all problems, where commander's own checks would stop at the first. */
+/** Never throws. It returns all problems, where the checks of `parseArgs` would stop at the first. */
 export function parseFlags(
   syntax: Syntax,
   argv: readonly string[],
@@ -96,59 +96,58 @@ interface FlagToken {
 /** A text is an operand. */
 type Token = string | FlagToken;
 
+const isSwitch = (flag: Flag | undefined): boolean =>
+  flag !== undefined && flag.value === undefined;
+
 /** In the order of the words, because `convert a -f b c` prints its files in that order. */
 function tokensOf({ flags, hasOperands, dashedValue }: Syntax, argv: readonly string[]): Token[] {
   const tokens: Token[] = [];
-  const withoutValue = (): FlagToken | undefined => {
-    const last = tokens.at(-1);
-    return typeof last === "object" && last.value === undefined ? last : undefined;
-  };
-  const lacksValue = (): boolean => withoutValue()?.flag?.value !== undefined;
-  const parser = parserOf(flags, (token) => {
-    // `trigger --args --help` is a wrong call. With the help, a script would see exit code 0, and no run would start.
-    if (token.flag?.name !== "help" || !lacksValue()) tokens.push(token);
-  });
   const end = argv.includes("--") ? argv.indexOf("--") : argv.length;
-  for (let rest = argv.slice(0, end); rest.length > 0;) {
-    if (rest[0]?.startsWith("-") === true) {
-      const { operands, unknown } = parser.parseOptions(rest);
-      rest = [...operands, ...unknown];
-    }
-    const word = rest.shift();
-    if (word === undefined) break;
-    const last = withoutValue();
-    const [, field, value] = /^(--[^=]*|-.)=?(.*)$/su.exec(word) ?? [];
-    if (last !== undefined && lacksValue() && dashedValue.test(word)) {
-      last.value = word;
-    } else if (field !== undefined) {
-      // An unknown flag, or a switch with a value.
-      const flag = flags.find(({ name }) => field === `--${name}`);
-      tokens.push({ field, flag, value: word === field ? undefined : value });
-    } else if (last !== undefined && last.flag === undefined && !hasOperands) {
-      last.value = word;
-    } else {
+  /** The flags of the word before. */
+  let before: FlagToken[] = [];
+  // Given all words at once, `parseArgs` would take the next flag for a value that was forgotten.
+  for (const word of argv.slice(0, end)) {
+    const open = before.find(({ flag, value }) => value === undefined && !isSwitch(flag));
+    const lacksValue = open?.flag !== undefined;
+    const found = flagsIn(word, flags);
+    const isValue =
+      found.length === 0 ? lacksValue || !hasOperands : lacksValue && dashedValue.test(word);
+    before = [];
+    if (open !== undefined && isValue) {
+      open.value = word;
+    } else if (found.length === 0) {
       tokens.push(word);
+    } else {
+      // `trigger --args --help` is a wrong call. With the help, a script would see exit code 0, and no run would start.
+      before = found.filter(({ flag }) => flag?.name !== "help" || !lacksValue);
+      tokens.push(...before);
     }
   }
   return [...tokens, ...argv.slice(end + 1)];
 }
 
-/** Its `parseOptions` reports each known flag, and returns all words from the first other one on. */
-function parserOf(flags: readonly Flag[], report: (token: FlagToken) => void): Command {
-  const parser = new Command().passThroughOptions();
-  for (const flag of flags) {
-    // Two options, so that a message can name the one that the user wrote.
-    for (const field of [`--${flag.name}`, ...(flag.short ? [`-${flag.short}`] : [])]) {
-      // With <value>, commander would take the next flag for a value that was forgotten.
-      const option = new Option(flag.value === undefined ? field : `${field} [value]`);
-      parser.addOption(option).on(`option:${option.name()}`, (text?: string | null) => {
-        // kubectl reads `-o=json` like `-o json`.
-        const value = field.startsWith("--") ? text : text?.replace(/^=/, "");
-        report({ field, flag, value: value ?? undefined });
-      });
-    }
+/** Several, as in `-Aojson`, or none in an operand. */
+function flagsIn(word: string, flags: readonly Flag[]): FlagToken[] {
+  const options: ParseArgsOptionsConfig = {};
+  for (const { name, short, value } of flags) {
+    options[name] = { type: value === undefined ? "boolean" : "string", ...(short && { short }) };
   }
-  return parser;
+  const { tokens } = parseArgs({ args: [word], options, strict: false, tokens: true });
+  if (tokens[0]?.kind !== "option") return [];
+  const found: FlagToken[] = [];
+  for (const token of tokens) {
+    // `-A-` and `--=VALUE` have a flag without a name.
+    if (token.kind !== "option" || token.rawName.startsWith("--="))
+      return [...found, { field: "--", flag: undefined, value: "" }];
+    const { rawName: field, name, value } = token;
+    const isLong = field.startsWith("--");
+    const flag = flags.find((one) => (isLong ? one.name === name : field === `-${one.short}`));
+    // kubectl reads `-o=json` like `-o json`.
+    found.push({ field, flag, value: isLong ? value : value?.replace(/^=/, "") });
+    // The letters behind an unknown one may be a secret, as in `-pSECRET`.
+    if (flag === undefined) break;
+  }
+  return found;
 }
 
 function whyUnknown(field: string, flags: readonly Flag[]): string {
@@ -194,32 +193,3 @@ export const VERSION_FLAG: Flag = {
   name: "version",
   help: "Show the version. On a terminal or with --verbose, also the commit.",
 };
-
-/** A command whose `helpInformation()` is the text of --help. Its width does not depend on the terminal. */
-export function helpPage(
-  name: string,
-  usage: string,
-  description: string,
-  flags: readonly Flag[],
-): Command {
-  const page = new Command(name)
-    .usage(usage)
-    .description(description)
-    .configureHelp({ helpWidth: 80 })
-    .optionsGroup("Flags:");
-  for (const flag of flags) page.addOption(new Option(headOf(flag), meaningOf(flag)));
-  return page.helpOption("-h, --help", "Show this text.");
-}
-
-/** `-n, --namespace NAME` */
-export function headOf({ name, short, value }: Flag): string {
-  const letter = short === undefined ? "" : `-${short}, `;
-  return `${letter}--${name}${value === undefined ? "" : ` ${value}`}`;
-}
-
-/** What a flag does, with its choices and its default. */
-export function meaningOf({ help, fallback, oneOf, value }: Flag): string {
-  const choices =
-    oneOf === undefined || value === oneOf.join("|") ? "" : ` One of ${oneOf.join(", ")}.`;
-  return `${help}${choices}${fallback === undefined ? "" : ` Default: ${fallback}.`}`;
-}

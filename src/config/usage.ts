@@ -1,4 +1,5 @@
-import { helpPage, VERSION_FLAG, type Flag } from "./command-line.ts";
+import { VERSION_FLAG, type Flag } from "./command-line.ts";
+import { helpPage } from "./help-page.ts";
 import { flagOf, variableOf, type Option } from "./option-kinds.ts";
 import { FIELDS, OPTIONS } from "./options.ts";
 

@@ -119,6 +119,8 @@ test.each([
   ["trigger a --no-wait", "--no-wait is not a flag of this command. See --help for all flags."],
   ["trigger a --id --wait", "--id needs a value (ID)."],
   ["trigger a --args --help", "--args needs a value (ARG)."],
+  ["trigger --args --help a", "--args needs a value (ARG)."],
+  ["list --=hush", "-- is not a flag of this command. See --help for all flags."],
   ["trigger a --args -h", "--args needs a value (ARG)."],
   ["trigger --id -- a", "--id needs a value (ID)."],
   ["trigger a --wait --wait", "--wait is given twice. Keep one of them."],
@@ -151,8 +153,6 @@ test.each(["../main.ts", ...FILES])(
   "--help and the TAB key load no slow package with %s",
   (file) => {
     const packages = packagesOf(path.resolve(INDEX, "..", file));
-    expect(
-      packages.filter((name) => !/^(node:.*|commander|cronstrue|valibot|yaml)$/.test(name)),
-    ).toEqual([]);
+    expect(packages.filter((name) => !/^(node:.*|cronstrue|valibot|yaml)$/.test(name))).toEqual([]);
   },
 );

@@ -2,7 +2,7 @@ import type { CommandEntry, Flag } from "../../src/cli/framework/command.ts";
 import { GROUPS } from "../../src/cli/commands/index.ts";
 import { CLUSTER } from "../../src/cli/framework/flags.ts";
 import { usageOf } from "../../src/cli/framework/help.ts";
-import { headOf, meaningOf } from "../../src/config/command-line.ts";
+import { headOf, meaningOf } from "../../src/config/help-page.ts";
 
 /** For the entry of a flag, the anchor of the section that has it. Later commands link there. */
 type Explained = Map<string, string>;

@@ -1,5 +1,6 @@
 /** The texts of --help. */
-import { helpPage, VERSION_FLAG } from "../../config/command-line.ts";
+import { VERSION_FLAG } from "../../config/command-line.ts";
+import { helpPage } from "../../config/help-page.ts";
 import { commandIn, GROUPS } from "../commands/index.ts";
 import type { CommandSpec, Flag } from "./command.ts";
 

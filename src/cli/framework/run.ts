@@ -5,7 +5,6 @@ import { explain, quote, type Call, type CommandSpec, type ExitCode, type Io } f
 import { CREDENTIALS } from "./flags.ts";
 import { readCall } from "./call.ts";
 import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
-import { helpOf, overview } from "./help.ts";
 
 /**
  * Everything that can move the cursor, clear the screen or turn the direction of text around. Commands print what others have written
@@ -54,6 +53,9 @@ function commandFirst(words: readonly string[]): readonly string[] {
   return [...name, ...words.slice(0, count), ...found.rest];
 }
 
+/** Most calls need no help, and start sooner without the package that lays it out. */
+const loadHelp = () => import("./help.ts");
+
 /** Runs the command that the first word names. Never throws for what a user can write. */
 export async function runCli(words: readonly string[], given: Io): Promise<ExitCode> {
   const argv = commandFirst(words);
@@ -64,10 +66,10 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   };
   const [name, ...rest] = argv;
   if (name === "--help" || name === "-h" || name === "help") {
-    if (rest.length === 0) return print(io, overview());
+    if (rest.length === 0) return print(io, (await loadHelp()).overview());
     const asked = commandIn(rest);
     if (asked !== undefined)
-      return print(io, await helpOf(asked.entry.name, await asked.entry.load()));
+      return print(io, await (await loadHelp()).helpOf(asked.entry.name, await asked.entry.load()));
     io.error(unknownCommand(rest));
     return 2;
   }
@@ -81,13 +83,13 @@ export async function runCli(words: readonly string[], given: Io): Promise<ExitC
   }
   const found = commandIn(argv);
   if (found === undefined) {
-    io.error(name === undefined ? overview() : unknownCommand(argv));
+    io.error(name === undefined ? (await loadHelp()).overview() : unknownCommand(argv));
     return 2;
   }
   const { entry } = found;
   const command = await entry.load();
   const { call, help, problems } = readCall(command, found.rest);
-  if (help) return print(io, await helpOf(entry.name, command));
+  if (help) return print(io, await (await loadHelp()).helpOf(entry.name, command));
   problems.push(...(command.problems?.(call, io.now()) ?? []).filter((one) => one !== false));
   if (problems.length === 0) {
     const own = command.printsFiles ? forFiles(given, io) : io;
