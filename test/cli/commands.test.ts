@@ -153,6 +153,10 @@ test.each(["../main.ts", ...FILES])(
   "--help and the TAB key load no slow package with %s",
   (file) => {
     const packages = packagesOf(path.resolve(INDEX, "..", file));
-    expect(packages.filter((name) => !/^(node:.*|cronstrue|valibot|yaml)$/.test(name))).toEqual([]);
+    expect(
+      packages.filter(
+        (name) => !/^(node:.*|cronstrue|damerau-levenshtein|valibot|yaml)$/.test(name),
+      ),
+    ).toEqual([]);
   },
 );

@@ -313,7 +313,7 @@ describe("lockedcron next --jsonl", () => {
 });
 
 describe("the start of lockedcron next", () => {
-  test("loads the calendar, and no package", () => {
+  test("loads the calendar, and no package but the one that finds typos", () => {
     const seen = new Set<string>();
     const packages = new Set<string>();
     const visit = (file: string): void => {
@@ -330,7 +330,7 @@ describe("the start of lockedcron next", () => {
     };
     visit(MAIN);
     visit(resolve(dirname(MAIN), "commands/next/index.ts"));
-    expect([...packages].toSorted()).toEqual(["node:util"]);
+    expect([...packages].toSorted()).toEqual(["damerau-levenshtein", "node:util"]);
     expect(seen.size).toBeGreaterThan(10);
   });
 });
