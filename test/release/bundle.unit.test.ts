@@ -13,7 +13,15 @@ import { sbom } from "../../tools/release/sbom.ts";
 
 const run = promisify(execFile);
 /** Permissive, and none that asks for more than to be named. */
-const ALLOWED = new Set(["MIT", "ISC", "Apache-2.0", "BSD-2-Clause", "BSD-3-Clause", "Unlicense"]);
+const ALLOWED = new Set([
+  "MIT",
+  "ISC",
+  "Apache-2.0",
+  "0BSD",
+  "BSD-2-Clause",
+  "BSD-3-Clause",
+  "Unlicense",
+]);
 const MAX_BYTES = 25 * 1024 * 1024;
 
 let dir: string;

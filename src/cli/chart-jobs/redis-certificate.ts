@@ -7,7 +7,7 @@ import { X509Certificate } from "node:crypto";
 import { withCluster, type Cluster } from "../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { dataOf, editSecret, textsIn } from "../cluster/secret.ts";
-import { selfSigned, type KeyPair } from "./x509.ts";
+import type { KeyPair } from "./x509.ts";
 import { CREDENTIALS, OF_SECRET } from "../framework/flags.ts";
 
 const HOUR_MS = 3_600_000;
@@ -38,8 +38,8 @@ export const redisCertificate: CommandSpec = {
 async function renewInSecret(cluster: Cluster, { values }: Call, io: Io): Promise<ExitCode> {
   const { secret: name = "", host = "" } = values;
   let isNew = false;
-  const stored = await editSecret({ ...cluster, name }, (secret) => {
-    const renewed = renew(textsIn(secret), host, io.now());
+  const stored = await editSecret({ ...cluster, name }, async (secret) => {
+    const renewed = await renew(textsIn(secret), host, io.now());
     isNew = renewed !== undefined;
     return renewed && { ...secret, data: dataOf(renewed) };
   });
@@ -51,12 +51,13 @@ async function renewInSecret(cluster: Cluster, { values }: Call, io: Io): Promis
 type Files = Readonly<Record<string, string>>;
 
 /** The files after a renewal, or undefined if it is too early. */
-function renew(files: Files, host: string, now: number): Files | undefined {
+async function renew(files: Files, host: string, now: number): Promise<Files | undefined> {
   const known = nextOf(files, now);
   if (known !== undefined && now < known.validFrom + RENEWAL_MS) return undefined;
+  const { selfSigned } = await import("./x509.ts");
   // The clocks of the nodes may be behind ours.
-  const create = (): KeyPair => selfSigned(host, now - HOUR_MS, now + VALID_MS);
-  const [current, next] = [known ?? create(), create()];
+  const create = (): Promise<KeyPair> => selfSigned(host, now - HOUR_MS, now + VALID_MS);
+  const [current, next] = [known ?? (await create()), await create()];
   return {
     "tls.crt": current.certificate,
     "tls.key": current.key,

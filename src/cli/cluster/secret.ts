@@ -24,11 +24,11 @@ export const dataOf = (texts: Texts): Record<string, string> => recode(texts, "u
 /** Another Job may change the Secret too, so this is a compare-and-set. `change` returns undefined if nothing is to do. */
 export function editSecret(
   { client, namespace, name }: Named,
-  change: (secret: Secret) => Secret | undefined,
+  change: (secret: Secret) => Secret | undefined | Promise<Secret | undefined>,
 ): Promise<Secret> {
   return retryConflicts(async () => {
     const secret = await client.get(secrets, { namespace, name });
-    const next = change(secret);
+    const next = await change(secret);
     return next === undefined ? secret : client.update(secrets, next);
   });
 }
