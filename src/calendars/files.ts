@@ -1,5 +1,7 @@
 /** The files of a calendar, and their text. */
-import { detectUtf16 } from "../base/utf16.ts";
+import { isUtf8 } from "node:buffer";
+import { textOf } from "../base/decode.ts";
+import { storedEncoding } from "../domain/migrations/calendar.ts";
 
 /** By their names. Bytes are what `binaryData` of a ConfigMap has, or a file on a disk. */
 export type CalendarFiles = Readonly<Record<string, string | Uint8Array>>;
@@ -31,29 +33,20 @@ export interface Decoded {
 
 export function decode(file: string | Uint8Array): Decoded {
   if (typeof file === "string") return { text: file.replace(/^\uFEFF/, ""), isGuessed: false };
-  const utf16 = detectUtf16(file);
-  if (utf16 !== undefined) {
-    return { text: new TextDecoder(utf16.encoding).decode(file), isGuessed: false };
-  }
-  const text = utf8(file) ?? utf8(withWholeCharacters(file));
-  if (text !== undefined) return { text, isGuessed: false };
-  const hasMark = file[0] === 0xef && file[1] === 0xbb;
-  return {
-    text: new TextDecoder(hasMark ? "utf-8" : "windows-1252").decode(file),
-    isGuessed: true,
-  };
+  const whole = withWholeCharacters(file);
+  const { name, isGuessed } = storedEncoding(file, isUtf8(whole));
+  return { text: textOf(name === "utf-8" ? whole : file, name), isGuessed };
 }
 
-function utf8(bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
-}
-
-/** Some programs fold a line after 75 bytes, also inside a character. This moves the fold behind it. */
-function withWholeCharacters(bytes: Uint8Array): Uint8Array {
+/**
+ * Some programs fold a line of iCalendar after 75 bytes, also inside a character of UTF-8. This moves the fold behind it, and leaves
+ * a file in another encoding as it is.
+ */
+export function withWholeCharacters(bytes: Uint8Array): Uint8Array {
   const text = Buffer.from(bytes).toString("latin1");
-  return Buffer.from(text.replaceAll(/([\r\n]{1,3}[ \t])([\x80-\xBF]{1,3})/g, "$2$1"), "latin1");
+  const whole = Buffer.from(
+    text.replaceAll(/([\r\n]{1,3}[ \t])([\x80-\xBF]{1,3})/g, "$2$1"),
+    "latin1",
+  );
+  return isUtf8(whole) ? whole : bytes;
 }

@@ -1,4 +1,6 @@
 /** `lockedcron calendar`. Each result is what the operator's reader finds in the printed ConfigMap. */
+import { createMultibyteEncoder } from "@exodus/bytes/multi-byte.js";
+import { createSinglebyteEncoder } from "@exodus/bytes/single-byte.js";
 import { expect, it } from "vitest";
 import { parse } from "yaml";
 import { readCalendar } from "../../src/calendars/read.ts";
@@ -134,9 +136,65 @@ it("timed events keep their times", async () => {
   );
 });
 
-it("names in Shift JIS are decoded", async () => {
-  const { out } = await convert(Buffer.from("2027/3/1,\x8b\x78\x93\xfa", "latin1"));
-  expect(out).toContain(`${A} # 休日`);
+const saved = (text: string, encoding: string): Buffer =>
+  Buffer.from(
+    (encoding.startsWith("windows") ? createSinglebyteEncoder : createMultibyteEncoder)(encoding)(
+      text,
+    ),
+  );
+
+// oxfmt-ignore
+it.each([
+  ["windows-1252", "Datum;Name\r\n1. März 2027;Frühlingsfest für alle\r\n24. Dezember 2027;Heiligabend"],
+  ["windows-1250", "1 marca 2027;Święto wiosny\r\n24 grudnia 2027;Wigilia Bożego Narodzenia"],
+  ["windows-1251", "1 марта 2027;Праздник весны\r\n24 декабря 2027;Сочельник"],
+  ["windows-1254", "1 Mart 2027;Bahar Bayramı\r\n24 Aralık 2027;Şirketin kuruluş günü"],
+  ["shift_jis", "令和9年の休日\r\n月日,名称\r\n2027年3月1日,㈱髙島 創立記念日\r\n2027/12/24,休日"],
+  ["euc-kr", "2027년 3월 1일,삼일절\r\n2027년 12월 24일,성탄절 전날"],
+  ["gbk", "2027年3月1日,公司假期\r\n2027年12月24日,平安夜"],
+  ["big5", "2027年3月1日,和平紀念日補假\r\n2027年12月24日,行憲紀念日補假"],
+])("a list that Excel has saved in %s gives the days and names of the one in UTF-8", async (encoding, text) => {
+  const { out, error } = await convert(saved(text, encoding));
+  expect(await daysIn(text)).toBe(`${A} ${B}`);
+  expect(out).toBe((await convert(text)).out);
+  expect(error).toContain("If the names look wrong, add --encoding");
+});
+
+it.each(["Jour de l’an", "Lundi de Pâques", "פסח", "a+AOQ-b"])(
+  "the one name %s in Unicode is not taken for another encoding",
+  async (name) => {
+    const text = `${A},${name}\r\n`;
+    const marked = Buffer.from(`\uFEFF${text}`, "utf16le");
+    for (const file of [text, `\uFEFF${text}`, marked, Buffer.from(marked).swap16()])
+      expect((await convert(file)).error).toMatch(
+        new RegExp(`^took ${A} # ${name.replace("+", "\\+")}\n(?!read as)`),
+      );
+  },
+);
+
+it("a half day in Big5 is refused, as it is in UTF-8", async () => {
+  expect(await daysIn(saved(`${A},聖誕節\n${B},半日市`, "big5"))).toContain("working days");
+});
+
+it("a date that a wrong guess has garbled is refused, and does not pass for a header", async () => {
+  const file = saved(
+    "15 août 2027;Assomption\r\n1 novembre 2027;Toussaint\r\n11 novembre 2027;Armistice\r\n",
+    "windows-1252",
+  );
+  expect(await daysIn(file)).toMatch(/line 1: .*\nThe file was read as .* add --encoding/);
+  expect(await daysIn(file, "--encoding=windows-1252")).toBe("2027-08-15 2027-11-01 2027-11-11");
+});
+
+it("an --encoding that does not fit the bytes is refused", async () => {
+  expect(await daysIn(saved(`${A},Büro`, "windows-1252"), "--encoding=utf-8")).toContain(
+    "cannot read it",
+  );
+});
+
+it("an iCalendar file may be folded inside a character", async () => {
+  const bytes = Buffer.from(ics([day(A, "SUMMARY:Büro")])).toString("latin1");
+  const { out } = await convert(Buffer.from(bytes.replace("\xBC", "\r\n \xBC"), "latin1"));
+  expect(out).toContain(`${A} # Büro`);
 });
 
 it("names stay text in the YAML that kubectl reads", async () => {

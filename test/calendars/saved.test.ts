@@ -3,7 +3,7 @@ import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { filesOf } from "../../src/calendars/files.ts";
 import { readCalendar } from "../../src/calendars/read.ts";
-import { excludedTimes } from "../../src/domain/schedule/index.ts";
+import { choose, excludedTimes } from "../../src/domain/schedule/index.ts";
 import { ics, zoneLines } from "../../tools/samples/calendars.ts";
 
 const NOW = Date.UTC(2026, 11, 1);
@@ -139,4 +139,25 @@ test("a file of an old Windows has the right days, and a doubt about its names",
     times: clean.ok && clean.times,
     events: [{ name: "Büro", doubt: { kind: "encoding" } }],
   });
+});
+
+// oxfmt-ignore
+test.each<[string, (text: string) => Buffer]>([
+  ["windows-1252", (text) => Buffer.from(text.replace("’", "\x92"), "latin1")],
+  ["UTF-16LE without a mark", (text) => Buffer.from(text, "utf16le")],
+  ["UTF-16BE without a mark", (text) => Buffer.from(text, "utf16le").swap16()],
+])("only and except find the names of a stored calendar in %s, however short it is", (_, encode) => {
+  // In so short a file, a detector may take these for names in another encoding.
+  for (const name of ["Mariä Himmelfahrt", "Año Nuevo", "Nytårsdag Skærtorsdag", "New Year’s Day"]) {
+    const files = {
+      days: `2027-01-01 # ${name}\n2027-01-02`,
+      "a.ics": ics([["DTSTART:20270101", `SUMMARY:${name}`], ["DTSTART:20270102"]]),
+    };
+    for (const [key, text] of Object.entries(files)) {
+      const found = read(key, encode(text));
+      const days = (choice: "only" | "except") =>
+        choose((found.ok && found.events) || [], { [choice]: [name] }).times.readings.map(({ from, to }) => `${iso(from)}/${iso(to)}`);
+      expect([days("only"), days("except")]).toEqual([["2027-01-01/2027-01-02"], ["2027-01-02/2027-01-03"]]);
+    }
+  }
 });

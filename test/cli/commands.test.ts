@@ -155,7 +155,10 @@ test.each(["../main.ts", ...FILES])(
     const packages = packagesOf(path.resolve(INDEX, "..", file));
     expect(
       packages.filter(
-        (name) => !/^(node:.*|cronstrue|damerau-levenshtein|valibot|yaml)$/.test(name),
+        (name) =>
+          !/^(node:.*|@exodus.bytes.encoding-lite.js|cronstrue|damerau-levenshtein|valibot|yaml)$/.test(
+            name,
+          ),
       ),
     ).toEqual([]);
   },

@@ -146,7 +146,7 @@ describe("a CronJob", () => {
       await writeFile(file, "\uFEFFkind: CronJob");
       const { out } = await call(["convert", file, file]);
       const wanted = "kind: LockedCronJob\napiVersion: lockedcron.io/v1alpha1";
-      expect(out).toBe(`\uFEFF${wanted}\n---\n${wanted}`);
+      expect(out).toBe(`${wanted}\n---\n${wanted}`);
     } finally {
       await rm(folder, { recursive: true });
     }

@@ -35,7 +35,7 @@ export const LAYERS: Readonly<Record<string, readonly string[]>> = {
 
 /** Packages (and `node:` modules) that a layer may not use; an empty pattern forbids all of them. */
 const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
-  base: /^/,
+  base: /^(?!@exodus\/bytes\/)/,
   api: /^/,
   domain: /^(?!valibot$)/,
   kube: /^(ioredis|winston|prom-client|node-cron)\b/,

@@ -45,8 +45,7 @@ function listed(stretches: readonly Stretch[]): string {
  * By crontab(5), cronie schedules in `CRON_TZ`, and Debian's cron always in the zone of its machine. Both only pass `TZ` on to the
  * command. A job without `timeZone` runs in UTC, so the advice always sets it.
  */
-export function crontabText(file: string): string | undefined {
-  const text = file.replace(/^\uFEFF/, "");
+export function crontabText(text: string): string | undefined {
   if (!SCHEDULE_AND_COMMAND.test(FIRST_ENTRY.exec(text)?.[1] ?? "")) return undefined;
   const [ofSchedules, ofCommands] = [stretchesOf(text, "CRON_TZ"), stretchesOf(text, "TZ")];
   const onlyZone = ofSchedules.length === 1 ? ofSchedules[0]?.zone : undefined;

@@ -1,7 +1,7 @@
 /** The text of a manifest file, decoded as kubectl decodes it. */
 import { isUtf8 } from "node:buffer";
 import { createReadStream } from "node:fs";
-import { utf16ByMark } from "../../base/utf16.ts";
+import { textOf } from "../../base/decode.ts";
 import { messageOf, shellWord } from "../../base/text.ts";
 import type { Io } from "../framework/command.ts";
 import { crontabText } from "./crontab.ts";
@@ -64,8 +64,7 @@ async function bytesOf(stream: Io["stdin"]): Promise<Buffer> {
 }
 
 function decoded(name: string, bytes: Buffer): Pick<Input, "text" | "doubts"> {
-  const encoding = utf16ByMark(bytes);
-  const read = encoding === undefined ? bytes.toString() : new TextDecoder(encoding).decode(bytes);
+  const read = textOf(bytes);
   if (read.slice(0, 8).includes("\0")) {
     throw new Error(
       "is not text, or is UTF-32, or UTF-16 without a byte order mark. Save it as UTF-8",
@@ -74,8 +73,9 @@ function decoded(name: string, bytes: Buffer): Pick<Input, "text" | "doubts"> {
   const text = read.includes("\n") ? read : read.replaceAll("\r", "\n");
   const crontab = crontabText(text);
   if (crontab !== undefined) throw new Error(crontab);
-  if (encoding !== undefined || isUtf8(bytes)) return { text, doubts: [] };
-  const line = 1 + linesIn(text, 0, text.indexOf("\uFFFD"));
+  const lost = text.indexOf("\uFFFD");
+  if (lost < 0 || isUtf8(bytes)) return { text, doubts: [] };
+  const line = 1 + linesIn(text, 0, lost);
   const message =
     "has bytes that are not UTF-8. They become \uFFFD, here and in kubectl. Save the file as UTF-8";
   return { text, doubts: [{ place: `${name}:${line}`, message }] };

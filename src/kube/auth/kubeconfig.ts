@@ -6,7 +6,7 @@ import { delimiter, dirname, join, resolve, sep } from "node:path";
 import { KubeConfig, type Cluster, type User } from "@kubernetes/client-node";
 import { isScalar, LineCounter, parseDocument, visit } from "yaml";
 
-import { utf16ByMark } from "../../base/utf16.ts";
+import { textOf } from "../../base/decode.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { readSettings } from "./files.ts";
 
@@ -126,11 +126,9 @@ function restOf(user: Record<string, unknown>, folder: string): Record<string, u
 const SWITCHES = new Set<unknown>(["insecure-skip-tls-verify", "provideClusterInfo"]);
 
 function contentsOf(file: string): Contents {
-  const bytes = readSettings(file);
-  const encoding = utf16ByMark(bytes);
   const lineCounter = new LineCounter();
   const how = { lineCounter, uniqueKeys: false, merge: true, prettyErrors: false };
-  const document = parseDocument(new TextDecoder(encoding).decode(bytes), how);
+  const document = parseDocument(textOf(readSettings(file)), how);
   const [mistake] = document.errors;
   if (mistake !== undefined) {
     // SECURITY: its message may quote a token.

@@ -1,25 +1,59 @@
 /** The text of a holiday list. */
 import { createReadStream } from "node:fs";
-import { decode, MAX_FILE_BYTES } from "../../../calendars/files.ts";
+import { normalizeEncoding } from "@exodus/bytes/encoding.js";
+import { chardet } from "jschardet";
+import { textOf } from "../../../base/decode.ts";
+import { MAX_FILE_BYTES, withWholeCharacters } from "../../../calendars/files.ts";
 import { quote, type Io } from "../../framework/command.ts";
 
-/** Most bytes are valid in several encodings, so a word that holiday lists have in its language identifies each. */
-const WORDS = {
-  shift_jis: /の日|休日/,
-  "euc-kr": /설날|추석/,
-  gb18030: /春节|国庆/,
-  big5: /春節|國慶/,
-  "windows-1251": /день/i,
-};
+/** The bytes or their mark prove these. */
+const CERTAIN = ["ascii", "utf-8", "utf-8-sig", "utf-16"];
+/** Unicode, and what Windows and Excel write in each region. Among the others, a short list often fits one of DOS or an old Mac best. */
+// oxfmt-ignore
+const DETECTED = [
+  ...CERTAIN, "utf-16le", "utf-16be",
+  "cp1250", "cp1251", "cp1252", "cp1253", "cp1254", "cp1255", "cp1256", "cp1257", "tis-620",
+  "shift_jis", "euc-jp", "euc-kr", "gb18030", "big5",
+];
 
+export interface ListText {
+  text: string;
+  /** A note, if its encoding is a guess. */
+  guess: string | undefined;
+}
+
+/** @param named by `--encoding` */
 export async function readText(
   file: string,
   stdin: Io["stdin"],
-  encoding: string | undefined,
-  notes: string[],
-): Promise<string> {
+  named: string | undefined,
+): Promise<ListText> {
+  if (named !== undefined && normalizeEncoding(named) === null)
+    throw new Error(`--encoding ${quote(named)} is not an encoding. Try another, such as big5`);
+  const bytes = withWholeCharacters(await bytesOf(file === "-" ? stdin : createReadStream(file)));
+  const encoding = named ?? detected(bytes);
+  const text = textOf(bytes, encoding);
+  if (named !== undefined && text.includes("\uFFFD"))
+    throw new Error(`--encoding ${quote(named)} cannot read it. Try another, such as big5`);
+  if (text.includes("\0") || /^\s*(?:%PDF|<)/.test(text))
+    throw new Error(
+      "it is not CSV, JSON, plain text or iCalendar, or is UTF-16 without a byte order mark. Save its table as CSV in UTF-8",
+    );
+  if (encoding === undefined && text.includes("\uFFFD"))
+    throw new Error("its encoding is unknown. Add --encoding, such as --encoding shift_jis");
+  const isSure = named !== undefined || CERTAIN.includes(encoding ?? "utf-8");
+  const guess = `read as ${encoding}. If the names look wrong, add --encoding`;
+  return { text, guess: isSure ? undefined : guess };
+}
+
+function detected(bytes: Uint8Array): string | undefined {
+  const how = { includeEncodings: DETECTED, maxBytes: MAX_FILE_BYTES };
+  // Its name of utf-16le is utf-16-le.
+  return chardet.detect(bytes, how).encoding?.toLowerCase().replace("16-", "16");
+}
+
+async function bytesOf(stream: Io["stdin"]): Promise<Buffer> {
   const chunks: Buffer[] = [];
-  const stream: Io["stdin"] = file === "-" ? stdin : createReadStream(file);
   let size = 0;
   for await (const chunk of stream) {
     chunks.push(Buffer.from(chunk));
@@ -27,28 +61,5 @@ export async function readText(
     if (size > MAX_FILE_BYTES)
       throw new Error(`it has over ${MAX_FILE_BYTES / 2 ** 20} MiB. Export fewer years`);
   }
-  const bytes = Buffer.concat(chunks);
-  if (encoding !== undefined) {
-    const text = decodeAs(encoding, bytes);
-    if (text !== undefined) return text;
-    throw new Error(`--encoding ${quote(encoding)} cannot read it. Try another, such as big5`);
-  }
-  const { text, isGuessed } = decode(bytes);
-  if (text.includes("\0") || /^\s*(?:%PDF|<)/.test(text))
-    throw new Error("it is not CSV, JSON, plain text or iCalendar. Save its table as CSV in UTF-8");
-  if (!isGuessed) return text;
-  const [known] =
-    Object.entries(WORDS).find(([name, word]) => word.test(decodeAs(name, bytes) ?? "")) ?? [];
-  if (known === undefined && /\P{ASCII}{4}/u.test(text))
-    throw new Error("its encoding is unknown. Add --encoding, such as --encoding shift_jis");
-  notes.push(`read as ${known ?? "windows-1252"}. If the names look wrong, add --encoding`);
-  return known === undefined ? text : new TextDecoder(known).decode(bytes);
-}
-
-function decodeAs(encoding: string, bytes: Uint8Array): string | undefined {
-  try {
-    return new TextDecoder(encoding, { fatal: true }).decode(bytes);
-  } catch {
-    return undefined;
-  }
+  return Buffer.concat(chunks);
 }

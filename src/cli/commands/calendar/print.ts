@@ -13,9 +13,9 @@ import {
 } from "../../../domain/schedule/index.ts";
 import { quote, type Call, type ExitCode, type Io } from "../../framework/command.ts";
 import { eventsOf } from "./days.ts";
-import { readText } from "./input.ts";
+import { readText, type ListText } from "./input.ts";
 import { jsonRows } from "./json-rows.ts";
-import { distinct, listed, tidy } from "./table.ts";
+import { distinct, listed, tidy, type Row } from "./table.ts";
 import { textRows } from "./text-rows.ts";
 
 type Events = readonly CalendarEvent[];
@@ -32,8 +32,12 @@ export async function printCalendar(call: Call, io: Io): Promise<ExitCode> {
   const [file = ""] = call.operands;
   const { name, encoding, "operator-namespace": namespace = OPERATOR_NAMESPACE } = call.values;
   const [notes, now]: [string[], number] = [[], io.now()];
+  let guess: string | undefined;
   try {
-    const data = await dataOf(await readText(file, io.stdin, encoding, notes), call, now, notes);
+    const list = await readText(file, io.stdin, encoding);
+    guess = list.guess;
+    if (guess !== undefined) notes.push(guess);
+    const data = await dataOf(list, call, now, notes);
     const size = Buffer.byteLength(JSON.stringify(data));
     if (size > 2 ** 20)
       throw new Error("its days exceed the 1 MiB of a ConfigMap. Export fewer years");
@@ -59,7 +63,9 @@ export async function printCalendar(call: Call, io: Io): Promise<ExitCode> {
     io.error(`${report.join("\n")}\n`);
     return 0;
   } catch (error) {
-    throw new Error(`${file === "-" ? "standard input" : file}: ${messageOf(error)}`, {
+    // After a wrong guess, "1. März" is no date, and --except matches no name.
+    const hint = guess === undefined ? "" : `\nThe file was ${guess}`;
+    throw new Error(`${file === "-" ? "standard input" : file}: ${messageOf(error)}${hint}`, {
       cause: error,
     });
   }
@@ -71,15 +77,16 @@ async function read(files: Files, now: number): Promise<Events> {
   return result.events ?? [];
 }
 
-async function dataOf(text: string, call: Call, now: number, notes: string[]): Promise<Files> {
+async function dataOf(list: ListText, call: Call, now: number, notes: string[]): Promise<Files> {
+  const { text } = list;
   const isIcs = ICS.test(text);
   const flag = TABLE_FLAGS.find((one) => call.values[one] ?? call.lists[one]?.length);
   if (isIcs && flag) throw new Error(`--${flag} is not for iCalendar. Use --only or --except`);
   const ics = { "holidays.ics": text.replaceAll(/(?<!\r)\r+\n/g, "\n") };
-  const rowsOf = JSON_START.test(text) ? jsonRows : textRows;
-  const all = isIcs
-    ? await read(ics, now)
-    : eventsOf(rowsOf(text, call.lists.skip ?? [], notes), call, notes);
+  const { skip = [] } = call.lists;
+  const rows = (): Row[] =>
+    JSON_START.test(text) ? jsonRows(text, skip, notes) : textRows(list, skip, notes);
+  const all = isIcs ? await read(ics, now) : eventsOf(rows(), call, notes);
   const events = chosen(all, call, notes);
   const timed = events.find(
     ({ times }) =>

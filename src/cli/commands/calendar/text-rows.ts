@@ -3,6 +3,7 @@ import { parse } from "csv-parse/sync";
 import { describe } from "../../../calendars/doubts.ts";
 import { quote } from "../../framework/command.ts";
 import { isFileLabel, mayBeFileLabel } from "./file-dates.ts";
+import type { ListText } from "./input.ts";
 import { beginsWithDate, findDate, rangeEnd } from "./spellings.ts";
 import { SECTION, tidy, wrongRow, type Row } from "./table.ts";
 
@@ -155,7 +156,15 @@ function datedLines(lines: readonly Line[], isTable: boolean): Line[] {
   return plain;
 }
 
-export function textRows(text: string, skip: readonly string[], notes: string[]): Row[] {
+/** After a wrong guess of the encoding, "15 août 2027" is "15 aoűt 2027". As the first line, it would pass for a header. */
+const GARBLED_DATE = /(?<!\d)\d\d?\.? (?:de )?\S{0,12}\P{ASCII}/u;
+const NO_DATE = "has no date that can be read. Write it as 2027-12-24";
+
+export function textRows(
+  { text, guess }: ListText,
+  skip: readonly string[],
+  notes: string[],
+): Row[] {
   const { lines, isTable } = linesOf(text.replaceAll(/\r{1,2}\n?/g, "\n"));
   const isLeft = (line: Line): boolean => skip.includes(String(line.number)) || isAboutFile(line);
   const dated = new Set(
@@ -188,6 +197,8 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
     }
     notes.push(`left ${place}: ${quote(words)}`);
     if (isLeft(line)) continue;
+    if (guess !== undefined && !isComment(words) && GARBLED_DATE.test(words))
+      throw wrongRow(place, words, NO_DATE);
     const isInside = line.number > first && line.number < last;
     if (line.cells.some(isYear) && filled(line).length > 1 && filled(line).slice(1).every(isYear)) {
       [header, section] = [headerOf(line), filled(line).find((cell) => !isYear(cell)) ?? section];
@@ -202,7 +213,7 @@ export function textRows(text: string, skip: readonly string[], notes: string[])
       line.number > header.number &&
       (findDate(words) || /\d[-/.]\w+[-/.]\d/.test(words) || (isInside && filled(line).length > 1))
     ) {
-      throw wrongRow(place, words, "has no date that can be read. Write it as 2027-12-24");
+      throw wrongRow(place, words, NO_DATE);
     } else {
       const years = words.match(/\b(?:19|20)\d\d(?:[-/]\d+)?\b/g) ?? [];
       if (years.length > 0)

@@ -120,9 +120,8 @@ function joined(texts: readonly string[]): string {
   const filled = texts.filter((each) => each !== "");
   const parts = filled.map((text, i) => {
     if (i === 0) return text;
-    const next = text.replace(/^\uFEFF/, "");
-    const separator = next.startsWith("---") ? "" : "---\n";
-    return `${filled[i - 1]?.endsWith("\n") === true ? "" : "\n"}${separator}${next}`;
+    const separator = text.startsWith("---") ? "" : "---\n";
+    return `${filled[i - 1]?.endsWith("\n") === true ? "" : "\n"}${separator}${text}`;
   });
   return parts.join("");
 }
