@@ -1,7 +1,7 @@
 /**
- * The manual asks for calendars in UTF-8, or in UTF-16 with a byte order mark. 0.4.0 also read two other encodings, so clusters have
- * such files. They must be read as then: if "Büro" became another word, `except: [Büro]` would leave out other days. So no library
- * may guess here.
+ * The manual asks for calendars in UTF-8, or in UTF-16 with a byte order mark. 0.4.0 also read windows-1252 and UTF-16 without
+ * a mark, so clusters have such files. They must be read as then: if "Büro" became another word, `except: [Büro]`
+ * would leave out other days. So no library may guess here.
  */
 
 export interface StoredEncoding {
