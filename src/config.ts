@@ -4,7 +4,6 @@ import { OPERATOR_NAMESPACE } from "./api/names.ts";
 import { readArguments, readVariables, type Given } from "./config/arguments.ts";
 import type { ConfigProblem } from "./config/command-line.ts";
 import { checkFiles, passwordOf, type ReadFile } from "./config/files.ts";
-import { deprecatedIn } from "./config/deprecated.ts";
 import type { Option, Parsed } from "./config/option-kinds.ts";
 import { FIELDS, OPTIONS, type Field, type Values } from "./config/options.ts";
 import type { RedisNode, TlsFiles } from "./config/redis.ts";
@@ -75,7 +74,7 @@ export function loadConfig(input: ConfigInput): LoadedConfig {
   return {
     kind: "config",
     config,
-    warnings: [...variables.warnings, ...deprecatedIn(lists.redis)],
+    warnings: variables.warnings,
   };
 }
 

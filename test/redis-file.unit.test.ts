@@ -281,10 +281,15 @@ describe("what is wrong in the file has one message, with the way out:", () => {
   });
 });
 
-it("the deprecated waitReplicas is accepted, with a warning", () => {
+it("waitReplicas gets one error that names it", () => {
   const file = "nodes: [{ masterName: m, sentinels: [redis://s], waitReplicas: 1 }]";
   expect(load(file).loaded).toMatchObject({
-    kind: "config",
-    warnings: [expect.stringContaining("waitReplicas of the Redis node m is deprecated")],
+    kind: "invalid",
+    problems: [
+      {
+        field: expect.stringContaining("waitReplicas"),
+        message: expect.stringContaining("does not exist"),
+      },
+    ],
   });
 });

@@ -172,7 +172,6 @@ export function nodeEntries(findFile: FindFile) {
     sentinelPasswordFile: login.passwordFile,
     sentinelTls: tls,
     natMap: v.optional(natMap),
-    waitReplicas: v.optional(whole(100)),
   } satisfies Entries<SentinelNode>;
   return { address, sentinel, tlsFiles };
 }

@@ -43,8 +43,6 @@ export interface SentinelNode extends Login {
   tls?: TlsFiles;
   sentinelTls?: TlsFiles;
   natMap?: Readonly<Record<string, string>>;
-  /** @deprecated It has no effect: a master votes only while most sentinels name it. */
-  waitReplicas?: number;
 }
 
 export type RedisNode = AddressNode | SentinelNode;
