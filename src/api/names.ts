@@ -91,6 +91,8 @@ export const DEPLOYED_ANNOTATION = `${GROUP}/deployed`;
 export const SUSPEND_UNTIL_ANNOTATION = `${GROUP}/suspend-until`;
 /** On the Lease of a replica: the namespaces whose LockedCronJobs it runs, separated by commas. Empty: all. */
 export const WATCH_NAMESPACES_ANNOTATION = `${GROUP}/watch-namespaces`;
+/** On the Lease of a replica: the version of the ledgers that it writes, and its process. */
+export const LEDGER_FORMAT_ANNOTATION = `${GROUP}/ledger-format`;
 /** On the Lease of a replica: the name of its pod. */
 export const POD_ANNOTATION = `${GROUP}/pod`;
 /** On the Lease of a replica, for people: what it sees of the Redis nodes, and how wrong its clock is. JSON. */

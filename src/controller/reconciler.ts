@@ -18,7 +18,7 @@ import { specOfText } from "../domain/schedule/index.ts";
 import { timesOfSpec } from "./ledger/edit.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
-import { duePriority, PRIORITY } from "./queue/sweeper.ts";
+import { duePriority } from "./queue/sweeper.ts";
 import { again, done, retry, type Outcome } from "./queue/workqueue.ts";
 import type { StandBy } from "./runs/standby.ts";
 import type { ScheduleCache } from "./caches/schedules.ts";
@@ -63,8 +63,6 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
   const { context } = options;
   /** What the last event of a key was about. */
   const lastEvent = options.jobState.whileJobExists<string>();
-  /** The keys whose migration has let the others go first. */
-  const hasYielded = options.jobState.whileJobExists<true>();
 
   function rest(seen: ReconcileInput, decision: Decision, later: number): Outcome {
     const { key, owner, record, snapshot } = seen;
@@ -99,11 +97,6 @@ export function createReconciler(options: ReconcilerOptions): Reconciler {
       const decision = decide(seen.snapshot);
       if (decision.do === "nothing") return rest(seen, decision, later);
       if (stopping && !hasTrait(decision, "endsLaunch")) return done();
-      // As upkeep it has `nextRunAt`. The migration before an edit does not, and a run may wait for that one.
-      if (decision.do === "migrate" && "nextRunAt" in decision && !hasYielded.has(key)) {
-        hasYielded.set(key, true);
-        return afterTheOthers(options, key, decision);
-      }
       const result = await takeStep(context, seen, decision);
       options.setbacks.note(key, decision, result);
       // One lost answer costs no time. After more, the API server gets a pause.
@@ -149,19 +142,6 @@ function note(
   };
   keep(chores, at < nextRunAt ? at : Infinity);
   keep(agenda, nextRunAt);
-}
-
-/**
- * After an upgrade, ten thousand ledgers are to be rewritten, and only the first look at a key finds out when its run is due. So
- * each key gets that look before any is rewritten.
- */
-function afterTheOthers(
-  { agenda, context }: ReconcilerOptions,
-  key: Key,
-  { nextRunAt = Infinity }: Decision,
-): Outcome {
-  if (nextRunAt !== Infinity) agenda.set(key, nextRunAt);
-  return again(context.correctedClock.now(), PRIORITY.standBy);
 }
 
 /** The rest of this look may have to wait for other keys, for longer than until the next run. */

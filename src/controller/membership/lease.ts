@@ -3,13 +3,14 @@ import { createHash } from "node:crypto";
 import {
   COMPONENT_LABEL,
   HEALTH_ANNOTATION,
+  LEDGER_FORMAT_ANNOTATION,
   POD_ANNOTATION,
   PROCESS_ANNOTATION,
   REPLICA_COMPONENT,
   WATCH_NAMESPACES_ANNOTATION,
 } from "../../api/names.ts";
 import type { Lease } from "../../api/types.ts";
-import { formatText, LEDGER_FORMAT_ANNOTATION } from "../../domain/replicas/format.ts";
+import { formatText } from "../../domain/replicas/format.ts";
 import { FENCED, processOf } from "../../domain/replicas/replica.ts";
 
 /** 128 bits of SHA-256: names of replicas may be longer than those of Leases. */

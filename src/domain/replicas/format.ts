@@ -2,14 +2,11 @@
  * Which ledger format a replica writes, and whether a newer replica has to wait for it
  * (docs/design/packaging.md#a-rollout-to-a-newer-format). Pure.
  */
-import { GROUP, WATCH_NAMESPACES_ANNOTATION } from "../../api/names.ts";
+import { LEDGER_FORMAT_ANNOTATION, WATCH_NAMESPACES_ANNOTATION } from "../../api/names.ts";
 import type { Lease } from "../../api/types.ts";
 import { LEDGER_VERSION } from "../formats/ledger.ts";
 import { isClockWrong } from "./clock.ts";
 import { healthIn, isFence, namespacesOf, processOf, runsIn } from "./replica.ts";
-
-/** On the Lease of a replica: the version of the ledgers that it writes, and its process. */
-export const LEDGER_FORMAT_ANNOTATION = `${GROUP}/ledger-format`;
 
 /**
  * The namespaces on the Lease of a replica that waits. No namespace can have this name, so the others give that replica no
