@@ -135,7 +135,7 @@ export const WELL: Rows = {
     "The operator creates the Ledger of a new LockedCronJob, or repairs it. A manual run that was missed for this reason had no Job when its Ledger was deleted.",
   ],
   LedgerVersion: [
-    "The operator records whether the job has fields that replicas of an older release would ignore, or from when its moved times count.",
+    "The operator stores the ledger in the present format, or records from when the moved times of the job count.",
   ],
   LockAcquired: [
     "The run holds its lock in Redis. You see this event only with `--log-level=debug`.",

@@ -163,7 +163,6 @@ export const Reason = {
   RetryCancelled: "RetryCancelled",
   SlotsAgree: "SlotsAgree",
   SlotsDiffer: "SlotsDiffer",
-  FieldsPruned: "FieldsPruned",
   OnRequest: "OnRequest",
   RunsOnce: "RunsOnce",
 

@@ -68,10 +68,6 @@ export const TROUBLE: Rows = {
     "The spec is valid, but one field defeats another, such as `after` with `@manual`.",
     "Make one of the changes in the message. `lockedcron lint` finds the same conflicts in manifests.",
   ],
-  FieldsPruned: [
-    "The job had `businessDays`, `after`, `retry`, `maxActiveRuns` or `lock.semaphores`, and the CRD of an older release has dropped them. No run starts.",
-    "Upgrade the chart and its CRDs, then apply the manifest again. To continue without these fields, edit anything in `spec`.",
-  ],
   FinalizerStuck: [
     "The API server refuses to remove the finalizer of the operator from a Job. Runs continue, but this Job cannot be deleted.",
     "Correct what the message names. Often it is a webhook that changes Jobs on each update.",

@@ -83,12 +83,32 @@ it("the next cluster begins where the last period ended, after a skip and an edi
     await expectFaults(billing, 4, []);
   }));
 
+it("each list in the register has the newest skip, as release 0.4.0 needs it", () =>
+  withBilling({}, async ({ eu }) => {
+    await untilMinute(0.5);
+    await eu.command("skip", "bill", "--run", timeOf(2));
+    await untilMinute(2.3);
+    let register = "";
+    eu.api.on("configmaps", ({ after }) => {
+      const text = JSON.stringify(after).replaceAll("\\", "");
+      if (text.includes("open-times")) register = text;
+    });
+    await eu.command("skip", "bill", "--run", timeOf(9));
+    await untilMinute(2.6);
+    const [tick, previous] = [2, 1].map((minute) => Date.parse(timeOf(minute)));
+    const lists = register.split("open-times").slice(1);
+    expect(lists.length).toBeGreaterThan(0);
+    for (const list of lists)
+      expect(list).toContain(`"passedOn":{"tick":${tick},"previous":${previous}}`);
+    expect(JSON.stringify(eu.ledger())).not.toContain("passedOn");
+  }));
+
 // These load a second controller from the git history.
 if (!IS_QUICK) {
-  const released = await releaseOf("f7d0af7b");
+  const released = await releaseOf("182d52b2");
 
   it.each([{}, ALLOW, { concurrencyPolicy: "Forbid" }, { ...ALLOW, maxActiveRuns: 3 }])(
-    "a healthy job with %j has no more writes than in 0.3.0",
+    "a healthy job with %j has no more writes than in 0.4.0",
     async (spec) => {
       async function writesOf(release: typeof released) {
         const writes = { ledgers: 0, configmaps: 0 };
@@ -106,7 +126,7 @@ if (!IS_QUICK) {
     },
   );
 
-  it.each(["eu", "us"] as const)("periods join across a skip if %s has 0.3.0", (old) =>
+  it.each(["eu", "us"] as const)("periods join across a skip if %s has 0.4.0", (old) =>
     withBilling({}, async (billing) => {
       const { eu, us, periods } = billing;
       billing[old].install(released);
@@ -123,31 +143,32 @@ if (!IS_QUICK) {
     }),
   );
 
-  it("the runs of a cluster with 0.3.0 are unknown to the other one until it is upgraded", () =>
-    withBilling(
-      {},
-      async (billing) => {
-        const { eu, us } = billing;
-        await untilMinute(1.3);
-        eu.order("drained");
-        await untilMinute(2.3);
-        eu.install(THIS_RELEASE);
-        eu.order(null);
-        await untilMinute(3.5);
-        expect(await eu.faults(1, 3)).toEqual(["Unknown 1-2"]);
-        await eu.ask("backfill", 2, 2, "--yes");
-        await untilMinute(4.3);
-        expect(await eu.faults(1, 4)).toEqual(["Unknown 1-2"]);
-        us.install(THIS_RELEASE);
-        await untilMinute(5.5);
-        await expectFaults(billing, 5, ["Repeated 1-2"]);
-        eu.install(released);
-        await untilMinute(18.3);
-        eu.install(THIS_RELEASE);
-        await untilMinute(19.5);
-        await expectFaults(billing, 19, ["Repeated 1-2"]);
-        expect(us.ledger().openTimes?.done?.succeeded).toMatchObject([{ runs: 20 }]);
-      },
-      released,
-    ));
+  it("a cluster with 0.4.0 keeps a skipped period when the other one changes its list", () =>
+    withBilling({}, async ({ eu, us, periods }) => {
+      us.install(released);
+      await untilMinute(0.7);
+      await eu.command("skip", "bill", "--run", timeOf(2));
+      await untilMinute(2.3);
+      await eu.command("skip", "bill", "--run", timeOf(9));
+      await untilMinute(2.6);
+      eu.order("drained");
+      await untilMinute(3.5);
+      expect(periods).toEqual(["eu 0-1", "us 1-3"]);
+    }));
+
+  it.each(["eu", "us"] as const)("a backfill takes a skip back if %s has 0.4.0", (old) =>
+    withBilling({}, async (billing) => {
+      const { eu, periods } = billing;
+      billing[old].install(released);
+      await untilMinute(0.7);
+      await eu.command("skip", "bill", "--run", timeOf(2));
+      await untilMinute(2.2);
+      await eu.ask("backfill", 2, 2, "--yes");
+      await untilMinute(2.6);
+      eu.order("drained");
+      await untilMinute(3.5);
+      expect(periods).toEqual(["eu 0-1", "eu 1-2", "us 2-3"]);
+      await expectFaults(billing, 3, []);
+    }),
+  );
 }
