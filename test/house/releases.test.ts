@@ -56,7 +56,9 @@ describe("the name of a release", () => {
   ])("is found in %j: %s", (text, isFound) => expect(RELEASE.test(text)).toBe(isFound));
 
   it("stands only in the migrations, the copy from Leases, and the listed readers", () => {
-    const naming = sources.filter(({ path, text }) => !path.startsWith(LEASES) && RELEASE.test(text));
+    const naming = sources.filter(
+      ({ path, text }) => !path.startsWith(LEASES) && RELEASE.test(text),
+    );
     expect(naming.map(({ path }) => path)).toEqual(Object.keys(MAY_NAME_A_RELEASE));
   });
 });

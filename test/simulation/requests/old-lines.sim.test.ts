@@ -1,23 +1,27 @@
 /** The periods that old lines lack are inferred once, so that no edit takes a proven time out of the proof. */
-import { gunzipSync, gzipSync } from "node:zlib";
 import { describe, expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
+import { historyIn, objectWith } from "../../../src/kube/history.ts";
 import { at, MINUTELY, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
-const historyOf = (w: World): string[] => {
-  const { spec } = w.api.find("histories", w.keyOf("load")) as HistoryObject;
-  return gunzipSync(Buffer.from(spec!.runs!, "base64")).toString().split("\n");
-};
+const historyOf = (w: World) =>
+  historyIn(w.api.find("histories", w.keyOf("load")) as HistoryObject);
 
 /** Gives the records the form of release 0.2.0, whose lines have no period, and whose ledger has no cursor, list or spans. */
-function makeOld(w: World): void {
+async function makeOld(w: World): Promise<void> {
   const oldLine = (line: string) => line.split(",", 12).join(",");
   const { cursor: _, openTimes: __, past, ...rest } = JSON.parse(w.ledgerText("load"));
   const old = { ...rest, version: 1, past: { ...past, lines: past.lines.map(oldLine) } };
   w.api.patch("ledgers", w.keyOf("load"), { spec: { contents: JSON.stringify(old) } });
-  const runs = gzipSync(historyOf(w).map(oldLine).join("\n")).toString("base64");
-  w.api.patch("histories", w.keyOf("load"), { spec: { runs } });
+  const history = await historyOf(w);
+  const { spec } = await objectWith(
+    { ...history, runs: history.runs.map(oldLine) },
+    "team/load",
+    undefined,
+    undefined,
+  );
+  w.api.patch("histories", w.keyOf("load"), { spec });
 }
 
 const EDIT = { schedule: "30 * * * *" };
@@ -33,8 +37,8 @@ const UPGRADES: [string, (w: World) => Promise<unknown>][] = [
   [
     "while no replica runs",
     (w) =>
-      w.withoutOperator(() => {
-        makeOld(w);
+      w.withoutOperator(async () => {
+        await makeOld(w);
         w.edit("load", EDIT);
       }),
   ],
@@ -61,13 +65,16 @@ it("a retry of an old failure gets its own period after an edit, and counts once
     w.pods("load", { fails: true });
     await w.until("12:01:10");
     w.pods("load", {});
-    await w.withoutOperator(() => {
-      makeOld(w);
+    await w.withoutOperator(async () => {
+      await makeOld(w);
       w.edit("load", { schedule: "1,30 * * * *" });
     });
     await w.wait(15);
     await w.ask(`retry load --run ${at(1)} --wait`);
     await w.wait(10);
     expect(w.periods("load")).toEqual(["12:00 12:01", "12:00 12:01"]);
-    expect(historyOf(w).map((line) => line.split(",")[1])).toEqual(["Failed", "Succeeded"]);
+    expect((await historyOf(w)).runs.map((line) => line.split(",")[1])).toEqual([
+      "Failed",
+      "Succeeded",
+    ]);
   }));
