@@ -61,6 +61,25 @@ function keptOf({ lines, source }: Batch, ledger: PastOf | undefined): readonly 
 const mayHaveLostBatch = ({ past, decisions }: Ledger, startedAt: number): boolean =>
   (past?.count ?? 0) > BATCH && (decisions.at(-1)?.at ?? 0) < startedAt;
 
+const batchOf = (o: HistoryOptions, ledger: PastOf, logs: Batch["logs"] = []): Batch => ({
+  lines: ledger.past?.lines ?? [],
+  source: { ledger, at: localStamp(o.localClock) },
+  logs,
+});
+
+/** The batch that waits, with a further one. */
+function joined(o: HistoryOptions, key: Key, before: Batch, added: Batch, most: number): Batch {
+  const { source = before.source } = added;
+  // What has no room in the history need not wait for it.
+  const lines = [...new Set([...keptOf(before, added.source?.ledger), ...added.lines])].slice(
+    -most,
+  );
+  const logs = logsToRead(o, key, lines, [...before.logs, ...added.logs]);
+  // The older version of the ledger is from before any edit since.
+  const { since = localStamp(o.localClock), periods = added.periods } = before;
+  return { since, source, lines, logs, periods };
+}
+
 export function createHistoryBook(
   o: HistoryOptions,
   owners: Owners,
@@ -95,43 +114,25 @@ export function createHistoryBook(
     },
   });
 
-  function add(key: Key, { lines, logs, source, periods }: Batch, delayMs: number): void {
-    const before = batches.get(key) ?? NO_RUNS;
-    // What has no room in the history need not wait for it.
-    const all = [...new Set([...keptOf(before, source?.ledger), ...lines])].slice(-runsToKeep(key));
-    const kept = logsToRead(o, key, all, [...before.logs, ...logs]);
-    const { since = localStamp(o.localClock) } = before;
-    batches.set(key, {
-      since,
-      source: source ?? before.source,
-      lines: all,
-      logs: kept,
-      // The older version of the ledger is from before any edit since.
-      periods: before.periods ?? periods,
-    });
+  function add(key: Key, batch: Batch, delayMs: number): void {
+    batches.set(key, joined(o, key, batches.get(key) ?? NO_RUNS, batch, runsToKeep(key)));
     queue.addAfter(key, delayMs);
   }
 
-  const batchOf = (ledger: PastOf, logs: Batch["logs"]): Batch => ({
-    lines: ledger.past?.lines ?? [],
-    source: { ledger, at: localStamp(o.localClock) },
-    logs,
-  });
-
   return {
-    add: (key, ledger) => add(key, batchOf(ledger, []), DELAY_MS),
+    add: (key, ledger) => add(key, batchOf(o, ledger), DELAY_MS),
     addAfterRestart(key, before, ledger, periods) {
       if (mayHaveLostBatch(before, startedAt))
-        add(key, { ...batchOf(ledger, []), periods }, DELAY_MS);
+        add(key, { ...batchOf(o, ledger), periods }, DELAY_MS);
     },
     storePeriods(key, periods) {
       if (periods.ledger.past !== undefined)
-        add(key, { ...batchOf(periods.ledger, []), periods }, 0);
+        add(key, { ...batchOf(o, periods.ledger), periods }, 0);
     },
     addFailed(key, ledger, run) {
       // Its pod may be deleted in a moment.
       if (keeper !== undefined)
-        add(key, batchOf(ledger, [{ job: run.job, read: keeper.of(key, run) }]), 0);
+        add(key, batchOf(o, ledger, [{ job: run.job, read: keeper.of(key, run) }]), 0);
     },
     flush(key) {
       const { since } = batches.get(key) ?? {};

@@ -2,7 +2,6 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isFromVelero } from "../objects/velero.ts";
-import type { Ledger } from "../formats/ledger.ts";
 import type { DecisionInput, LedgerState } from "./types.ts";
 import { isTime } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";

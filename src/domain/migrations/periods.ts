@@ -38,11 +38,10 @@ export const OLD_PERIOD_FIELDS = openObject<OldPeriodFields>()({
   ),
 });
 
-const withoutOldFields = ({
-  lines: _,
-  passedOn: __,
-  ...list
-}: OpenTimes & OldListFields): OpenTimes => list;
+function withoutOldFields(old: OpenTimes & OldListFields): OpenTimes {
+  const { lines: _, passedOn: __, ...list } = old;
+  return list;
+}
 
 export function migratePeriods(old: Ledger & OldPeriodFields): Ledger {
   const { lastMissed: _, ...ledger } = old;

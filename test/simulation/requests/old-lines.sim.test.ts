@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { historyIn, objectWith } from "../../../src/kube/history.ts";
-import { at, MINUTELY, statesOf } from "./open-times.ts";
+import { at, MINUTELY } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const historyOf = (w: World) =>
@@ -51,8 +51,12 @@ describe.each(["Queue", "Forbid"])("with %s", (concurrencyPolicy) => {
       await upgrade(w);
       await w.wait(20);
       expect(JSON.parse(w.ledgerText("load")).version).toBe(8);
-      const span = `--from ${at(1)} --to ${at(3)}`;
-      expect(await statesOf(w, "load", `${span} --check`)).toEqual(["Done", "Done", "Done"]);
+      const rows = await w.ask(
+        `history load --periods --check -o json --from ${at(1)} --to ${at(3)}`,
+      );
+      expect(JSON.parse(rows)).toMatchObject(
+        [0, 1, 2].map((minute) => ({ state: "Done", periodStart: at(minute) })),
+      );
       await w.until("12:30:20");
       expect(w.periods("load").at(-1)).toBe("12:03 12:30");
       expect(await w.outcomes("load")).toEqual(Array(4).fill("Succeeded"));

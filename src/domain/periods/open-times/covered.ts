@@ -18,7 +18,12 @@ import {
   spanOfRange,
 } from "../../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../../formats/open-times.ts";
-import { isOpenState, stateOfLine, type TimeOutcome } from "../../history/outcome.ts";
+import {
+  isOpenState,
+  stateOfLine,
+  type OutcomeState,
+  type TimeOutcome,
+} from "../../history/outcome.ts";
 import { coverage, doneOf, isClosed, mayBeDone, type Piece } from "../coverage.ts";
 import type { PeriodRecords } from "../../history/records.ts";
 import {
@@ -132,7 +137,7 @@ export function closeTimesDoneByOthers<T extends SharedTimes>(
 }
 
 /**
- * A failed or missed time whose whole period other times have closed gets the newest of their results. Saturday has failed, the
+ * A failed, missed or left-out time whose whole period other times have closed gets the newest of their results. Saturday has failed, the
  * job becomes hourly, and a backfill does all 24 hours. Without this, the followers would wait for a retry of Saturday, which is
  * refused.
  */
@@ -142,7 +147,7 @@ export function withCoveredOutcomes(
 ): Map<number, TimeOutcome> {
   const failed = [...outcomes.values()].filter(
     ({ line, listed, successes }) =>
-      !listed && successes === 0 && line.previous !== undefined && isOpenState(stateOfLine(line)),
+      !listed && successes === 0 && line.previous !== undefined && isUndone(stateOfLine(line)),
   );
   if (failed.length === 0) return outcomes;
   const pieces = coverage(records, ALL_TIME);
@@ -163,6 +168,8 @@ export function withCoveredOutcomes(
   });
   return new Map([...outcomes, ...covered]);
 }
+
+const isUndone = (state: OutcomeState): boolean => isOpenState(state) || state === "LeftOut";
 
 /** The line of another time, with the time and the period of the first argument. */
 const inPlaceOf = ({ tick, previous }: PastRun, line: PastRun): PastRun =>
