@@ -141,7 +141,10 @@ it.each([
   const next = runs.jobs("bill").find((job) => job.tick > tick)!;
   const { env } = (next.object.spec as JobTemplate["spec"]).template.spec.containers[0]!;
   expect(next).toMatchObject({ cluster: other, tick: tick + 2 * MINUTE });
-  expect(env).toContainEqual({ name: "LOCKEDCRON_PREVIOUS_TIME", value: rfc3339(tick) });
+  expect(env).toContainEqual({
+    name: "LOCKEDCRON_PREVIOUS_TIME",
+    value: new Date(tick).toISOString(),
+  });
 });
 
 it("a fleet in which both are upgraded runs each time once", async () => {

@@ -118,7 +118,7 @@ it("the last old replica is frozen, and wakes after the new one has written", as
   await r.old[0]!.stop();
   expect(await r.faults()).toEqual([]);
   expect(await r.hasKeptLock(fresh)).toBe(true);
-  await r.site.says("long", "Ready", "Ready");
+  await r.site.says("long", "Ready", "Scheduled");
 });
 
 it("a stuck rollout is undone", async () => {

@@ -221,6 +221,22 @@ it.each(FLEETS)(
     ),
 );
 
+it("a time that 0.4.0 has skipped keeps its period open after the upgraded cluster has changed the list", () =>
+  withBilling(
+    { schedule: "*/5 * * * *" },
+    async (b) => {
+      await untilMinute(1);
+      upgrade(b.us, "stop");
+      await untilMinute(6);
+      await ask(b.eu, `skip bill --run ${timeOf(10)}`);
+      await untilMinute(11);
+      await ask(b.us, `skip bill --run ${timeOf(60)}`);
+      await untilMinute(16);
+      expect(b.periods.slice(1)).toEqual(["eu 5-15"]);
+    },
+    released,
+  ));
+
 it.each(["eu", "us"] as const)("a backfill goes on while a fleet is upgraded, %s first", (first) =>
   withBilling(
     {},
