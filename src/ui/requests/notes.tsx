@@ -4,11 +4,11 @@ import { objectKey } from "../../kube/resources.ts";
 import { toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { goesOn, refusalsOf } from "./listed.ts";
-import { requestsIn, useRequests } from "./use-requests.ts";
+import { listedIn, useRequests } from "./use-requests.ts";
 
 export function StillOpen({ objects }: { objects: readonly LockedCronJob[] }) {
   const cluster = useCluster();
-  const busy = objects.filter((object) => requestsIn(cluster, object).some(goesOn));
+  const busy = objects.filter((object) => listedIn(cluster, object).some(goesOn));
   if (busy.length === 0) return null;
   return (
     <p>

@@ -7,10 +7,10 @@ import { listedRequests, type Listed } from "./listed.ts";
 import { requestsIn } from "../../domain/ledger/request-queue.ts";
 
 /** The component is drawn again when they change. */
-export const useRequests = (object: LockedCronJob): Listed[] => requestsIn(useCluster(), object);
+export const useRequests = (object: LockedCronJob): Listed[] => listedIn(useCluster(), object);
 
 /** @param given a dialog has the version from when it was opened */
-export function requestsIn({ jobs, ledgers }: Cluster, given: LockedCronJob): Listed[] {
+export function listedIn({ jobs, ledgers }: Cluster, given: LockedCronJob): Listed[] {
   const { objects } = jobs.found.value;
   const seenOf = (object: LockedCronJob): Seen => ({
     object,
