@@ -1,6 +1,7 @@
 /** An operator that is older than this program may ignore or cancel what it writes. So the commands and the page change none of its jobs. */
-import type { LockedCronJob } from "../../api/types.ts";
+import type { Lease, LockedCronJob } from "../../api/types.ts";
 import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
+import { holdsBack } from "../../domain/replicas/format.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 
 /**
@@ -16,8 +17,24 @@ export function refuseOlderOperator(
   const isOlder = ledger
     ? isOutdated(ledger)
     : status?.token !== undefined && status.requests === undefined;
-  if (!isOlder) return;
-  throw new Refusal(
-    `${metadata.name}: its operator is older than this program, so nothing was changed. Upgrade the operator and wait for the end of its rollout, or use the lockedcron of the operator's release`,
-  );
+  if (isOlder) throw refusal(`${metadata.name}: its operator`);
 }
+
+/**
+ * The same for a change that may have no LockedCronJob yet.
+ * @param working the Leases of the replicas that are at work; undefined if the person may not list them
+ * @param namespace of the change; undefined: all
+ * @throws Refusal
+ */
+export function refuseOlderReplicas(
+  working: readonly Lease[] | undefined,
+  namespace: string | undefined,
+): void {
+  const namespaces = namespace === undefined ? [] : [namespace];
+  if (working?.some((lease) => holdsBack(lease, namespaces))) throw refusal("the operator");
+}
+
+const refusal = (who: string): Refusal =>
+  new Refusal(
+    `${who} is older than this program, so nothing was changed. Upgrade the operator and wait for the end of its rollout, or use the lockedcron of the operator's release`,
+  );

@@ -3,7 +3,9 @@
  * looks at the cluster again, so that the command can be stopped and repeated.
  */
 import { Refusal } from "../../../domain/requests/change.ts";
+import { refuseOlderReplicas } from "../../../client/requests/older-operator.ts";
 import { withCluster } from "../../cluster/cluster.ts";
+import { workingReplicas } from "../../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Mistake } from "../../framework/command.ts";
 import { printManifests } from "./manifests.ts";
 import { moveMany, showMany } from "./many.ts";
@@ -77,6 +79,7 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
       return 0;
     }
     if (values.output !== undefined) return printManifests(client, found.subjects, wish, io);
+    if (!isTrial) refuseOlderReplicas(await workingReplicas(cluster), namespace);
     if (name === undefined) return (isTrial ? showMany : moveMany)(cluster, found, wish, io);
     const move = { ...cluster, name, io };
     const steps = await planOf(move, first, wish);
