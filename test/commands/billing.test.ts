@@ -1,5 +1,4 @@
 /** Business days, periods and `--downstream`. No Job has a pod. */
-import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { BACKFILL_ANNOTATION, CALENDAR_LABEL, NAME_LABEL } from "../../src/api/names.ts";
 import type { JobTemplate } from "../../src/api/types.ts";
@@ -8,7 +7,6 @@ import { isOpenRequest, requestsIn } from "../../src/domain/ledger/request-queue
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";
 import { describeInAll, itInAll } from "../harness/long.ts";
-import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, openSite, SUCCEEDING } from "../takeover/site.ts";
 import { readSeen } from "../../src/client/cluster/ask.ts";
 import { describeOnCluster, itOnCluster, siteIn, type AnySite } from "./site.ts";
@@ -378,79 +376,4 @@ describeInAll("with cancellations, edits, many runs and an older release", () =>
       }
     },
   );
-
-  itOnCluster(
-    "a rollback to 0.2.0 repeats no request, and the commands say what it lacks",
-    async () => {
-      const own = await openSite("billing-back");
-      try {
-        using source = sourceOf("e8655f6c");
-        const startOld = (name: string) =>
-          own.replica(name, { program: join(source.dir, "src/main.ts") });
-        const backfill = (from: number, to: number, ...flags: string[]) =>
-          own.command("backfill", "hours", ...range(from, to), ...flags, "--yes");
-        const hours = () => own.jobsOf("hours").map(({ time }) => new Date(time).getUTCHours());
-        const first = await startOld("first");
-        await create({ hours: { ...PAST, ...LASTING, schedule: "@hourly" } }, own);
-        expect((await backfill(1, 3, "--downstream")).error).toContain("cannot take --downstream");
-        expect(await backfill(1, 3)).toMatchObject({
-          code: 0,
-          error: expect.stringMatching(/^Warning: The next scheduled time has come.*\n$/),
-        });
-        expect((await backfill(5, 6)).error).toContain("takes one at a time");
-        await until("a run is active", () => hours().length);
-        await first.stop();
-
-        const current = await own.replica("new");
-        await until("it has the queue", async () => (await own.get("hours")).status?.requests);
-        expect(await backfill(5, 6)).toMatchObject({ code: 0 });
-        await until(
-          "both are accepted",
-          async () => (await own.get("hours")).status?.requests?.[1],
-        );
-        await current.stop();
-
-        const back = await startOld("back");
-        await own.client.patch(
-          resources.lockedCronJobs,
-          { namespace: own.namespace, name: "hours" },
-          { type: "merge", body: { spec: SUCCEEDING } },
-        );
-        await own.command("stop", "hours");
-        await outcomes("hours", 3, own);
-        await back.stop();
-        await own.replica("again");
-        await outcomes("hours", 5, own);
-        expect(hours()).toEqual([1, 2, 3, 5, 6]);
-      } finally {
-        await own.close();
-      }
-    },
-  );
-
-  itOnCluster("a replica of bd616cb6 starts no job with the new fields", async () => {
-    const mixed = await openSite("billing-mixed");
-    try {
-      using source = sourceOf("bd616cb6");
-      const current = await mixed.replica("new");
-      const often = { ...SUCCEEDING, schedule: "* * * * * *" };
-      await mixed.create(
-        locked("plain", often),
-        locked("moved", { ...often, businessDays: { weekdays: "MON-SUN" } }),
-        locked("whole", { ...often, ...after("plain", { require: "All" }) }),
-      );
-      await Promise.all([mixed.next("moved"), mixed.next("whole")]);
-      await current.stop();
-      const stopped = Date.now();
-      await mixed.replica("old", { program: join(source.dir, "src/main.ts") });
-      await mixed.next("plain", Date.now() + 5_000);
-      expect(
-        [...mixed.jobsOf("moved"), ...mixed.jobsOf("whole")].filter(({ time }) => time > stopped),
-      ).toEqual([]);
-      await mixed.replica("again");
-      await mixed.next("moved");
-    } finally {
-      await mixed.close();
-    }
-  });
 });

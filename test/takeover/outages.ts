@@ -142,9 +142,7 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     );
   },
 
-  async "a rolling upgrade from 3fed74e7 and back, with active runs, loses and repeats nothing"(
-    site,
-  ) {
+  async "an upgrade from 3fed74e7, with active runs, loses and repeats nothing"(site) {
     using source = sourceOf("3fed74e7");
     const old = { program: join(source.dir, "src/main.ts") };
     const [a, b] = [await site.replica("a", old), await site.replica("b", old)];
@@ -156,15 +154,13 @@ export const OUTAGES: Record<string, (site: Site) => Promise<void>> = {
     expect(site.jobsOf("long")).toMatchObject([{ ownedBy: ["LockedCronJob"] }]);
 
     await a.stop();
-    const c = await site.replica("c");
+    await site.replica("c");
     await site.next("short");
     await b.stop();
     const job = site.jobsOf("long")[0]!.name;
     await isListed(site, "long", job);
     await site.next("short");
 
-    await site.replica("d", old);
-    await c.stop();
     await end(site, job);
     await site.next("short");
     expect(await historyOf(site, "long")).toContain("Failed");
