@@ -51,6 +51,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/fleet-metrics.test.ts": "test/telemetry/metrics.test.ts",
   "test/chaos/goes-on.test.ts": "test/simulation/simulation.sim.test.ts",
   "test/chaos/priority.test.ts": "test/simulation/priority.sim.test.ts",
+  "test/chaos/rollout.test.ts": "test/simulation/rollout/waiting.sim.test.ts",
   "test/chaos/surroundings.test.ts": "tools/demo/main.ts",
   "test/chaos/upgrade-proof.test.ts": "test/compat/periods.unit.test.ts",
   "test/chart/addresses.test.ts": "test/house/addresses.test.ts",
@@ -117,5 +118,4 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/spans.test.ts": "test/simulation/requests/spans.sim.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
-  "test/upgrade/rollout.test.ts": "test/simulation/rollout/waiting.sim.test.ts",
 };

@@ -16,7 +16,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "src/{domain,controller}/**": [SIMULATION, COMMANDS],
   "src/controller/**": ["test/controller/*", "test/controller/!(model)/**"],
   "src/{domain,controller}/{decide,gates,wiring,formats,ledger,runs,mutexes,locks,marks}/**": ["test/controller/{model,outages}/**", "test/chaos/{launches,runs,mutexes,application-mutex,goes-on}.*"],
-  "src/{domain,controller}/{*,{caches,health,membership,queue,replicas}/**}": ["test/chaos/*", "test/upgrade/rollout.*"],
+  "src/{domain,controller}/{*,{caches,health,membership,queue,replicas}/**}": ["test/chaos/*"],
   "src/{domain,controller}/{job,runs,locks}/**": ["test/run-locks/*", "test/conformance/*"],
   "src/{domain,controller}/{formats,ledger,migrations,history,marks,periods,requests,restore}/**": ["test/{restore,upgrade}/*", "test/chaos/upgrade-proof.*", "test/crd/{history,interruptions,restored}.*"],
   "src/{domain,controller}/{status,conflicts,wiring,objects,relations}/**": ["test/crd/{argocd,commands,kstatus}.*", "test/chaos/alerts.*"],

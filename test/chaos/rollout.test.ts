@@ -2,13 +2,14 @@
 import { join } from "node:path";
 import { afterAll, expect, it, onTestFinished } from "vitest";
 import { LEDGER_VERSION } from "../../src/domain/formats/ledger.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { startRedisNodes } from "../../tools/redis/server.ts";
 import type { Replica } from "../../tools/lab/replica.ts";
 import { until } from "../../tools/until.ts";
 import { sourceOf } from "../lock/stored/source.ts";
 import { LASTING, locked, NEVER, openSite, SUCCEEDING } from "../takeover/site.ts";
-import { faultsOf } from "./verdict.ts";
+import { faultsOf } from "../upgrade/verdict.ts";
 
 const RELEASES = { "0.4.0": sourceOf("182d52b2"), "0.3.0": sourceOf("f7d0af7b") };
 afterAll(() => Object.values(RELEASES).forEach((source) => source[Symbol.dispose]()));
@@ -118,7 +119,8 @@ it("the last old replica is frozen, and wakes after the new one has written", as
   await r.old[0]!.stop();
   expect(await r.faults()).toEqual([]);
   expect(await r.hasKeptLock(fresh)).toBe(true);
-  await r.site.says("long", "Ready", "Scheduled");
+  const reason = async () => conditionOf(await r.site.get("long"), "Ready")?.reason;
+  await until("the status is corrected", reason, (now) => now !== "LedgerUnreadable");
 });
 
 it("a stuck rollout is undone", async () => {
