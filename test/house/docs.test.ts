@@ -16,7 +16,9 @@ it("every metric that a page, an alert or a dashboard names is one of ours", () 
   const listed = textOf("docs/reference/metrics.md");
   const known = new Set(namesIn(listed.split("## What to watch")[0] ?? ""));
   expect(known.size).toBeGreaterThan(30);
-  const unknown = [...pages, ...files.filter(({ path: at }) => /^(charts|deploy)\//.test(at))]
+  // The upgrade steps name the metrics that are removed.
+  const manual = pages.filter((page) => page.path !== "CHANGELOG.md");
+  const unknown = [...manual, ...files.filter(({ path: at }) => /^(charts|deploy)\//.test(at))]
     .flatMap((file) => namesIn(file.text).map((name) => ({ file: file.path, name })))
     .filter(({ name }) => !known.has(name) && !known.has(name.replace(/_(bucket|count|sum)$/, "")));
   expect(unknown).toEqual([]);
