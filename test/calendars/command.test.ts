@@ -185,6 +185,12 @@ it("a date that a wrong guess has garbled is refused, and does not pass for a he
   expect(await daysIn(file, "--encoding=windows-1252")).toBe("2027-08-15 2027-11-01 2027-11-11");
 });
 
+it("a Western list in capitals keeps its names", async () => {
+  const rows = ["2027-01-01;AÑO NUEVO", "2027-08-15;ASUNCIÓN", "2027-10-12;DÍA DE ESPAÑA"];
+  const { out } = await convert(saved(rows.join("\r\n"), "windows-1252"));
+  for (const row of rows) expect(out).toContain(row.replace(";", " # "));
+});
+
 it("an --encoding that does not fit the bytes is refused", async () => {
   expect(await daysIn(saved(`${A},Büro`, "windows-1252"), "--encoding=utf-8")).toContain(
     "cannot read it",

@@ -1,6 +1,8 @@
 /** An operator that is older than this program may ignore or cancel what it writes. So the commands and the page change none of its jobs. */
+import { Reason } from "../../api/reasons.ts";
 import type { Lease, LockedCronJob } from "../../api/types.ts";
 import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
+import { healthOf } from "../../domain/objects/conditions.ts";
 import { holdsBack } from "../../domain/replicas/format.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 
@@ -10,12 +12,11 @@ import { Refusal } from "../../domain/requests/change.ts";
  * @param ledger undefined if the job has none, or the person may not read it
  * @throws Refusal
  */
-export function refuseOlderOperator(
-  { metadata, status }: LockedCronJob,
-  ledger: Ledger | undefined,
-): void {
+export function refuseOlderOperator(object: LockedCronJob, ledger: Ledger | undefined): void {
+  const { metadata, status } = object;
+  // After a rollback, the operator cannot read the ledger that this program has just read.
   const isOlder = ledger
-    ? isOutdated(ledger)
+    ? isOutdated(ledger) || healthOf(object)?.reason === Reason.LedgerUnreadable
     : status?.token !== undefined && status.requests === undefined;
   if (isOlder) throw refusal(`${metadata.name}: its operator`);
 }

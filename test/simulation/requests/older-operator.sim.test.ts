@@ -36,6 +36,15 @@ it("each change of a job is refused until its ledger has the present version", (
     await w.ask("retry load --all --wait");
   }));
 
+it("a change is refused while the operator says that it cannot read the ledger", () =>
+  withJobs({ load: MINUTELY }, (w) =>
+    w.withoutOperator(async () => {
+      const conditions = [{ type: "Ready", status: "False", reason: "LedgerUnreadable" }];
+      w.api.patch("lockedcronjobs", w.keyOf("load"), { status: { conditions } });
+      expect(await w.run("trigger load")).toMatchObject(REFUSED);
+    }),
+  ));
+
 it("migrate is refused beside a replica that does not say its format", () =>
   withJobs({}, async (w) => {
     const spec = { ...MINUTELY, jobTemplate };

@@ -46,10 +46,16 @@ export async function readText(
   return { text, guess: isSure ? undefined : guess };
 }
 
+/** Below this, no language fits, as with a list in capitals. "AÑO NUEVO" of a Western Excel would then be read as Big5. */
+const LEAST_CONFIDENCE = 0.03;
+
 function detected(bytes: Uint8Array): string | undefined {
   const how = { includeEncodings: DETECTED, maxBytes: MAX_FILE_BYTES };
+  const { encoding, confidence } = chardet.detect(bytes, how);
   // Its name of utf-16le is utf-16-le.
-  return chardet.detect(bytes, how).encoding?.toLowerCase().replace("16-", "16");
+  return confidence < LEAST_CONFIDENCE
+    ? "windows-1252"
+    : encoding?.toLowerCase().replace("16-", "16");
 }
 
 async function bytesOf(stream: Io["stdin"]): Promise<Buffer> {
