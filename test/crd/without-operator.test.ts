@@ -1,6 +1,7 @@
 /** Commands against a real API server, in a namespace that no operator watches. */
 import { afterAll, beforeAll, expect, inject, test } from "vitest";
-import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
+import { queuedBackfills } from "../../src/domain/requests/queued-request.ts";
+import { requestsOf } from "../../src/domain/requests/taken.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { withMigratedStatus } from "../../src/domain/migrations/status.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
@@ -56,9 +57,8 @@ test("a backfill into the future ends at the present", async () => {
   await create(STORED, "daily");
   const range = [`--from=${TICK}`, "--to=9999-01-01T00:00:00Z"];
   expect((await command(STORED, "backfill", "daily", ...range, "--yes")).code).toBe(0);
-  const { annotations = {} } = (await read(STORED, "daily")).metadata;
-  const { to } = JSON.parse(annotations[BACKFILL_ANNOTATION] ?? "") as { to: string };
-  expect(Date.parse(to)).toBeLessThanOrEqual(Date.now());
+  const [asked] = queuedBackfills(await read(STORED, "daily"));
+  expect(asked?.to).toBeLessThanOrEqual(Date.now());
 });
 
 test("a user who may only patch can trigger and backfill, with --yes", async () => {
@@ -91,8 +91,8 @@ test("a user who may only patch can trigger and backfill, with --yes", async () 
     expect((await read(STORED, "blind")).metadata.resourceVersion).toBe(resourceVersion);
     expect((await call([...argv, "--yes"])).code).toBe(0);
   }
-  expect((await read(STORED, "blind")).metadata.annotations).toMatchObject({
-    [TRIGGER_ANNOTATION]: "one",
-    [BACKFILL_ANNOTATION]: expect.stringContaining('"id":"one"'),
-  });
+  expect(requestsOf(await read(STORED, "blind"))).toEqual([
+    { kind: "backfill", id: "one" },
+    { kind: "trigger", id: "one" },
+  ]);
 });

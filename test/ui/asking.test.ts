@@ -5,6 +5,7 @@ import { rfc3339 } from "../../src/base/text.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { requestsOf } from "../../src/domain/requests/taken.ts";
+import { readLedger } from "../../src/client/cluster/ask.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { createSamples, type Sample } from "../../tools/samples/jobs.ts";
 import { operatorIn } from "../crd/operated.ts";
@@ -59,10 +60,18 @@ const partsOf = (page: Page, verb: string) => {
   };
 };
 
-const requests = async (name: string) =>
-  requestsOf(await site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name })).map(
-    ({ kind }) => kind,
-  );
+/** The kinds of the requests that were made. The operator removes the annotation of a request that it has taken. */
+async function requests(name: string): Promise<string[]> {
+  const object = await site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name });
+  // ORDER: after the object, so that a request is in one of the two.
+  const { triggers = [], requests: accepted = [] } = (await readLedger(site.admin, object)) ?? {};
+  const all = [
+    ...triggers.map((id) => ({ kind: "trigger", id })),
+    ...requestsOf(object),
+    ...accepted.map(({ id }) => ({ kind: "backfill", id })),
+  ];
+  return [...new Map(all.map(({ id, kind }) => [id, kind])).values()];
+}
 
 /** The last sentence of the command's question, after any time, which the page writes in its own form. */
 async function wordsOf(...argv: string[]): Promise<string> {

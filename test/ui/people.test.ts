@@ -76,6 +76,7 @@ function hostileStatus(): LockedCronJob["status"] {
         scheduledTime: "2026-01-01T00:00:00Z",
         decision: "Launched",
         message: `Job ${JOB}`,
+        job: JOB,
       },
       { ...run, decision: "Waiting" },
     ],

@@ -7,18 +7,15 @@ import { holdsBack } from "../../domain/replicas/format.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 
 /**
- * A ledger is rewritten once all replicas of its operator write today's format, so the stored format tells. Without the ledger, only a
- * status that lacks `requests` does.
+ * A ledger is rewritten once all replicas of its operator write today's format, so the stored format tells.
  * @param ledger undefined if the job has none, or the person may not read it
  * @throws Refusal
  */
 export function refuseOlderOperator(object: LockedCronJob, ledger: Ledger | undefined): void {
-  const { metadata, status } = object;
+  if (ledger === undefined) return;
   // After a rollback, the operator cannot read the ledger that this program has just read.
-  const isOlder = ledger
-    ? isOutdated(ledger) || healthOf(object)?.reason === Reason.LedgerUnreadable
-    : status?.token !== undefined && status.requests === undefined;
-  if (isOlder) throw refusal(`${metadata.name}: its operator`);
+  if (isOutdated(ledger) || healthOf(object)?.reason === Reason.LedgerUnreadable)
+    throw refusal(`${object.metadata.name}: its operator`);
 }
 
 /**

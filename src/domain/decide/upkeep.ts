@@ -9,7 +9,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { migration } from "./migrate.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
-import { lookSoon } from "./timing.ts";
+import { hasWaited, lookSoon } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
@@ -19,9 +19,17 @@ export function upkeepOf(input: DecisionInput): Decision | undefined {
     const look = input.passOver?.has(run.runId) === true ? undefined : lookAtPods(input, run);
     if (look !== undefined) return look;
   }
-  const step = migration(input, ledgerOf(input)) ?? pruneHistory(input) ?? releaseLedger(input);
+  const step = migrateLater(input) ?? pruneHistory(input) ?? releaseLedger(input);
   // No watch reports that the replica before this one has died.
   return step === undefined || input.rank === 0 ? step : lookSoon(input);
+}
+
+const MIGRATION_DELAY_MS = 1_500;
+
+/** After an upgrade, all ledgers are written. First each job gets a look that notes when it is due, so that its run goes before them. */
+function migrateLater(input: DecisionInput): Decision | undefined {
+  const step = migration(input, ledgerOf(input));
+  return step && hasWaited(input, "migration", MIGRATION_DELAY_MS) ? step : undefined;
 }
 
 function pruneHistory(input: Snapshot): Decision | undefined {
