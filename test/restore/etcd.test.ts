@@ -2,6 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
+import { findRecord, isOver } from "../../src/domain/ledger/request-queue.ts";
 import { openWorld, type World } from "../../tools/lab/lab.ts";
 import type { CreatedJob } from "../../tools/lab/ticks.ts";
 import { startCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
@@ -142,8 +143,9 @@ describe.each([
       const site = siteOf();
       // As GitOps applies it again. Without any memory it is a new request.
       if (one.remembers) await site.trigger("asked", "after-snapshot");
-      const cursor = (): number => site.seen.ledger("asked")?.requests?.at(-1)?.reached ?? 0;
-      await site.seen.until("the backfill is over", () => cursor() >= Date.parse(BACKFILL.to));
+      await site.seen.until("the backfill is over", () =>
+        isOver(findRecord(site.seen.ledger("asked")!, BACKFILL.id)),
+      );
       const { token } = await site.run("asked", "new");
       expect(site.after("asked").map(purposeOf)).toEqual(["trigger/new"]);
       expect(token).toBeGreaterThan(highest(site.before("asked")));
