@@ -96,20 +96,31 @@ it.each(["0.2.0", "0.4.0"] as const)("commands change no job of %s, and still re
   }),
 );
 
-it.each([
-  ["0.2.0", "its operator is older"],
-  ["0.4.0", "was cancelled"],
-] as const)("a backfill under %s fails for a user who may not read ledgers", (release, why) =>
-  withOld(release, async (w) => {
+describe("a backfill of a user who may not read ledgers, which tell the operator's age", () => {
+  function backfill(w: World) {
     const list: KubeClient["list"] = (type, ...rest) =>
       type.plural === "ledgers"
         ? Promise.reject(errorOfStatus({ code: 403, reason: "Forbidden" }))
         : w.client.list(type, ...rest);
     const argv = "backfill bill --from 2026-12-01 --to 2026-12-02 --yes".split(" ");
-    const { code, error } = await w.commandThrough({ ...w.client, list }, argv);
-    expect([code, error]).toEqual([1, expect.stringContaining(why)]);
-  }),
-);
+    return w.commandThrough({ ...w.client, list }, argv);
+  }
+
+  it("fails under 0.4.0", () =>
+    withOld("0.4.0", async (w) => {
+      const { code, error } = await backfill(w);
+      expect([code, error]).toEqual([1, expect.stringContaining("was cancelled")]);
+    }));
+
+  it("says that it waits under 0.2.0, and runs once after the upgrade", () =>
+    withOld("0.2.0", async (w) => {
+      expect((await backfill(w)).error).toContain("It is stored, and waits");
+      expect(w.times("bill")).toEqual([]);
+      await install(w, THIS_RELEASE);
+      await w.wait(600);
+      expect(w.times("bill")).toEqual(DAYS.slice(0, 2));
+    }));
+});
 
 it.each(["eu", "us"] as const)(
   "a backfill moves between two clusters of which %s has 0.4.0",
