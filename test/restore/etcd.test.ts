@@ -144,7 +144,7 @@ describe.each([
       // As GitOps applies it again. Without any memory it is a new request.
       if (one.remembers) await site.trigger("asked", "after-snapshot");
       await site.seen.until("the backfill is over", () =>
-        isOver(findRecord(site.seen.ledger("asked")!, BACKFILL.id)),
+        isOver(findRecord(site.seen.ledger("asked"), BACKFILL.id)),
       );
       const { token } = await site.run("asked", "new");
       expect(site.after("asked").map(purposeOf)).toEqual(["trigger/new"]);
