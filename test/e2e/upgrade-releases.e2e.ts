@@ -32,7 +32,7 @@ function byHelm({ helm, cluster }: Site) {
 }
 
 function byKubectl({ cluster }: Site) {
-  function install({ chart, tag }: Version) {
+  async function install({ chart, tag }: Version) {
     const dir = join(cluster.dir, "my-install");
     const kustomization = {
       resources: [relative(dir, join(chart, "../../deploy/install"))],
@@ -40,6 +40,9 @@ function byKubectl({ cluster }: Site) {
     };
     mkdirSync(dir, { recursive: true });
     writeFileSync(join(dir, "kustomization.yaml"), JSON.stringify(kustomization));
+    // docs/install.md#install-without-helm: its template is immutable.
+    const credentials = "--selector=app.kubernetes.io/component=credentials";
+    await cluster.kubectl(["delete", "jobs", credentials, "--namespace", SYSTEM]);
     return cluster.kubectl(["apply", "-k", dir]);
   }
   return { install, rollBack: install };
