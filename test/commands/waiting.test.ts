@@ -65,7 +65,8 @@ describe.concurrent("no request is lost", () => {
       await until(
         "the annotations are removed",
         () => read("twenty"),
-        (object) => !JSON.stringify(object.metadata.annotations).includes(QUEUED_TRIGGER_PREFIX),
+        ({ metadata }) =>
+          !JSON.stringify(metadata.annotations ?? {}).includes(QUEUED_TRIGGER_PREFIX),
       );
     },
   );
