@@ -48,9 +48,7 @@ it("the commands of docs/daily-use.md print what the page shows", () =>
         /^lockedcron (?!ui|logs)/.test(text),
       );
       for (const { text, output } of blocks) {
-        // The page says that this backfill asks.
-        const answer = text.includes("tax-fix") ? async () => "y" : undefined;
-        const { code, out } = await w.commandThrough(w.client, argvOf(text), answer);
+        const { code, out } = await w.commandThrough(w.client, argvOf(text));
         expect([text, code, withoutIds(out)]).toEqual([text, 0, withoutIds(output)]);
         await w.wait(/backfill|trigger/.test(text) ? 5 : 60);
       }
