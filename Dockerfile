@@ -6,9 +6,9 @@
 
 # Bases by name and version, and by content where a digest is given: --build-arg RUNTIME_DIGEST=sha256:... A release gives both
 # (make release refuses to be made without), and so does make image with those of its stand-ins.
-ARG NODE_IMAGE=docker.io/library/node:24.21.0-bookworm-slim
+ARG NODE_IMAGE=docker.io/library/node:26.15.1-bookworm-slim
 ARG NODE_DIGEST=
-ARG RUNTIME_IMAGE=gcr.io/distroless/nodejs24-debian13:nonroot
+ARG RUNTIME_IMAGE=gcr.io/distroless/nodejs26-debian13:nonroot
 ARG RUNTIME_DIGEST=
 
 # Plain JavaScript comes out of this stage, the same for all platforms: so it runs on the builder's own.

@@ -36,7 +36,7 @@ if [ "$purpose" != deps ] && [ "$(uname -s)" != Linux ]; then
 fi
 
 case $(ldd --version 2>&1) in
-  *musl*) refuse "The pinned Node.js needs glibc, and this system has musl. Use the dev container, or the image node:24-bookworm." ;;
+  *musl*) refuse "The pinned Node.js needs glibc, and this system has musl. Use the dev container, or the image node:26-bookworm." ;;
 esac
 
 # On older versions, npm silently leaves out the native parts of the bundler and the linter.
@@ -45,10 +45,14 @@ has npm || [ "$node" = none ] || node="$node without npm"
 case $node in
   none | *npm | v?.* | v1?.* | v20.?.* | v20.1[0-8].* | v21.* | v22.?.* | v22.1[01].*)
     refuse "Node.js 20.19+ or 22.12+ with npm is needed, and this machine has $node." \
-      "  Get it from https://nodejs.org/en/download, or run: nvm install 24"
+      "  Get it from https://nodejs.org/en/download, or run: nvm install 26"
     ;;
 esac
 
+# The pinned Node.js does not start without it, and an older one has not brought it.
+case $(env LD_PRELOAD=libatomic.so.1 true 2>&1) in
+  *libatomic*) if has apt-get || has zypper; then packages=" libatomic1"; else packages=" libatomic"; fi ;;
+esac
 need make
 need bash
 if [ "$purpose" != deps ]; then

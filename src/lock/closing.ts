@@ -1,5 +1,4 @@
 import type { Timers } from "../base/clock.ts";
-import { deferred } from "./deferred.ts";
 import type { Alarms } from "./hold/alarms.ts";
 import type { LockNode } from "./node/node.ts";
 import { CLOSED } from "./node/reasons.ts";
@@ -34,11 +33,11 @@ export function createClosing(group: LockNodes, alarms: Alarms, timers: Timers):
   let state: "open" | "waiting" | "closed" = "open";
   let calls = 0;
   /** Resolves when the last hold or call may have ended, or the lock was closed. */
-  let change = deferred();
+  let change = Promise.withResolvers<void>();
 
   function announce(): void {
     change.resolve();
-    change = deferred();
+    change = Promise.withResolvers<void>();
   }
 
   function endCall(): void {
@@ -49,7 +48,7 @@ export function createClosing(group: LockNodes, alarms: Alarms, timers: Timers):
   const isBusy = (): boolean => state !== "closed" && alarms.waiting.length + calls > 0;
 
   async function waitUntilIdle(mostMs: number): Promise<void> {
-    const timeout = deferred<"over">();
+    const timeout = Promise.withResolvers<"over">();
     const stop =
       mostMs === Infinity ? undefined : timers.after(mostMs, () => timeout.resolve("over"));
     for (;;) {

@@ -3,7 +3,6 @@
  * and the last answer of the sentinels expires. Operations then wait until the nodes were reached, or have failed.
  */
 import { elapsedSince, stampOf, systemClock } from "../base/clock.ts";
-import { deferred } from "./deferred.ts";
 import type { NodeContext } from "./node/context.ts";
 import { LOOK_UP_MS } from "./node/look-up.ts";
 import type { LockNode } from "./node/node.ts";
@@ -58,7 +57,7 @@ function tryNodes(
   reach: (node: LockNode) => Promise<void>,
   mostMs: number,
 ): Round {
-  const ends = { majority: deferred(), all: deferred() };
+  const ends = { majority: Promise.withResolvers<void>(), all: Promise.withResolvers<void>() };
   const round: Round = { majority: ends.majority.promise, all: ends.all.promise };
   function end(...parts: (keyof Round)[]): void {
     for (const part of parts) {

@@ -1,6 +1,5 @@
 import { type Clock, systemTimers } from "../base/clock.ts";
 import { type Contact, watchContact } from "./contact.ts";
-import { deferred } from "./deferred.ts";
 import { healthOf } from "./health.ts";
 import type { NodeContext } from "./node/context.ts";
 import { createIntervals } from "./node/intervals.ts";
@@ -111,7 +110,7 @@ export async function waitForQuorum(
   { health, onHealth }: Pick<LockNodes, "health" | "onHealth">,
   timeoutMs: number,
 ): Promise<LockHealth> {
-  const { promise, resolve } = deferred();
+  const { promise, resolve } = Promise.withResolvers<void>();
   const isOver = ({ quorum, nodes }: LockHealth) => quorum || isClosed(nodes);
   const look = () => isOver(health()) && resolve();
   const timer = setTimeout(resolve, checkMs("timeoutMs", timeoutMs, 0));

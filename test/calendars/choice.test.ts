@@ -44,7 +44,7 @@ test("only and except need a calendar", () => {
   });
 });
 
-test("a star stands for any characters, and nothing else is special", () => {
+test("a star stands for any characters, and nothing else is special", async () => {
   const text = (...letters: string[]) =>
     fc.string({ unit: fc.constantFrom(...letters), maxLength: 6 });
   const property = fc.property(text("a", ".", "*"), text("a", "."), (pattern, label) => {
@@ -53,7 +53,7 @@ test("a star stands for any characters, and nothing else is special", () => {
       same.test(label),
     );
   });
-  fc.assert(property, { seed: 46, numRuns: 2_000 });
+  await fc.assert(property, { seed: 46, numRuns: 2_000 });
 });
 
 test.each<[line: string, doubt: string | undefined]>([

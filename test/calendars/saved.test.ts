@@ -81,7 +81,7 @@ const calendar = fc
   .array(event, { minLength: 1, maxLength: 5 })
   .map((all) => ics(all, zoneLines(ZONE)));
 
-test("each way to save an iCalendar file gives the same events", () => {
+test("each way to save an iCalendar file gives the same events", async () => {
   const writing = fc.record({
     width: fc.integer({ min: 3, max: 90 }),
     fold: fc.constantFrom(" ", "\t"),
@@ -100,10 +100,10 @@ test("each way to save an iCalendar file gives the same events", () => {
     expect(clean.ok).toBe(true);
     expect(read("a.ics", saved(lines, how))).toEqual(clean);
   });
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
-test("a line may be folded inside a character", () => {
+test("a line may be folded inside a character", async () => {
   const property = fc.property(calendar, fc.integer({ min: 8, max: 30 }), (text, width) => {
     const lines = Buffer.from(text).toString("latin1").split("\r\n");
     const bytes = Buffer.from(
@@ -112,10 +112,10 @@ test("a line may be folded inside a character", () => {
     );
     expect(read("a.ics", bytes)).toEqual(read("a.ics", text));
   });
-  fc.assert(property, { ...RUNS, numRuns: 50 });
+  await fc.assert(property, { ...RUNS, numRuns: 50 });
 });
 
-test("each way to save a list of dates gives its days and their names", () => {
+test("each way to save a list of dates gives its days and their names", async () => {
   const property = fc.property(
     fc.array(fc.tuple(day, name), { minLength: 1 }),
     saving,
@@ -129,7 +129,7 @@ test("each way to save a list of dates gives its days and their names", () => {
       });
     },
   );
-  fc.assert(property, RUNS);
+  await fc.assert(property, RUNS);
 });
 
 test("a file of an old Windows has the right days, and a doubt about its names", () => {

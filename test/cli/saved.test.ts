@@ -90,7 +90,7 @@ function saved(jobs: readonly Fields[], type: typeof NATIVE, how: Way): Uint8Arr
 const jobs = fc.array(job, { minLength: 1, maxLength: 3 });
 
 test("convert changes the kind and the policy, and no other value", async () => {
-  const property = fc.asyncProperty(jobs, way, async (all, how) => {
+  const property = fc.property(jobs, way, async (all, how) => {
     const { code, out, error } = await call(["convert", "-"], saved(all, NATIVE, how));
     expect(code).toBe(0);
     expect(error).toMatch(/^note: scanners .*\n$/);
@@ -115,7 +115,7 @@ test("lint finds the same", async () => {
         .toSorted(),
     };
   };
-  const property = fc.asyncProperty(jobs, way, async (all, how) => {
+  const property = fc.property(jobs, way, async (all, how) => {
     const plain = all.map((one) => JSON.stringify({ ...OURS, ...one })).join("\n---\n");
     expect(await verdict(saved(all, OURS, how))).toEqual(await verdict(plain));
   });

@@ -21,7 +21,10 @@ const textOf = (most: number) =>
 
 test.each([1, 2, 3, 4, 5])("as a value, an item and a key, seed %d", async (seed) => {
   const { kubectl } = await openCluster(inject("cluster").name);
-  const texts = fc.sample(fc.oneof(textOf(2), textOf(4), textOf(40)), { seed, numRuns: 5_000 });
+  const texts = await fc.sample(fc.oneof(textOf(2), textOf(4), textOf(40)), {
+    seed,
+    numRuns: 5_000,
+  });
   const spec = [...PIECES, ...texts].map((text) => ({
     value: text,
     list: [text],

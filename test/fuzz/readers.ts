@@ -104,8 +104,8 @@ const fill = (text: string, times: number): string => text.repeat(times).slice(0
 
 export function testReaders(runs: number, seed: number): void {
   describe("whatever is written there, it is read without an exception and in linear time", () => {
-    it.each(Object.entries(READERS))("%s", (_, { read, parts }) => {
-      fc.assert(
+    it.each(Object.entries(READERS))("%s", async (_, { read, parts }) => {
+      await fc.assert(
         fc.property(piecesOf(parts), (pieces) => {
           const text = textOf(pieces);
           for (const length of LENGTHS) {

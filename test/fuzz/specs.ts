@@ -81,8 +81,8 @@ const spec: fc.Arbitrary<Partial<LockedCronJobSpec>> = fc.record(
 const behind = fc.oneof(fc.constantFrom(0, 3 * HOUR, NOON), fc.nat(NOON));
 
 export function testSpecs(runs: number, seed: number): void {
-  it("whatever a spec says and however far its ledger is behind, no call takes long", () => {
-    fc.assert(
+  it("whatever a spec says and however far its ledger is behind, no call takes long", async () => {
+    await fc.assert(
       fc.property(fc.tuple(spec, behind), ([fields, behindMs]) => {
         const owner = aLockedCronJob(fields);
         if (fields.schedules !== undefined) delete owner.spec.schedule;

@@ -44,6 +44,7 @@ it.each<[string, Record<string, string | null>, RegExp]>([
   ["make demo", { node: "echo v22.11.0" }, /has v22\.11\.0/],
   ["make demo", { uname: "echo Darwin" }, /is Darwin.*\n +make kind-demo\n.*devcontainers/],
   ["make demo", { ldd: "echo musl libc >&2; exit 1" }, /needs glibc/],
+  ["make demo", { env: "echo libatomic.so.1 cannot be preloaded >&2" }, /install libatomic1\n/],
   ["make demo", { openssl: "echo OpenSSL 1.1.1w" }, /OpenSSL 3 is needed/],
   ["make demo", { flock: null, "apt-get": null, dnf: "" }, /Run: sudo dnf install util-linux\n/],
   ["make demo", { git: null }, /^cannot write the cache .* set LOCKEDCRON_CACHE/],

@@ -1,5 +1,10 @@
 import { once } from "node:events";
-import { constants, createSecureServer, type Http2SecureServer } from "node:http2";
+import {
+  constants,
+  createSecureServer,
+  type Http2SecureServer,
+  type ServerHttp2Stream,
+} from "node:http2";
 import { type AddressInfo, createServer, type Server, type Socket } from "node:net";
 
 import { Pool } from "undici";
@@ -47,7 +52,7 @@ describe("over HTTP/2", () => {
   async function refusingServer() {
     let streams = 0;
     const server: Http2SecureServer = createSecureServer({ cert: pair.cert, key: pair.key });
-    server.on("stream", (stream) => {
+    server.on("stream", (stream: ServerHttp2Stream) => {
       streams++;
       stream.on("error", () => undefined);
       if (streams === 1) {

@@ -1,7 +1,6 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import type { NodeHealth, QuorumLock } from "../../src/lock/index.ts";
-import { deferred } from "../../src/lock/deferred.ts";
 import { scripts } from "../../src/lock/scripts.ts";
 import { until } from "../../tools/until.ts";
 import {
@@ -270,7 +269,7 @@ it("an acquisition ends, also when a connection ends before it is sent", async (
   const [first, last] = [proxies[0]!, proxies[2]!];
   const key = freshKey();
   await bed.servers[0]!.command("SET", key, "rival", "PX", LEASE_MS);
-  const gate = deferred();
+  const gate = Promise.withResolvers<void>();
   first.faults.holdRequests = gate.promise;
   last.faults.holdRequests = gate.promise;
   const open = lock.tryAcquire(freshKey(), freshValue(), LEASE_MS);
@@ -285,8 +284,8 @@ it("an acquisition ends, also when a connection ends before it is sent", async (
 
 it("a node whose answers are late is down until one is in time", async () => {
   const [time, proxy] = [new LockTime(), await bed.proxy(0)];
-  const [late, next] = [deferred(), deferred()];
-  const replied = deferred();
+  const [late, next] = [Promise.withResolvers<void>(), Promise.withResolvers<void>()];
+  const replied = Promise.withResolvers<void>();
   const lock = await bed.lock({
     ...time,
     nodes: [proxy.url],

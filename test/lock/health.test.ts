@@ -1,5 +1,4 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { deferred } from "../../src/lock/deferred.ts";
 import { createQuorumLock, describeHealth, type LockHealth } from "../../src/lock/index.ts";
 import { scripts } from "../../src/lock/scripts.ts";
 import { until } from "../../tools/until.ts";
@@ -210,7 +209,11 @@ describe("close", () => {
   });
 
   it("keeps a connection until its node has executed the release", async () => {
-    const [first, last, gate] = [await bed.proxy(0), await bed.proxy(2), deferred()];
+    const [first, last, gate] = [
+      await bed.proxy(0),
+      await bed.proxy(2),
+      Promise.withResolvers<void>(),
+    ];
     const lock = await bed.lock({ nodes: [first.url, bed.servers[1]!.url, last.url] });
     await allUp(lock);
     const [key, value] = [freshKey(), freshValue()];
@@ -230,7 +233,7 @@ describe("close", () => {
   });
 
   it("while one of two keys is undecided leaves no vote for the other one", async () => {
-    const [last, gate] = [await bed.proxy(2), deferred()];
+    const [last, gate] = [await bed.proxy(2), Promise.withResolvers<void>()];
     const lock = await bed.lock({
       nodes: [...bed.servers.slice(0, 2).map(({ url }) => url), last.url],
     });

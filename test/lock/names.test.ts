@@ -3,7 +3,6 @@ import { randomUUID } from "node:crypto";
 import dns from "node:dns";
 import { promisify } from "node:util";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
-import { deferred } from "../../src/lock/deferred.ts";
 import { createQuorumLock, type QuorumLock } from "../../src/lock/index.ts";
 import { LOOK_UP_MS } from "../../src/lock/node/look-up.ts";
 import { TRUST_MS } from "../../src/lock/node/sentinel.ts";
@@ -59,7 +58,7 @@ describe("a slow look-up", () => {
 });
 
 it("names that hang have one look-up for all locks, and leave a thread to the program", async () => {
-  const [hanging, over] = [[nameOf(3), nameOf(4)], deferred<Answer>()];
+  const [hanging, over] = [[nameOf(3), nameOf(4)], Promise.withResolvers<Answer>()];
   const failures = (name: string) => resolver.asked.filter((one) => one === name).length;
   resolver.rule = (name) => {
     if (!hanging.includes(name)) return {};
@@ -84,7 +83,7 @@ it("names that hang have one look-up for all locks, and leave a thread to the pr
 });
 
 it("the first renewal of a process waits for a slow name if the lock is on that node", async () => {
-  const [key, slow] = [freshKey(), deferred<Answer>()];
+  const [key, slow] = [freshKey(), Promise.withResolvers<Answer>()];
   for (const server of bed.servers.slice(0, 2))
     await server.command("SET", key, "given", "PX", LEASE_MS);
   resolver.rule = (name) => (name === nameOf(0) ? slow.promise : {});

@@ -97,14 +97,14 @@ describe("the archive", () => {
   });
 
   it("tells an old Node.js in one sentence what is missing", async () => {
-    const old = 'Object.defineProperty(process.versions, "node", { value: "20.1.0" })';
+    const old = 'Object.defineProperty(process.versions, "node", { value: "24.18.1" })';
     const argv = ["--import", `data:text/javascript,${old}`, path.join(bin, "lockedcron")];
     const failed = await run(process.execPath, argv).catch((error: unknown) => error);
     expect(failed).toMatchObject({
       code: 1,
       stdout: "",
       stderr: expect.stringMatching(
-        /^lockedcron needs Node\.js 22\.19 or newer\. This is Node\.js 20\.1\.0\..*\n$/,
+        /^lockedcron needs Node\.js 26 or newer\. This is Node\.js 24\.18\.1\..*\n$/,
       ),
     });
   });

@@ -166,7 +166,7 @@ async function main(): Promise<boolean> {
   if (values.seed !== undefined) return explain(from, values.kind, values.whole);
   if (values.part !== true) return playMany(from, to, processes, values.brief === true);
   const tally = await playAll(draw, from, to);
-  process.send?.(tally, () => process.disconnect());
+  process.send?.(tally, () => process.disconnect?.());
   return true;
 }
 

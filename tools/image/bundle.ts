@@ -58,8 +58,8 @@ export async function bundle(
       ...more,
     },
     platform: "node",
-    // The oldest that has what the packages need; lockedcron.js and `engines` name it too.
-    transform: { target: "node22", define: { BUNDLED_COMMIT: JSON.stringify(commit) } },
+    // The oldest supported version: lockedcron.js and `engines` name it too.
+    transform: { target: "node26", define: { BUNDLED_COMMIT: JSON.stringify(commit) } },
     tsconfig: false,
     treeshake: { moduleSideEffects: [{ test: PURE, sideEffects: false }] },
     // A package that is not found would only be missed at run time.
@@ -101,7 +101,7 @@ async function manifest(root: string): Promise<object> {
     description,
     license,
     type: "module",
-    engines: { node: ">=22.19" },
+    engines: { node: ">=26" },
     bin: { lockedcron: start, "kubectl-lockedcron": start, "kubectl_complete-lockedcron": start },
   };
 }

@@ -3,8 +3,7 @@
 import module from "module";
 import path from "path";
 
-const [major, minor] = process.versions.node.split(".").map(Number);
-if (major > 22 || (major === 22 && minor >= 19)) {
+if (parseInt(process.versions.node, 10) >= 26) {
   // kubectl asks the program of this name what to offer for `kubectl lockedcron <TAB>`.
   const name = path.basename(process.argv[1], ".js");
   if (name === "kubectl_complete-lockedcron") process.argv.splice(2, 0, "__complete");
@@ -13,7 +12,7 @@ if (major > 22 || (major === 22 && minor >= 19)) {
   void import(new URL("dist/cli.js", import.meta.url));
 } else {
   console.error(
-    `lockedcron needs Node.js 22.19 or newer. This is Node.js ${process.versions.node}. Install a newer one from https://nodejs.org.`,
+    `lockedcron needs Node.js 26 or newer. This is Node.js ${process.versions.node}. Install a newer one from https://nodejs.org.`,
   );
   process.exitCode = 1;
 }

@@ -48,7 +48,7 @@ export async function startCutProxy(target: string): Promise<CutProxy> {
       reset(pair);
     };
     for (const socket of [client, upstream]) socket.on("error", end).on("close", end);
-    client.on("data", (chunk) => {
+    client.on("data", (chunk: Buffer) => {
       pair.kept.push(chunk);
       apply(pair);
     });

@@ -94,12 +94,10 @@ export async function refusals(call: Promise<unknown>): Promise<string[]> {
     if (!isKubeError(error) || (error.status !== 422 && error.status !== 400)) throw error;
     const causes = error.details?.causes ?? [];
     if (causes.length === 0) return [error.message];
-    return (
-      causes
-        .map(({ field, message }) => `${field}: ${message}`)
-        // Schema errors keep the CEL rules from being tried; the API server adds that as a finding of its own.
-        .filter((refusal) => !refusal.includes("some validation rules were not checked"))
-    );
+    return causes
+      .map(({ field, message }) => `${field}: ${message}`)
+      // Schema errors keep the CEL rules from being tried; the API server adds that as a finding of its own.
+      .filter((refusal) => !refusal.includes("some validation rules were not checked"));
   }
 }
 

@@ -11,7 +11,7 @@ spec:
     Shows, starts, suspends and repeats the runs of LockedCronJobs, and converts CronJobs.
     LockedCronJob is an operator that runs each scheduled Job exactly once.
   caveats: |
-    This plugin needs Node.js 22.19 or newer on your PATH.
+    This plugin needs Node.js 26 or newer on your PATH.
     On Windows, install its archive with npm instead.
   platforms:
     - selector:

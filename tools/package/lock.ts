@@ -28,7 +28,7 @@ export async function makeLockPackage(dir: string, addresses?: Addresses): Promi
       description: "A lock that a majority of independent Redis servers must grant (Redlock)",
       license,
       type: "module",
-      engines: { node: ">=20" },
+      engines: { node: ">=26" },
       // For TypeScript with `module: commonjs`.
       main: "./index.js",
       types: "./types/lock/index.d.ts",
@@ -67,7 +67,7 @@ async function writeCode(dir: string): Promise<void> {
     input: "src/lock/index.ts",
     external: ["ioredis"],
     platform: "node",
-    transform: { target: "node20" },
+    transform: { target: "node26" },
     tsconfig: false,
     onLog: (level, log, handle) => handle(level === "warn" ? "error" : level, log),
   });

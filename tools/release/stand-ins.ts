@@ -3,7 +3,7 @@
  * names, with the same programs in the same places, put together from what this machine has.
  */
 import { copyFile, cp, mkdir, realpath, stat, symlink, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { addBinary, ensureImage, fillBusybox, type ImageRecipe } from "../cluster/images.ts";
 import { ensureProgram } from "../cluster/packages.ts";
 import { run } from "../cluster/run.ts";
@@ -23,9 +23,14 @@ async function libraries(file: string): Promise<string[]> {
 
 async function addProgram(root: string, from: string, to: string): Promise<void> {
   await addBinary(root, from, to);
-  for (const library of await libraries(from)) {
-    await mkdir(join(root, dirname(library)), { recursive: true });
-    await copyFile(await realpath(library), join(root, library));
+  const needed = await libraries(from);
+  const libc = needed.find((file) => file.endsWith("/libc.so.6"));
+  for (const library of needed) {
+    // The image has no ld.so.cache, so the loader would not find the libatomic of a compiler in /opt. It does look beside libc.
+    const name = basename(library);
+    const dir = join(root, dirname(name.startsWith("ld-") ? library : (libc ?? library)));
+    await mkdir(dir, { recursive: true });
+    await copyFile(await realpath(library), join(dir, name));
   }
 }
 

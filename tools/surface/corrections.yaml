@@ -7,3 +7,6 @@
 # - why: Why no program that follows the manual is harmed.
 #   entries:
 #     - "the old line"
+- step: Install Node.js 26
+  entries:
+    - "package.json node = >=22.19"

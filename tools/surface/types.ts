@@ -6,8 +6,8 @@
  *   a[]   an item       a<1>  the first type argument  a{kind:"x"}  one case of a union
  */
 import path from "node:path";
-import { API, SignatureKind, SymbolFlags, TypeFlags } from "typescript/unstable/sync";
-import type { Checker, Signature, Symbol as Named, Type } from "typescript/unstable/sync";
+import { API, SignatureKind, SymbolFlags, TypeFlags } from "typescript/sync";
+import type { Checker, Signature, Symbol as Named, Type } from "typescript/sync";
 import { ROOT } from "../ci/command.ts";
 import { entry, requires } from "./entry.ts";
 
@@ -21,7 +21,7 @@ export function openTypes(
   config: string = path.join(import.meta.dirname, "tsconfig.types.json"),
 ): Types {
   const api = new API({ cwd: ROOT });
-  const [project] = api.updateSnapshot({ openProjects: [config] }).getProjects();
+  const [project] = api.createSnapshot({ openProjects: [config] }).getProjects();
   if (project === undefined) throw new Error(`the compiler cannot open ${config}`);
   const { checker, program } = project;
 

@@ -1,6 +1,6 @@
 module lockedcron/bench/redsync
 
-go 1.26.0
+go 1.27.0
 
 require (
 	github.com/go-redsync/redsync/v4 v4.18.1

@@ -30,6 +30,6 @@ export async function selfSigned(
   });
   return {
     certificate: `${certificate.toString("pem")}\n`,
-    key: KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" }).toString(),
+    key: KeyObject.from(keys.privateKey).export({ type: "pkcs8", format: "pem" }),
   };
 }

@@ -47,11 +47,9 @@ function unprovenSpans(records: Records, span: Span, rows: readonly PeriodRow[])
   ].filter(({ is, line }) => is === "unknown" || is === "doneAgain" || (is === "inDoubt" && !line));
   const coming = [...rows.filter(isUnderWay), ...waitingPeriods(records)];
   const others = [...openOrAtWork(records.ledger), ...coming.map(spanOf)];
-  return (
-    merged(parts)
-      .flatMap((part) => without(part, others))
-      // A line has its time in whole seconds, and a time without a period begins 1 ms before itself.
-      .map(({ from, to }) => ({ from, to: 1000 * Math.floor(Math.min(to + 1, span.to) / 1000) }))
-      .filter(({ from, to }) => from < to)
-  );
+  return merged(parts)
+    .flatMap((part) => without(part, others))
+    // A line has its time in whole seconds, and a time without a period begins 1 ms before itself.
+    .map(({ from, to }) => ({ from, to: 1000 * Math.floor(Math.min(to + 1, span.to) / 1000) }))
+    .filter(({ from, to }) => from < to);
 }

@@ -2,7 +2,6 @@ import { randomUUID } from "node:crypto";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "../../base/clock.ts";
-import { deferred } from "../deferred.ts";
 import { LockConfigError, NotAcquiredError } from "../errors.ts";
 import { isClosed } from "../node/reasons.ts";
 import { checkEntry, checkMs, checkOptions, type OptionTypes } from "../options/checks.ts";
@@ -214,7 +213,7 @@ function reasonOf(result: Failure["result"]): NotAcquiredReason {
 
 /** The result, or "aborted" as soon as the signal aborts. */
 async function unlessAborted<T>(attempt: Promise<T>, signal: AbortSignal): Promise<T | "aborted"> {
-  const aborted = deferred<"aborted">();
+  const aborted = Promise.withResolvers<"aborted">();
   const onAbort = () => aborted.resolve("aborted");
   signal.addEventListener("abort", onAbort, { once: true });
   try {

@@ -1,4 +1,3 @@
-import { deferred } from "../deferred.ts";
 import { MARKER_KEY, PROBE_KEY } from "../node/keys.ts";
 import type { LockNodes } from "../nodes.ts";
 import { quorumOf } from "../quorum.ts";
@@ -21,7 +20,7 @@ export function createCounter({
 
   /** @param least the smallest answer; '' for the next number. Resolves with the highest answer of a majority */
   function highest(key: string, least: string): Promise<bigint> {
-    const { promise, resolve, reject } = deferred<bigint>();
+    const { promise, resolve, reject } = Promise.withResolvers<bigint>();
     const answers: bigint[] = [];
     const failures: string[] = [];
     const keys = [PREFIX + key, ...SHARED_KEYS];

@@ -1,4 +1,3 @@
-import { deferred } from "../deferred.ts";
 import type { NodeVerdict } from "../types.ts";
 import { createBatcher } from "./batcher.ts";
 import type { ReadyClient } from "./client.ts";
@@ -28,7 +27,7 @@ const isConnectionError = (error: unknown) => error instanceof Error && error.na
 
 /** One TCP connection to one server process. A class, because its functions share so much state. */
 export class Connection {
-  readonly #ended = deferred<ConnectionEnd>();
+  readonly #ended = Promise.withResolvers<ConnectionEnd>();
   readonly ended = this.#ended.promise;
   readonly #ready: ReadyClient;
   readonly #context: NodeContext;

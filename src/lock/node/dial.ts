@@ -7,9 +7,6 @@ import { connectorTo } from "./connector.ts";
 import { type Addresses, addressesOf, LOOK_UP_MS } from "./look-up.ts";
 import { failureOf, NodeError, type NodeFailure } from "./reasons.ts";
 import { type Limit, within } from "./within.ts";
-import { restoreFastStrings } from "./fast-strings.ts";
-
-restoreFastStrings();
 
 export interface Endpoint {
   readonly host: string;

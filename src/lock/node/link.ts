@@ -1,6 +1,5 @@
 import { setMaxListeners } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
-import { type Deferred, deferred } from "../deferred.ts";
 import type { NodeConfig } from "../options/node-config.ts";
 import { connectClient, locatorOf, type ReadyClient } from "./client.ts";
 import { Connection } from "./connection.ts";
@@ -32,7 +31,7 @@ interface Current {
   seat?: SeatKeeper | undefined;
   watch?: Watch | undefined;
   /** Of the last call of `refresh`. The next attempt to connect ends it, if the server has not answered before. */
-  refresh?: Deferred<void>;
+  refresh?: PromiseWithResolvers<void>;
   /** The server process that was connected last. */
   runId?: string;
   /** It does not vote before this time, monotonic, ms. */
@@ -69,7 +68,7 @@ export function keepConnected(
   // Each open question to a sentinel listens.
   setMaxListeners(0, signal);
   const locator = locatorOf(config, context.clock);
-  const tried = deferred();
+  const tried = Promise.withResolvers<void>();
   const current: Current = { notBefore: 0 };
 
   async function connectAgainAndAgain(): Promise<void> {
@@ -128,7 +127,7 @@ export function keepConnected(
 }
 
 function refresh(current: Current): Promise<void> {
-  const fresh = deferred();
+  const fresh = Promise.withResolvers<void>();
   current.refresh?.resolve(fresh.promise);
   current.refresh = fresh;
   void current.watch?.refresh().then(fresh.resolve);

@@ -1,4 +1,3 @@
-import { deferred } from "../deferred.ts";
 import { CLOSED, NodeError } from "./reasons.ts";
 
 export interface Limit {
@@ -17,7 +16,7 @@ export async function within<T>(
   { timeoutMs, signal }: Pick<Limit, "timeoutMs"> & Partial<Limit>,
   late = (): NodeError => new NodeError("TIMEOUT", `no answer within ${timeoutMs} ms`),
 ): Promise<T> {
-  const over = deferred<never>();
+  const over = Promise.withResolvers<never>();
   const onAbort = (): void => over.reject(new NodeError(CLOSED.reason, CLOSED.message));
   const onTimeout = (): void => over.reject(late());
   const timer = setTimeout(() => afterReading(onTimeout), timeoutMs);

@@ -3,7 +3,6 @@
  * start the time. The winner then overwrites it to say that it has started.
  */
 import { randomUUID } from "node:crypto";
-import { deferred } from "../deferred.ts";
 import { OWNER } from "../hold/acquisition.ts";
 import { PROBE_KEY } from "../node/keys.ts";
 import type { LockNode } from "../node/node.ts";
@@ -38,7 +37,7 @@ export function markOf(name: string, at: number): Mark {
 
 /** One try on all nodes. The caller must start the time, or withdraw the claim. */
 export function claim(nodes: readonly LockNode[], { key, at }: Mark): Promise<Claim> {
-  const { promise, resolve } = deferred<Claim>();
+  const { promise, resolve } = Promise.withResolvers<Claim>();
   const entry = { key, value: `${CLAIMED}${OWNER}/${randomUUID()}`, leaseMs: MARK_MS };
   const request = markRequestOf(entry, at);
   poll(

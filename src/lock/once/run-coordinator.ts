@@ -1,5 +1,4 @@
 import type { Closing } from "../closing.ts";
-import { deferred } from "../deferred.ts";
 import { LockConfigError } from "../errors.ts";
 import type { LockHandle } from "../hold/handle.ts";
 import { checkMs } from "../options/checks.ts";
@@ -98,7 +97,7 @@ function superviseRun(
   closing: Closing,
 ): () => Promise<void> {
   const { signal } = held;
-  const ended = deferred();
+  const ended = Promise.withResolvers<void>();
   void closing.waitFor(ended.promise);
 
   function warn(why: string): void {

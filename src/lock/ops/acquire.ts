@@ -1,5 +1,4 @@
 import { stampOf, type Clock } from "../../base/clock.ts";
-import { deferred } from "../deferred.ts";
 import type { LockNode } from "../node/node.ts";
 import { requestOf } from "../node/op.ts";
 import { judgeAcquire } from "../quorum.ts";
@@ -13,7 +12,7 @@ export function acquireOnce(
   clock: Clock,
   entry: LockEntry,
 ): Promise<AcquireResult> {
-  const { promise, resolve } = deferred<AcquireResult>();
+  const { promise, resolve } = Promise.withResolvers<AcquireResult>();
   const request = requestOf("acquire", entry);
   // ORDER: before the first byte is sent, because a node may grant the lock from then on.
   const stamp = stampOf(clock);

@@ -1,5 +1,4 @@
 import { stampOf, type Clock } from "../../base/clock.ts";
-import { deferred } from "../deferred.ts";
 import type { LockNode } from "../node/node.ts";
 import { requestOf } from "../node/op.ts";
 import { judgePresence } from "../quorum.ts";
@@ -55,7 +54,7 @@ export function extendOnce(
   clock: Clock,
   entry: LockEntry,
 ): Promise<ExtendResult> {
-  const { promise, resolve } = deferred<ExtendResult>();
+  const { promise, resolve } = Promise.withResolvers<ExtendResult>();
   const renewal = begin(renewals, entry, nodes.length);
   const without: LockNode[] = [];
   const request = requestOf("extend", entry);

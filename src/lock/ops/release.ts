@@ -1,4 +1,3 @@
-import { deferred } from "../deferred.ts";
 import type { LockNode } from "../node/node.ts";
 import { requestOf } from "../node/op.ts";
 import { judgePresence, type Tally } from "../quorum.ts";
@@ -9,7 +8,7 @@ const OUTCOMES = { present: "released", gone: "expired", unknown: "unknown" } as
 
 /** Resolves with the answer of a majority, and deletes the rest in the background. */
 function eraseOnAll(nodes: readonly LockNode[], erase: Ask): Promise<ReleaseResult> {
-  const { promise, resolve } = deferred<ReleaseResult>();
+  const { promise, resolve } = Promise.withResolvers<ReleaseResult>();
   poll(nodes, erase, judgePresence, true, (decision, perNode) =>
     resolve({ outcome: OUTCOMES[decision], perNode }),
   );
@@ -24,7 +23,7 @@ export function releaseOnce(nodes: readonly LockNode[], entry: LockEntry): Promi
 
 /** Finds the holder of a key. Waits for all nodes, not only for a majority. */
 export function inspectOnce(nodes: readonly LockNode[], key: string): Promise<Inspection> {
-  const { promise, resolve } = deferred<Inspection>();
+  const { promise, resolve } = Promise.withResolvers<Inspection>();
   const request = requestOf("inspect", { key, value: "no holder", leaseMs: 0 });
   const all = ({ yes, no, mute }: Tally, count: number) =>
     yes + no + mute === count ? true : null;

@@ -110,7 +110,9 @@ function ofClient(client: RedisClient, field: string): NodeInput {
   }
   const urlOf = (secure: unknown, name = "localhost", at = 6379) =>
     `redis${secure ? "s" : ""}://${name.includes(":") ? `[${name}]` : name}:${at}`;
-  const login = given({ username: more.username, password: more.password, tls: more.tls });
+  // A client has already replaced the name of a profile, such as "RedisCloudFixed", with its options.
+  const tls = more.tls as Exclude<RedisOptions["tls"], string>;
+  const login = given({ username: more.username, password: more.password, tls });
   if (!sentinels) return { url: `${urlOf(more.tls, host, port)}/${db ?? 0}`, ...login };
   const { name, sentinelUsername, sentinelPassword, sentinelTLS } = more;
   const places = Object.entries((natMap ?? {}) as Record<string, { host: string; port: number }>);

@@ -59,7 +59,7 @@ it("an instant that is not a number is refused, and holds up no other key", () =
   expect(agenda.due(1_000)).toEqual(["team/report"]);
 });
 
-it("does what a plain list would, whatever the order of calls", () => {
+it("does what a plain list would, whatever the order of calls", async () => {
   const key = fc.integer({ min: 0, max: 30 }).map((n) => `k${n}`);
   const time = fc.integer({ min: 0, max: 50 });
   const call = fc.oneof(
@@ -67,7 +67,7 @@ it("does what a plain list would, whatever the order of calls", () => {
     { weight: 1, arbitrary: fc.record({ do: fc.constant("delete" as const), key, time }) },
     { weight: 1, arbitrary: fc.record({ do: fc.constant("due" as const), key, time }) },
   );
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(call, { maxLength: 400, size: "max" }), (calls) => {
       const agenda = createAgenda();
       const plain = new Map<string, number>();

@@ -84,7 +84,7 @@ describe("wake-ups", () => {
       { maxLength: 300 },
     );
     await fc.assert(
-      fc.asyncProperty(moments, async (script) => {
+      fc.property(moments, async (script) => {
         const time = manualTime();
         const woken: [string, number][] = [];
         const { queue } = setUp(

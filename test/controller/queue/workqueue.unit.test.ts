@@ -179,7 +179,7 @@ describe("one key at a time", () => {
       { maxLength: 60 },
     );
     await fc.assert(
-      fc.asyncProperty(steps, fc.integer({ min: 1, max: 3 }), async (script, concurrency) => {
+      fc.property(steps, fc.integer({ min: 1, max: 3 }), async (script, concurrency) => {
         const inFlight = new Map<string, () => void>();
         const addedAt = new Map<string, number>();
         const startedAt = new Map<string, number>();

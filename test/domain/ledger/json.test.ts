@@ -108,8 +108,8 @@ it("the message has no value of the ledger, because a trigger may have secrets",
   }
 });
 
-it("nothing that anybody may write there makes it throw", () => {
-  fc.assert(
+it("nothing that anybody may write there makes it throw", async () => {
+  await fc.assert(
     fc.property(fc.oneof(fc.string(), fc.json()), (text) => {
       expect(parseLedger(text).ok).toBe(false);
     }),

@@ -7,8 +7,8 @@ const REPLICAS = ["replica-0", "replica-1", "replica-2", "replica-3", "replica-4
 const keys = Array.from({ length: 5_000 }, (_, i) => `team/report-${i}`);
 
 describe("ranks", () => {
-  it("are a permutation for every key, whoever computes them and in whatever order it knows them", () => {
-    fc.assert(
+  it("are a permutation for every key, whoever computes them and in whatever order it knows them", async () => {
+    await fc.assert(
       fc.property(fc.string(), fc.shuffledSubarray(REPLICAS, { minLength: 1 }), (key, members) => {
         const ranks = members.map((self) => rankOf(self, members, key));
         expect(ranks.toSorted((a, b) => a - b)).toEqual(members.map((_, i) => i));

@@ -40,7 +40,7 @@ function chain(schedule: Schedule, from: number, to: number): number[] {
 }
 
 describe("an excluded time", () => {
-  it("is no scheduled time: what is left is as if the schedule had no other times", () => {
+  it("is no scheduled time: what is left is as if the schedule had no other times", async () => {
     // Clocks change in this time.
     const day = fc
       .integer({ min: 0, max: 20 })
@@ -57,7 +57,7 @@ describe("an excluded time", () => {
         to: new Date(from + length).toISOString(),
       })),
     );
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           randomCron.map((cron) => cron.text),

@@ -82,8 +82,8 @@ const anyInstant = fc.oneof(
 );
 
 describe("whatever it is given", () => {
-  it("parses or says why not, and never throws", () => {
-    fc.assert(
+  it("parses or says why not, and never throws", async () => {
+    await fc.assert(
       fc.property(
         anything,
         fc.oneof(fc.constantFrom(...ZONES), fc.string({ unit: "binary" }), fc.constant(undefined)),
@@ -101,8 +101,8 @@ describe("whatever it is given", () => {
     );
   });
 
-  it("answers for any instant, whole seconds strictly after it", () => {
-    fc.assert(
+  it("answers for any instant, whole seconds strictly after it", async () => {
+    await fc.assert(
       fc.property(anything, fc.constantFrom(...ZONES), anyInstant, anyInstant, (text, tz, a, b) => {
         const parsed = parseSchedule(text, { timeZone: tz });
         fc.pre(parsed.ok);
@@ -123,8 +123,8 @@ describe("whatever it is given", () => {
 });
 
 describe("near clock changes", () => {
-  it("robfig's walk is followed, except where it goes back in time", () => {
-    fc.assert(
+  it("robfig's walk is followed, except where it goes back in time", async () => {
+    await fc.assert(
       fc.property(randomCron, zoneAndInstant, (cron, [zone, from]) => {
         const fields = fieldsOf(cron.text);
         const walked = walk(fields, zone, from);
@@ -136,8 +136,8 @@ describe("near clock changes", () => {
     );
   });
 
-  it("ranges are the chain of next", () => {
-    fc.assert(
+  it("ranges are the chain of next", async () => {
+    await fc.assert(
       fc.property(
         randomCron,
         zoneAndInstant,
@@ -162,8 +162,8 @@ describe("near clock changes", () => {
     );
   });
 
-  it("a seconds field keeps both too", () => {
-    fc.assert(
+  it("a seconds field keeps both too", async () => {
+    await fc.assert(
       fc.property(
         randomCron,
         fc.constantFrom("*", "0", "*/7", "59", "13,58-59"),
@@ -193,10 +193,10 @@ describe("near clock changes", () => {
 });
 
 describe("zones", () => {
-  it("table and Intl read the same clock, for every name at some instant", () => {
+  it("table and Intl read the same clock, for every name at some instant", async () => {
     // Intl has a database of its own, which may be older: the two agree on what was known to both.
     const names = tzdbNames().filter((name) => name !== "Factory");
-    const instants = fc.sample(
+    const instants = await fc.sample(
       fc.integer({ min: Date.UTC(1900, 0, 1) / 1000, max: Date.UTC(2026, 0, 1) / 1000 }),
       { numRuns: names.length, seed },
     );

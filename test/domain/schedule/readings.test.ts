@@ -161,7 +161,7 @@ const ZONES = [
 ];
 
 describe("near clock changes", () => {
-  it.each(["WallClock", "RunOnce"] as const)("%s is what it says", (policy) => {
+  it.each(["WallClock", "RunOnce"] as const)("%s is what it says", async (policy) => {
     const moments = ZONES.flatMap((name) => {
       const zone = must(name);
       const changes: [Zone, number][] = [];
@@ -172,7 +172,7 @@ describe("near clock changes", () => {
       }
       return changes;
     });
-    fc.assert(
+    await fc.assert(
       fc.property(
         randomCron,
         fc.constantFrom(...moments),
@@ -202,10 +202,10 @@ describe("near clock changes", () => {
 
 it.each(["WallClock", "RunOnce"] as const)(
   "%s: ranges are the chain of next, with seconds too",
-  (policy) => {
+  async (policy) => {
     const zone = must("Europe/Berlin");
     const changes = [Date.UTC(2027, 2, 28, 1) / 1000, Date.UTC(2027, 9, 31, 1) / 1000];
-    fc.assert(
+    await fc.assert(
       fc.property(
         randomCron,
         fc.constantFrom("*", "0", "*/7", "59", "13,58-59"),

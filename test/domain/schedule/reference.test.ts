@@ -90,7 +90,7 @@ const windows: readonly [timeZone: string, from: string][] = [
 describe("against a clock read minute by minute", () => {
   it.each(variants(windows, (_, index) => index % 3 === 1))(
     "%s from %s: the same ticks",
-    (timeZone, fromText) => {
+    async (timeZone, fromText) => {
       const from = Date.parse(fromText);
       const clock = readClock(timeZone, from + MINUTE, DAYS);
       const to = from + clock.length * MINUTE;
@@ -99,7 +99,7 @@ describe("against a clock read minute by minute", () => {
         (r.at / MINUTE - r.hour * 60 - r.minute) % 1440;
       expect(new Set(clock.map(offsetAt)).size).toBe(1);
 
-      fc.assert(
+      await fc.assert(
         fc.property(randomCron, fc.nat(), fc.nat(), (cron, a, b) => {
           const schedule = must(cron.text, timeZone);
           const expected = clock.filter((reading) => matches(cron, reading)).map((r) => r.at);

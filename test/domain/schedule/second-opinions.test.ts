@@ -55,9 +55,9 @@ const question = fc.record({
 it.each([
   ["croner", cronersOf],
   ["cron-parser", cronParsersOf],
-])("%s agrees wherever it is right", (_, theirs) => {
+])("%s agrees wherever it is right", async (_, theirs) => {
   let asked = 0;
-  fc.assert(
+  await fc.assert(
     fc.property(question, ({ cron, seconds, zone, after }) => {
       const expression = seconds + cron.text;
       const want = ours(expression, zone, after);

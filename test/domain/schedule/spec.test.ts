@@ -150,8 +150,8 @@ describe("several schedules", () => {
     ]);
   });
 
-  it("are the union of each, also in ranges", () => {
-    fc.assert(
+  it("are the union of each, also in ranges", async () => {
+    await fc.assert(
       fc.property(
         fc.array(randomCron, { minLength: 1, maxLength: 4 }),
         fc.nat({ max: 400 * 86_400 }),
@@ -238,9 +238,9 @@ describe("a window", () => {
     expect(schedule.countFires(NOON, NOON + DAY, 2)).toBe(2);
   });
 
-  it("is as if the schedule had no other ticks", () => {
+  it("is as if the schedule had no other ticks", async () => {
     const instant = fc.integer({ min: NOON, max: NOON + 3 * DAY });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.oneof(
           randomCron.map((cron) => cron.text),

@@ -27,8 +27,8 @@ const local = fc
   .map(([day, seconds]) => Date.parse(day) / 1000 + seconds);
 
 describe("matches on a clock that never jumps", () => {
-  it("backwards, forwards and counted are the same ones", () => {
-    fc.assert(
+  it("backwards, forwards and counted are the same ones", async () => {
+    await fc.assert(
       fc.property(
         randomCron,
         fc.constantFrom("0", "59", "*/20", "7,30-32"),

@@ -1,5 +1,4 @@
 /** One round of questions to the sentinels of a group. It looks for more of them only while it has no majority. */
-import { deferred } from "../../deferred.ts";
 import { NodeError } from "../reasons.ts";
 import type { Limit } from "../within.ts";
 import type { Sentinel } from "./connect.ts";
@@ -110,7 +109,7 @@ function remember(round: Round): void {
  * @throws NodeError when all have answered or failed, and no majority names one master
  */
 export function askGroup(group: Group, limit: Limit, askedAt: number): Promise<Master> {
-  const { promise, resolve, reject } = deferred<Master>();
+  const { promise, resolve, reject } = Promise.withResolvers<Master>();
   const round: Round = {
     group,
     limit,

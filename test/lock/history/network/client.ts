@@ -117,5 +117,7 @@ async function end(): Promise<void> {
   await Promise.all(tasks);
   clearInterval(report);
   await lock.close();
-  process.send!({ allVote: true, mostLookUps: resolver.mostOfOneName }, () => process.disconnect());
+  process.send!({ allVote: true, mostLookUps: resolver.mostOfOneName }, () =>
+    process.disconnect?.(),
+  );
 }
