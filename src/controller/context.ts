@@ -103,7 +103,7 @@ export interface Relations {
   /** The scheduled times of this job itself, with those that only its History has. */
   readTimes(key: Key): Promise<Schedule>;
   /** Its runs that are over, with those that only its History has. Oldest first. */
-  readPast(key: Key, ledger: Ledger): Promise<PastRun[]>;
+  readPast(key: Key, ledger: Ledger): Promise<readonly PastRun[]>;
   /** The names of the jobs that come after it, through all steps. */
   followersOf(key: Key): string[];
   /** So many runs its History has to keep, for the jobs after it. */

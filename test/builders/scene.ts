@@ -1,9 +1,9 @@
 import type { LockedCronJob } from "../../src/api/types.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
-import { runOfLine } from "../../src/domain/formats/past-run.ts";
 import type { RestoreFacts } from "../../src/domain/restore/restore.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
+import { resultsIn } from "../../src/domain/formats/past-run.ts";
 
 /** So many hours after noon. */
 export const hour = (n: number): number => NOON + n * HOUR;
@@ -30,8 +30,8 @@ export function aScene(
 }
 
 /** Its history in short: hours after noon, outcome, reason, and how many times. */
-export const linesOf = ({ past }: Ledger): string[] =>
-  (past?.lines ?? []).map((line) => {
-    const { tick, outcome, reason, count = 1 } = runOfLine(line)!;
-    return `${(tick - NOON) / HOUR} ${outcome} ${reason} ${count}`;
-  });
+export const linesOf = ({ past, unbooked = [] }: Ledger): string[] =>
+  [...resultsIn(past), ...unbooked].map(
+    ({ tick, outcome, reason, count = 1 }) =>
+      `${(tick - NOON) / HOUR} ${outcome} ${reason} ${count}`,
+  );

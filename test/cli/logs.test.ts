@@ -11,7 +11,6 @@ import {
   TRIGGER_ANNOTATION,
 } from "../../src/api/names.ts";
 import type { Job, KubeObject, LockedCronJob, Pod } from "../../src/api/types.ts";
-import { addPast } from "../../src/domain/ledger/lines.ts";
 import { JOB_LABEL } from "../../src/domain/job/pods.ts";
 import { serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { manualOfTry } from "../../src/domain/ledger/retries.ts";
@@ -29,6 +28,7 @@ import {
 import { refuse, startFakeApi } from "../kube/fake-api.ts";
 import { until } from "../../tools/until.ts";
 import { call } from "../../tools/lab/call.ts";
+import { addPast } from "../../src/domain/ledger/results.ts";
 
 /** What the API server has: lists by their plural, and `log`, which answers for `pod/container`. */
 interface World {

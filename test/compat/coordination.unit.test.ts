@@ -21,6 +21,7 @@ import { aClient } from "../builders/client.ts";
 import { NAMESPACE } from "./scenes.ts";
 import { recordings } from "./stored.ts";
 import { jobFor, namesIn, open } from "./open.ts";
+import { resultsIn } from "../../src/domain/formats/past-run.ts";
 
 describe.each(recordings().filter((one) => namesIn(one).includes("coordinated")))(
   "the coordination of $release",
@@ -47,7 +48,7 @@ describe.each(recordings().filter((one) => namesIn(one).includes("coordinated"))
       const jobs = spec.after?.map(({ name, waitSeconds }) => {
         const { owner, ledger, schedule } = open(stored, name);
         if (!schedule.ok) throw new Error(schedule.message);
-        const results = resultsOf(owner, ledger, schedule.schedule, ledger.past?.lines ?? []);
+        const results = resultsOf(owner, ledger, schedule.schedule, resultsIn(ledger.past));
         return {
           ...results,
           name,

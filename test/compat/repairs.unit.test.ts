@@ -4,11 +4,11 @@ import { ledgerOf } from "../../src/domain/decide/types.ts";
 import { isConfirmed } from "../../src/domain/history/doubt.ts";
 import { storedEnds, workOfRun } from "../../src/domain/job/pod-end.ts";
 import { pendingBackfills } from "../../src/domain/requests/open.ts";
-import { pastRunsOf } from "../../src/domain/status/last-runs.ts";
 import { namesIn, open } from "./open.ts";
 import { recordings } from "./stored.ts";
 import { accepted } from "../builders/queue.ts";
 import { aSnapshot, present } from "../builders/snapshot.ts";
+import { resultsIn } from "../../src/domain/formats/past-run.ts";
 
 describe.each(recordings().filter((one) => namesIn(one).includes("confirmed")))(
   "the repairs of $release",
@@ -34,7 +34,7 @@ describe.each(recordings().filter((one) => namesIn(one).includes("confirmed")))(
       const job = stored.one("Job", jobs[0]!.name);
       expect([...storedEnds(job).values()]).toEqual(["Unknown"]);
       expect(workOfRun(job, [])).toBe("Unknown");
-      expect(pastRunsOf(ledger).map((run) => isConfirmed(owner, run))).toEqual([true]);
+      expect(resultsIn(ledger?.past).map((run) => isConfirmed(owner, run))).toEqual([true]);
     });
 
     it("a request of --downstream goes on, and counts the new runs of the job before it", () => {

@@ -126,7 +126,7 @@ describe("a tick without a Job", () => {
   });
 
   it("is missed when it was too late, and so are those before it that went with it", () => {
-    const late = miss(claimed(empty, 1), tick(3), 2, missed(3, Reason.TooLate));
+    const late = miss(claimed(empty, 1), tick(3), missed(3, Reason.TooLate), { count: 2 });
     expect(account({ jobs: [job(1)], ledgers: [claimed(empty, 1), late] }).missed).toEqual([
       { tick: tick(2), reason: Reason.TooLate, message: "because of TooLate" },
       { tick: tick(3), reason: Reason.TooLate, message: "because of TooLate" },

@@ -1,7 +1,7 @@
 /** The hourly job `load`, for a job that comes after it. */
 import { resultsOf } from "../../src/domain/after/results.ts";
 import { upstreamFor, type Upstreams } from "../../src/domain/after/upstream.ts";
-import { lineOf, type PastRun } from "../../src/domain/formats/past-run.ts";
+import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { parseSpec } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";
 
@@ -20,12 +20,7 @@ export function loadWith(...runs: (number | (Partial<PastRun> & { tick: number }
   }));
   const parsed = parseSpec(load.spec, "team/load");
   const ledger = aLedger({ anchor, lastTick: past.at(-1)?.tick ?? 0 });
-  const results = resultsOf(
-    load,
-    ledger,
-    parsed.ok ? parsed.schedule : undefined,
-    past.map(lineOf),
-  );
+  const results = resultsOf(load, ledger, parsed.ok ? parsed.schedule : undefined, past);
   const follower = aLockedCronJob(AFTER_LOAD);
   const specOf = (name: string) => (name === "load" ? load : follower).spec;
   return { ok: true, jobs: [upstreamFor(follower, { name: "load" }, specOf, () => results)] };

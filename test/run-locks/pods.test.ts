@@ -4,7 +4,6 @@
  * No container ends by itself before the test lets it.
  */
 import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
-import { pastRunsOf } from "../../src/domain/status/last-runs.ts";
 import { until } from "../../tools/until.ts";
 import { disruptions } from "./disruptions.ts";
 import { failedLogs } from "./failed-logs.ts";
@@ -23,6 +22,7 @@ import {
 import type { SeenPod, SeenRun } from "./seen.ts";
 import { monthEnd } from "./month-end.ts";
 import { recipes } from "./recipes.ts";
+import { resultsIn } from "../../src/domain/formats/past-run.ts";
 
 vi.setConfig({ maxConcurrency: 20 });
 
@@ -39,7 +39,7 @@ const containerOf = ({ object }: SeenPod) =>
 
 async function podFailuresOf(name: string): Promise<number | undefined> {
   const contents = await kubectl("get", "ledger", name, "-o", "jsonpath={.spec.contents}");
-  return pastRunsOf(JSON.parse(contents)).find(({ outcome }) => outcome === "Succeeded")
+  return resultsIn(JSON.parse(contents).past).find(({ outcome }) => outcome === "Succeeded")
     ?.podFailures;
 }
 

@@ -1,7 +1,7 @@
 /** The end of a run stores the failures inside its Job, also if its pods are not watched. */
 import { expect, it } from "vitest";
-import { pastRunsOf } from "../../src/domain/status/last-runs.ts";
 import { jobTemplate, withJobs } from "./requests/world.ts";
+import { resultsIn } from "../../src/domain/formats/past-run.ts";
 
 it.each([
   { restartPolicy: "Never", fails: false, podFailures: 0 },
@@ -16,7 +16,7 @@ it.each([
     return withJobs({ load }, async (w) => {
       w.pods("load", { fails });
       await w.until("12:01:15");
-      expect(pastRunsOf(JSON.parse(w.ledgerText("load")))).toMatchObject([{ podFailures }]);
+      expect(resultsIn(JSON.parse(w.ledgerText("load")).past)).toMatchObject([{ podFailures }]);
     });
   },
 );

@@ -12,8 +12,8 @@ import { podsOf } from "../cluster/pods.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
 import { carryOut } from "../cluster/write.ts";
-import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { recordsOf } from "./history.ts";
+import { resultsIn } from "../../domain/formats/past-run.ts";
 
 export const stop: CommandSpec = {
   example: "lockedcron stop report --namespace team --wait",
@@ -61,7 +61,7 @@ async function haveEnded(named: Named, jobs: readonly string[], io: Io): Promise
   let tellAt = io.now() + ANSWER_MS;
   for (;;) {
     const seen = await readCurrentSeen(named, io);
-    const past = pastRunsOf(seen.ledger);
+    const past = resultsIn(seen.ledger?.past);
     const open = openRuns(seen);
     for (const job of left) {
       if (open.some((run) => run.job === job)) continue;

@@ -5,7 +5,6 @@ import { parseTime } from "../../base/text.ts";
 import { graphTrouble, originOf, type SpecOf } from "../../domain/after/graph.ts";
 import { resultsOf, type Results } from "../../domain/after/results.ts";
 import { obstaclesOf, upstreamFor } from "../../domain/after/upstream.ts";
-import { lineOf } from "../../domain/formats/past-run.ts";
 import { isDone, isOpenState, outcomeAt } from "../../domain/history/outcome.ts";
 import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -131,7 +130,7 @@ function createNeeds(
         seen.object,
         seen.ledger,
         origin === name ? writtenTimes(seen.object) : resultsFor(origin).times,
-        recentRuns(seen).map(lineOf),
+        recentRuns(seen),
       );
     results.set(name, known);
     return known;

@@ -5,16 +5,15 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
-import { missedRun } from "../../domain/ledger/lines.ts";
-import type { PastRun } from "../../domain/formats/past-run.ts";
+import { type PastRun, resultsIn } from "../../domain/formats/past-run.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
-import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { openRuns, type OpenRun } from "./runs.ts";
 import type { Seen } from "./records.ts";
+import { missedRun } from "../../domain/ledger/results.ts";
 
 /** Those that are over, in the order of their ends. */
 export function recentRuns({ object, ledger }: Seen): PastRun[] {
-  const runs = ledger?.past ? pastRunsOf(ledger) : decisionsOf(object.status).flatMap(runOf);
+  const runs = ledger?.past ? resultsIn(ledger?.past) : decisionsOf(object.status).flatMap(runOf);
   return runs.map((run) => withConfirmation(object, run));
 }
 
@@ -27,7 +26,7 @@ function runOf(told: Decided): PastRun[] {
   const mayHaveDone = parseTime(told.mayHaveDone) || undefined;
   const run = { tick, reason, replica, ...present({ job, exitReason, startedAt, mayHaveDone }) };
   if (reason === Reason.Confirmed) return [{ ...run, outcome: "Succeeded" }];
-  if (decision === "Missed") return [{ ...run, ...missedRun(run, 1) }];
+  if (decision === "Missed") return [{ ...run, ...missedRun(run) }];
   return outcome === undefined ? [] : [{ ...run, outcome }];
 }
 

@@ -1,14 +1,13 @@
 /** What a forecast knows of one job: from its ledger, or else from its status. All times are in ms. */
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
-import type { PastRun } from "../../domain/formats/past-run.ts";
+import { type PastRun, resultsIn } from "../../domain/formats/past-run.ts";
 import { listTimes } from "../../domain/ledger/backlog.ts";
 import type { Retry } from "../../domain/formats/ledger.ts";
 import { outcomesOf } from "../../domain/history/outcome.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
 import { MAX_FIXED_TIMES } from "../../domain/ledger/request-queue.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
-import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   knownTimes,
@@ -155,7 +154,7 @@ const triesInStatus = ({ object: { status } }: Seen): KnownJob["tries"] =>
     }));
 
 function resultsOf({ object, ledger }: Seen): PastRun[] {
-  const lines = pastRunsOf(ledger);
+  const lines = resultsIn(ledger?.past);
   const told = recentRuns({ object }).filter(
     ({ tick, job }) => !lines.some((line) => line.tick === tick && line.job === job),
   );

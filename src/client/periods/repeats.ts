@@ -11,7 +11,6 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../domain/formats/period-ranges.ts";
 import type { PeriodFacts } from "../../domain/periods/facts.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-import { lineOf } from "../../domain/formats/past-run.ts";
 import { periodsOfAsked } from "../../domain/requests/accept.ts";
 import { cursorOfPeriods, endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { skipAt } from "../../domain/periods/open-times/skips.ts";
@@ -154,7 +153,7 @@ function inheritedRuns(records: Records, source: Results, asked: AskedBackfill):
 
 function resultsOfJob({ object, ledger, past, source }: Records): Results {
   const schedule = source === undefined ? writtenTimes(object) : resultsOfJob(source).inherited;
-  return resultsOf(object, ledger, schedule, past.map(lineOf));
+  return resultsOf(object, ledger, schedule, past);
 }
 
 /** The ledger as the operator will have it once it has seen the edit. */

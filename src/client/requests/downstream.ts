@@ -9,7 +9,6 @@ import { overlaps, spanOf, within, type TimeSpan } from "../../domain/formats/sp
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { wasDone } from "../../domain/periods/repeats.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
-import { lineOf } from "../../domain/formats/past-run.ts";
 import { activeRuns, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { periodsOfAsked, withEditAnchored, TOO_MANY_TIMES } from "../../domain/requests/accept.ts";
@@ -69,7 +68,7 @@ export async function planStages(
   };
   function resultsFor(name: string): Results {
     const { object, ledger, past } = read.get(name) ?? first;
-    return resultsOf(object, ledger, timesOf(name), past.map(lineOf));
+    return resultsOf(object, ledger, timesOf(name), past);
   }
   const stages = new Map<string, Stage>([
     [root, firstStage(first, asked, { schedule: timesOf(root), now }, repeats)],
@@ -146,8 +145,7 @@ function firstStage(
     MANY_TIMES,
   );
   const begin = periods[0]?.tick ?? Infinity;
-  const real =
-    resultsOf(owner, ledger, schedule, past.map(lineOf)).times.next(begin - 1) ?? Infinity;
+  const real = resultsOf(owner, ledger, schedule, past).times.next(begin - 1) ?? Infinity;
   if (
     schedule.intervalSeconds !== null &&
     real <= asked.to &&

@@ -8,7 +8,6 @@ import type { HistoryObject } from "../../api/types.ts";
 import { addLogs } from "../../domain/history/failed-log.ts";
 import type { FailedLog } from "../../domain/formats/history.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history/history.ts";
-import { BATCH } from "../../domain/ledger/lines.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { keptJobs, triesOf, type Tries } from "../../domain/history/tries.ts";
 import { parseLedger } from "../../domain/formats/ledger-json.ts";
@@ -26,6 +25,7 @@ import { done } from "../queue/workqueue.ts";
 import { startLogKeeper, type LogKeeperOptions } from "./logs.ts";
 import { startHistorySweep, type SweepOptions } from "./sweep.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
+import { BATCH } from "../../domain/ledger/results.ts";
 
 type HistoryOptions = LogKeeperOptions &
   SweepOptions &

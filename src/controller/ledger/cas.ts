@@ -8,17 +8,16 @@ import {
   type Ledger,
 } from "../../domain/formats/ledger.ts";
 import { specText } from "../../domain/schedule/spec.ts";
-import { isBatch, isResolution, newIn, leavesPeriod } from "../../domain/ledger/lines.ts";
-import { runsOfLines } from "../../domain/formats/past-run.ts";
-import { withMissedLines } from "../../domain/periods/missed-lines.ts";
-import { writeNeedsHistory, withOpenTimes } from "../../domain/periods/open-times/record.ts";
+import { isResolution, leavesPeriod } from "../../domain/ledger/lines.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, PeriodSource, Writes } from "../context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
 import type { LedgerRecord } from "../interfaces.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
-import { stopIn, withStopper } from "./persons.ts";
-import { withCursor } from "../../domain/periods/cursor-record.ts";
+import { withStopper } from "./persons.ts";
+import { isBatch, newIn } from "../../domain/ledger/results.ts";
+import { writeNeedsHistory, withBooks } from "../../domain/periods/books.ts";
+import { Reason } from "../../api/reasons.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -40,16 +39,16 @@ export async function writeLedger<S extends StepInput>(
   wanted: Ledger,
 ): Promise<Written<S>> {
   const { owner, ledger: before, calendar } = input;
-  const stop = stopIn(before, wanted);
+  const stop = wanted.unbooked?.find(({ reason }) => reason === Reason.StopRequested);
   const schedule = calendar?.ok === true ? calendar.schedule : undefined;
   const named = stop === undefined ? wanted : await withStopper(context, input, wanted, stop);
   // A run has to end also if the History cannot be read. A time then stays in doubt, and the next write tries again for the done spans.
   const past = writeNeedsHistory(named, { owner, before, schedule })
     ? await context.relations?.readPast(input.key, before).catch(() => undefined)
     : undefined;
-  const recorded = withMissedLines(named, { owner, before, schedule });
+
   const facts = { owner, before, schedule, past, now: context.correctedClock.now() };
-  const ledger = withOpenTimes(withCursor(recorded, facts), facts);
+  const ledger = withBooks(named, facts);
   try {
     const record = await context.ledgers.write(input.record, ledger);
     return await confirmed(context, input, record, ledger);
@@ -104,7 +103,7 @@ export function reportPast(
   before: { past?: Ledger["past"] },
   after: Ledger,
 ): void {
-  const runs = runsOfLines(newIn(before.past, after.past));
+  const runs = newIn(before.past, after.past);
   for (const run of runs) if (!isResolution(run)) context.observe.past({ key, owner, run });
   // Repairs follow outages, in which several batches in a row may be lost.
   const isRepair = runs.some(

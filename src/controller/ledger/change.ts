@@ -5,7 +5,6 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { withInheritedGiveUp } from "../../domain/after/left-out.ts";
 import { skipBehind } from "../../domain/gates/skips.ts";
 import { anchorAt, backlogOf } from "../../domain/ledger/backlog.ts";
-import { present } from "../../base/present.ts";
 import { remember } from "../../domain/runs/claim.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
@@ -20,12 +19,10 @@ import type { Needs, Step, Writes } from "../context.ts";
 import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
-import { withLastLine } from "../../domain/ledger/lines.ts";
-import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
-import type { PastRun } from "../../domain/formats/past-run.ts";
 import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
 import { backfillStatus } from "../../domain/requests/status.ts";
+import type { Missed } from "../../domain/ledger/results.ts";
 
 export const STALE = "our copy of the LockedCronJob is out of date";
 
@@ -141,31 +138,13 @@ export async function writeMissed(
   context: Needs<Writes>,
   input: StepInput,
   ledger: Ledger,
-  {
-    tick,
-    count,
-    reason,
-    message,
-    event,
-    skip,
-    previous,
-  }: Omit<DecisionTo<"miss">, "do"> & {
-    skip?: Pick<PastRun, "requested"> | undefined;
-    /** Where the period of `tick` begins. */
-    previous: number | undefined;
-  },
+  { tick, count, reason, message, event, skip, previous }: Omit<DecisionTo<"miss">, "do"> & Missed,
   decided = tick,
 ): Promise<StepResult | undefined> {
   const entry = entryOf(context, tick, "Missed", { reason, message });
-  const missed = miss(ledger, decided, count, entry);
-  const next = skip
-    ? withLastLine(missed, present({ previous, ...skip }))
-    : withInheritedGiveUp(
-        withMissedPeriod(missed, previous),
-        entry,
-        previous,
-        context.relations?.upstreamOf(input.key),
-      );
+  const missed = miss(ledger, decided, entry, { count, previous, skip });
+  const upstream = context.relations?.upstreamOf(input.key);
+  const next = skip ? missed : withInheritedGiveUp(missed, entry, previous, upstream);
   const { lost } = await writeLedger(context, input, next);
   if (lost !== undefined) return lost;
   if (reason !== Reason.Backfill && reason !== Reason.SkipRequested)

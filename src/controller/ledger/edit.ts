@@ -29,7 +29,6 @@ import { recordEvent, warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { beforeSkip, skipText } from "../../domain/gates/skips.ts";
 import { awaitHistory, commit, entryOf, writeLedger } from "./cas.ts";
-import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 import {
   cureOf,
@@ -95,7 +94,7 @@ export async function rebase(
     open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
   if (catchesUp && ledger.suspended === true) {
     // A CronJob may have run these times, as after `lockedcron migrate --back`. So only the history has them.
-    const recorded = miss(next, decided, count, entryOf(context, tick, "Missed", missed));
+    const recorded = miss(next, decided, entryOf(context, tick, "Missed", missed), { count });
     return commit(context, input, recorded, outcome);
   }
   // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
@@ -165,7 +164,7 @@ function withDateOpened(
   const reason = Reason.Superseded;
   const message = missedText(`run ${rfc3339(tick)} was`, reason, LACKS_DATE);
   const entry = entryOf(context, tick, "Missed", { reason, message });
-  return withMissedPeriod(miss(edit.after, tick, 1, entry), previous);
+  return miss(edit.after, tick, entry, { previous });
 }
 
 function tellOfEdit(

@@ -8,7 +8,6 @@ import { firstLedger } from "../../domain/restore/first.ts";
 import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
-import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { asRestored, restoredText } from "../../domain/restore/restore.ts";
 import type { Basics, Needs, Schedules, Writes } from "../context.ts";
 import { warn } from "../events.ts";
@@ -17,6 +16,7 @@ import type { LedgerRecord } from "../interfaces.ts";
 import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
 import { sceneOf } from "../restore/index.ts";
+import { resultsIn } from "../../domain/formats/past-run.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
 const TROUBLE_MS = 30_000;
@@ -155,7 +155,7 @@ function reportMissed(
   { decisions, past }: Ledger,
   now: number,
 ): void {
-  const runs = runsOfLines(past?.lines);
+  const runs = resultsIn(past);
   for (const { at, decision, tick, reason, message, job } of decisions) {
     if (at !== now || decision !== "Missed") continue;
     const { count = 1 } = runs.findLast((run) => run.tick === tick) ?? {};

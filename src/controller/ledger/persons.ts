@@ -1,11 +1,9 @@
 /** Who has stopped, skipped or confirmed a run. */
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { runOfLine, type PastRun, type Requested } from "../../domain/formats/past-run.ts";
+import type { PastRun, Requested } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { activeExternalJobs } from "../../domain/ledger/external-jobs.ts";
 import { aliasOf } from "../../domain/ledger/run-kind.ts";
-import { withLastLine } from "../../domain/ledger/lines.ts";
 import { queuedStops } from "../../domain/requests/queued-request.ts";
 import { withRequested } from "../../domain/requests/requested.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
@@ -23,18 +21,14 @@ export async function personOf(
   return ((await context.withVerifiedUser?.(owner, manual)) ?? manual).requested;
 }
 
-/** The line that a write adds for a stop; undefined if it adds none. */
-export function stopIn(before: Ledger, after: Ledger): PastRun | undefined {
-  const line = before.past === after.past ? undefined : after.past?.lines.at(-1);
-  return line?.includes(`,${Reason.StopRequested},`) === true ? runOfLine(line) : undefined;
-}
-
+/** The ledger, in which the result of a stopped run names who has stopped it. */
 export async function withStopper(
   context: Needs<"withVerifiedUser">,
   { owner, ledger: before }: StepInput,
   ledger: Ledger,
-  { tick, job }: PastRun,
+  stop: PastRun,
 ): Promise<Ledger> {
+  const { tick, job } = stop;
   const external = activeExternalJobs(before).find(({ name }) => name === job);
   const alias = owner && external && aliasOf(owner.metadata.name, external.uid);
   // A scheduled run that was stopped before it had its Job is recorded without the name.
@@ -43,7 +37,9 @@ export async function withStopper(
     job ??
     before.runs.find((run) => run.tick === tick && run.manual === undefined)?.jobName ??
     "";
-  const asked = owner && queuedStops(owner).find(({ stop }) => stop.includes(name));
+  const asked = owner && queuedStops(owner).find((one) => one.stop.includes(name));
   const stoppedBy = asked && (await personOf(context, owner, asked));
-  return stoppedBy === undefined ? ledger : withLastLine(ledger, { stoppedBy });
+  if (stoppedBy === undefined) return ledger;
+  const { unbooked = [] } = ledger;
+  return { ...ledger, unbooked: unbooked.with(unbooked.indexOf(stop), { ...stop, stoppedBy }) };
 }

@@ -3,7 +3,7 @@ import { isDeepStrictEqual } from "node:util";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
-import { runsOfLines, type PastRun } from "../../domain/formats/past-run.ts";
+import { type PastRun, resultsIn } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { withAccepted, withLaterTimes } from "../../domain/requests/accept.ts";
 import { withAdopted } from "../../domain/after/adopt.ts";
@@ -26,8 +26,8 @@ type Queue = Writes | "owners";
 export const readPast = async (
   { relations }: Needs<"relations">,
   { key, ledger }: StepInput,
-): Promise<PastRun[]> =>
-  (await relations?.readPast(key, ledger)) ?? runsOfLines(ledger.past?.lines);
+): Promise<readonly PastRun[]> =>
+  (await relations?.readPast(key, ledger)) ?? resultsIn(ledger.past);
 
 /**
  * A failure pauses only this step, so that scheduled runs go on.
@@ -38,7 +38,7 @@ async function changeQueue(
   input: StepInput,
   id: string,
   next: (
-    facts: StepInput & { owner: LockedCronJob; past: PastRun[]; now: number },
+    facts: StepInput & { owner: LockedCronJob; past: readonly PastRun[]; now: number },
   ) => Promise<Ledger | undefined> | Ledger,
 ): Promise<StepResult> {
   const { owner } = input;

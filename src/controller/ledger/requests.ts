@@ -19,7 +19,6 @@ import { recordEvent, warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { awaitHistory, entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
-import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { requestedPeriod } from "../../domain/periods/period.ts";
 import { readPast } from "./queue.ts";
 
@@ -121,16 +120,14 @@ function withoutTime(
   const ledger = retry
     ? cancelRetry(before, name, retry, { ...entry, reason: Reason.RetryCancelled })
     : before;
-  const missed = addMissedJob(withTimeSkipped(ledger, id, entry.tick, entry), entry, entry.job);
+  const skipped = withTimeSkipped(ledger, id, entry.tick, entry);
+  const missed = addMissedJob(skipped, entry, entry.job, { previous: period?.previous });
   // An outdated time has a result, which only a person can accept or give up.
   const listed = openAt(before.openTimes, entry.tick);
   if (entry.reason === Reason.UpstreamSkipped && listed?.state === "Missed")
     return withInheritedGiveUp(missed, entry, periodsOf([listed])[0]?.previous, upstream);
   const isLost = request && period && entry.reason !== Reason.UpstreamSkipped;
-  return withMissedPeriod(
-    isLost ? withOutdated(missed, request, [period], upstream) : missed,
-    period?.previous,
-  );
+  return isLost ? withOutdated(missed, request, [period], upstream) : missed;
 }
 
 async function write(

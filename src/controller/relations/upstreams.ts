@@ -23,9 +23,9 @@ import type { SharedOptions } from "../options.ts";
 import { createPasts, readHistory, type Pasts } from "./past.ts";
 import { createUsers } from "../caches/users.ts";
 import { MAX_NEEDED_RUNS, MAX_PAST_RUNS, withLines } from "../../domain/history/history.ts";
-import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { needsPeriods } from "../../domain/after/needs.ts";
 import { requestsIn } from "../../domain/ledger/request-queue.ts";
+import { resultsIn } from "../../domain/formats/past-run.ts";
 
 export interface UpstreamParts {
   owners(): Pick<Owners, "cached">;
@@ -150,13 +150,14 @@ function createReaders(
 ): Pick<Relations, "readPast" | "readTimes"> {
   return {
     readPast: async (key, { past }) =>
-      runsOfLines(withLines(await readHistory(o.client, key), past?.lines)),
+      resultsIn({ lines: withLines(await readHistory(o.client, key), past?.lines) }),
     async readTimes(key) {
       const older = await readHistory(o.client, key);
       const owner = living(key);
       if (owner === undefined) return NO_TIMES;
       const { ledger, schedule } = sourcesOf(parts, key, owner);
-      return resultsOf(owner, ledger, schedule, withLines(older, ledger?.past?.lines)).inherited;
+      const lines = withLines(older, ledger?.past?.lines);
+      return resultsOf(owner, ledger, schedule, resultsIn({ lines })).inherited;
     },
   };
 }
@@ -210,7 +211,7 @@ function createResults(parts: UpstreamParts, pasts: Pasts) {
       const isSame = last?.sources.every((source, i) => source === sources[i]) === true;
       const results = isSame
         ? { ...last.results, owner }
-        : resultsOf(owner, ledger, schedule, lines);
+        : resultsOf(owner, ledger, schedule, resultsIn({ lines }));
       known.set(key, { sources, results });
       return results;
     },

@@ -4,7 +4,6 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { attemptsToSettle } from "../../domain/decide/types.ts";
 import { nameTaken } from "../../domain/runs/end.ts";
 import { settle } from "../../domain/ledger/ledger.ts";
-import { missedRun } from "../../domain/ledger/lines.ts";
 import { present } from "../../base/present.ts";
 import type { Ends, Schedules, Step } from "../context.ts";
 import { warn } from "../events.ts";
@@ -12,6 +11,7 @@ import { againIn, decideAgain } from "../step.ts";
 import { holdBack } from "../restore/index.ts";
 import { runEnded } from "./end.ts";
 import { isStillThere, STILL_THERE } from "./take-name.ts";
+import { missedRun } from "../../domain/ledger/results.ts";
 
 /** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */
 export const abandon: Step<"abandon", Ends | Schedules | "owners" | "attempts"> = async (
@@ -42,7 +42,7 @@ export const abandon: Step<"abandon", Ends | Schedules | "owners" | "attempts"> 
   // A manual run belongs to no scheduled time, so none is missed. But a person waits for it.
   const isAwaited = run.manual !== undefined && reason !== Reason.Deleted && later !== true;
   const past = {
-    ...missedRun({ tick: run.tick, reason, replica: context.replica }, 1),
+    ...missedRun({ tick: run.tick, reason, replica: context.replica }),
     job: run.jobName,
   };
   const ended = {

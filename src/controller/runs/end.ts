@@ -91,14 +91,14 @@ export async function runEnded(
   const counts = facts === undefined || countsForHealth(facts, run.manual);
   const recorded = endRun(input.ledger, run.runId, counts ? ending : uncounted(ending));
   const next = copy ? withCopy(recorded, copy, entry) : recorded;
-  const { lost } = await writeLedger(context, input, next);
-  if (lost !== undefined) return lost;
+  const { written, lost } = await writeLedger(context, input, next);
+  if (written === undefined) return lost;
   const { past } = ended;
   // The pod of a deleted Job may have done the whole work.
   if (started && past !== undefined && past.outcome !== "Succeeded" && past.exitCode !== 0) {
     const isCutOff = past.outcome === "Stopped" || TIME_LIMITS.includes(past.reason);
     const { jobName: job, jobUID: jobUid = "" } = run;
-    context.history.addFailed(input.key, next, { job, jobUid, exit, isCutOff });
+    context.history.addFailed(input.key, written.ledger, { job, jobUid, exit, isCutOff });
   }
   const end = reason === Reason.AtMostExceeded ? "maxHold" : "released";
   if (copy !== undefined) warn(context, input, EventReason.UnexpectedJob, copyText(copy));

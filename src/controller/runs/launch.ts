@@ -24,7 +24,6 @@ import { checkFence } from "./fence.ts";
 import { checkElection, elect } from "./elect.ts";
 import { found, send } from "./send.ts";
 import { providerOf } from "../../domain/job/provider.ts";
-import { withMissedPeriod } from "../../domain/periods/missed-lines.ts";
 import { periodStart, previousTime } from "../../domain/periods/period.ts";
 import { present } from "../../base/present.ts";
 
@@ -81,10 +80,7 @@ export const launch: Step<
 
   const wanted = claimOf(context, input, due, candidate, election, mutexes.mutexes);
   const previous = periodStart(input, due);
-  const withRun = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
-  const next = due.superseded
-    ? withMissedPeriod(withRun, previousTime(input, due.superseded.tick))
-    : withRun;
+  const next = claim(input.ledger, { ...wanted, ...present({ previous, manual }) });
   const claimed = hasMovedPeriods(next, input.schedule)
     ? withMovedTimesStored(next, input.schedule, context.correctedClock.now())
     : next;
@@ -106,12 +102,13 @@ export const launch: Step<
 
 function claimOf(
   context: Basics,
-  { owner, schedule }: LaunchInput,
+  input: LaunchInput,
   due: DecisionTo<"launch">,
   { runId, jobName, lockKey }: Candidate,
   { lockValue }: Election,
   mutexes: Parameters<typeof locksOf>[1],
 ): Claim {
+  const { owner, schedule } = input;
   const { tick, reason: why, superseded, outdated, passed, manual } = due;
   const lastStart = lastStartOf({ owner, schedule: { ok: true, schedule } }, due);
   const [by, now] = [context.process, context.correctedClock.now()];
@@ -128,6 +125,7 @@ function claimOf(
         reason: Reason.Superseded,
       }),
       count: superseded.count,
+      previous: previousTime(input, superseded.tick),
     },
     outdated: outdated && {
       runId: outdated.run.runId,

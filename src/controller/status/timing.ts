@@ -5,8 +5,8 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJobStatus } from "../../api/types.ts";
 import type { Entry, Ledger } from "../../domain/formats/ledger.ts";
-import { runOfLine } from "../../domain/formats/past-run.ts";
 import { parseTime } from "../../base/text.ts";
+import { resultsIn } from "../../domain/formats/past-run.ts";
 
 /** What runs change can wait, ms. */
 export const RUN_MS = 2_000;
@@ -47,7 +47,7 @@ export function newsDueAt(
   const news = ledger.decisions.filter(({ at }) => at > toldUntil);
   // A wrong clock must not delay a status.
   if (news.length === 0 || news.some(({ at }) => at > now + RUN_MS)) return undefined;
-  const { seconds = Infinity } = runOfLine(ledger.past?.lines.at(-1) ?? "") ?? {};
+  const { seconds = Infinity } = resultsIn(ledger.past).at(-1) ?? {};
   // Readers see by the next time in the status that it may lag.
   const mayWait = Date.parse(nextScheduleTime) <= now && seconds * 1000 <= SHORT_RUN_MS;
   const waitMs = ({ decision, reason }: Entry): number =>

@@ -8,7 +8,6 @@ import type { JobView } from "../../domain/job/job.ts";
 import { withExternalJob } from "../../domain/ledger/external-jobs.ts";
 import type { ExternalJob } from "../../domain/formats/run.ts";
 import { withEntry } from "../../domain/ledger/ledger.ts";
-import { pastRunsOf } from "../../domain/status/last-runs.ts";
 import { withExternalEnd } from "../../domain/takeover/external-record.ts";
 import { requestedIn } from "../../domain/takeover/job-changes.ts";
 import type { Needs, Step, Writes } from "../context.ts";
@@ -84,11 +83,16 @@ export const endExternal: Step<"endExternal", Writes | "jobs"> = async (context,
     { owner: input.owner as LockedCronJob, ledger, schedule },
     { job, seen, exit, now: context.correctedClock.now() },
   );
-  const { lost } = await writeLedger(context, input, next);
-  if (lost !== undefined) return lost;
-  const line = pastRunsOf(next).at(-1);
+  const { written, lost } = await writeLedger(context, input, next);
+  if (written === undefined) return lost;
+  const line = next.unbooked?.at(-1);
   if (line?.outcome === "Failed") {
-    context.history.addFailed(key, next, { job: job.name, jobUid: job.uid, exit, isCutOff: false });
+    context.history.addFailed(key, written.ledger, {
+      job: job.name,
+      jobUid: job.uid,
+      exit,
+      isCutOff: false,
+    });
     warn(context, input, EventReason.RunFailed, failureText(line));
   }
   return decideAgain("recorded");

@@ -7,7 +7,7 @@ import { upstreamNames, originOf } from "./graph.ts";
 import type { Upstream } from "./progress.ts";
 import { resultsOf, type Results } from "./results.ts";
 import { earlierJobs, jobsBeforeByName, type Upstreams } from "./upstream.ts";
-import { lineOf, type PastRun } from "../formats/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { periodsIn, toRanges } from "../formats/period-ranges.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
@@ -102,7 +102,7 @@ export function withAdopted(
   const all = earlierJobs(jobs);
   const origin =
     all.get(originOf(owner.metadata.name, (name) => (all.get(name)?.owner ?? owner).spec)) ??
-    resultsOf(owner, ledger, schedule, past.map(lineOf));
+    resultsOf(owner, ledger, schedule, past);
   const dueUpTo = Math.max(schedule.unmovedAt(now), ledger.lastTick);
   const { periods, token, upstream } = partOfFollower(
     {

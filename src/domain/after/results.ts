@@ -1,6 +1,6 @@
 /** This file collects what a job has recorded of its scheduled times, for its followers (docs/design/launch.md#after). Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { endsPeriod, isScheduled } from "../ledger/lines.ts";
 import { withListed, hasTime, isOffRhythm } from "../ledger/backlog.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
@@ -54,15 +54,14 @@ export const countsForFollowers = ({ spec }: LockedCronJob, isTriggered: boolean
 
 /**
  * @param ofSpec the schedule of its present spec; undefined while that is not valid
- * @param past the lines of its History and its ledger, oldest first
+ * @param recorded the results in its History and its ledger, oldest first
  */
 export function resultsOf(
   owner: LockedCronJob,
   ledger: Ledger | undefined,
   ofSpec: Schedule | undefined,
-  past: readonly string[],
+  recorded: readonly PastRun[],
 ): Results {
-  const recorded = runsOfLines(past);
   const records = { owner, ledger, past: recorded };
   const outcomes = withCoveredOutcomes(outcomesOf(records), records);
   const lines = new Map([...outcomes].map(([tick, { line }]) => [tick, line]));

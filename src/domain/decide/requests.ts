@@ -1,7 +1,6 @@
 /** Decides about triggers and backfills that start no run: they were replaced, stopped or taken before, or they are not valid. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import { timesFrom } from "../schedule/spec.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import { hasAllTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import {
@@ -25,6 +24,7 @@ import { warning, type PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 import { present } from "../../base/present.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 /** The step that records such a request, or `nothing` with a warning about invalid annotations; else undefined. */
 export function decideRequests(known: PolicyInput): Decision | undefined {
@@ -101,11 +101,7 @@ function passServed(known: PolicyInput): Decision | undefined {
   for (const { request, next: tick } of pendingBackfills(owner, ledger, schedule)) {
     if (request === undefined) continue;
     const step = { do: "passRequest", request: asManual(request), tick } as const;
-    const message = whyServed(
-      { owner, ledger, past: runsOfLines(ledger.past?.lines) },
-      request,
-      tick,
-    );
+    const message = whyServed({ owner, ledger, past: resultsIn(ledger.past) }, request, tick);
     if (message !== undefined) return { ...step, reason: Reason.RequestDone, message };
     if (isExcludedSince(known, request, tick))
       return { ...step, ...editedAway(tick), ...present({ upstream: timesFrom(owner.spec) }) };

@@ -207,7 +207,7 @@ const RECORD: Schema<RequestRecord> = v.lazy((value) =>
   isRecord(value) && "kind" in value ? REQUEST : PROGRESS,
 );
 
-export const LEDGER = openObject<Ledger>()({
+export const LEDGER = openObject<Omit<Ledger, "unbooked">>()({
   version: number,
   owner: text,
   formerOwners: v.optional(texts),

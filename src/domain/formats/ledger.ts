@@ -9,7 +9,7 @@ import type { Run, ExternalJob } from "./run.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { FleetPart } from "./turn.ts";
 import type { RequestQueue } from "./request.ts";
-import type { Past, MayHaveRun } from "./past-run.ts";
+import type { Past, MayHaveRun, PastRun } from "./past-run.ts";
 import type { PeriodCursor } from "./cursor.ts";
 import type { OpenTimes } from "./open-times.ts";
 
@@ -79,13 +79,15 @@ export interface OpenRuns {
 }
 
 /**
- * What has become of earlier runs. runs/end.ts records the end of a run, also for takeover/, and ledger/ledger.ts records entries and
- * missed times. requests/resolve.ts records what a person has confirmed or given up, and periods/ completes the new lines.
+ * What has become of earlier runs. A step hands each result in with `withNewResult` of ledger/results.ts, and periods/books.ts prints
+ * its line.
  */
 export interface PastResults {
   decisions: Entry[];
   /** Runs that are over. */
   past?: Past;
+  /** The results of this write, until periods/books.ts has booked them. This field is never stored. */
+  unbooked?: readonly PastRun[];
   /** How many runs were missed since the ledger was created. */
   missed: number;
   lastSuccess?: number;
@@ -97,8 +99,8 @@ export interface PastResults {
 }
 
 /**
- * What is done, and where the next period begins. In each write, controller/ledger/cas.ts lets periods/ derive `cursor` and `openTimes`
- * from the other changes. requests/resolve.ts and after/outdated.ts also change `openTimes` themselves.
+ * What is done, and where the next period begins. These are the job's books, which periods/books.ts changes by the
+ * results of each write. requests/resolve.ts and after/outdated.ts also change `openTimes` themselves.
  */
 export interface PeriodState {
   /** Where the next period begins. Read it with `cursorOfPeriods`, because it may lack times that were decided elsewhere. */

@@ -250,6 +250,17 @@ export const hasPeriodCell = (line: string): boolean =>
 export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>
   lines.flatMap((line) => runOfLine(line) ?? []);
 
+const decoded = new WeakMap<readonly string[], readonly PastRun[]>();
+
+/** The results that these stored lines stand for. Each version of a ledger, or of a History, is decoded once, and only if it is asked. */
+export function resultsIn({ lines }: Pick<Past, "lines"> = NO_PAST): readonly PastRun[] {
+  const results = decoded.get(lines) ?? runsOfLines(lines);
+  decoded.set(lines, results);
+  return results;
+}
+
+const NO_PAST: Past = { count: 0, lines: [] };
+
 /** The text without what could break a line or make it long. Reasons come from other programs, too. */
 const safeWord = (text = ""): string => text.replaceAll(/[^\w.-]/g, "").slice(0, 63);
 

@@ -2,7 +2,6 @@
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { choicesText } from "../history/doubt.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import { doubtText, type Evidence } from "../job/evidence.ts";
 import { isInDoubt } from "../job/pod-end.ts";
 import type { Retry } from "../formats/ledger.ts";
@@ -22,6 +21,7 @@ import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { spanOf } from "../formats/span.ts";
 import { catchUpOf, nextDue } from "./lateness.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 type Facts = Pick<GateInput, "owner" | "ledger" | "schedule">;
 
@@ -71,7 +71,7 @@ export function afterFailure(
 /** Saturday 02:00 waits for its try. After an edit, a backfill of Saturday 04:00 does most of those hours. */
 function isOvertaken({ owner, ledger }: Facts, retry: Retry): boolean {
   if (retry.previous === undefined) return false;
-  const lines = runsOfLines(ledger.past?.lines);
+  const lines = resultsIn(ledger.past);
   const past = lines.slice(lines.findLastIndex(({ tick }) => tick === retry.tick) + 1);
   return past.length > 0 && coverage({ owner, past }, spanOf(retry)).some(mayBeDone);
 }

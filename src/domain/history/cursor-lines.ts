@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { spanOf, spanOfEqual } from "../formats/span.ts";
 import { knownUpTo, movedTo, newestTime, skippedPeriod, withSkip } from "../ledger/cursor.ts";
@@ -44,7 +44,7 @@ export function storedCursor(ledger: Ledger): PeriodCursor {
 
 /** The cursor after the ledger's lines, its newest Job and its claims. */
 export function afterRecords(before: PeriodCursor, ledger: Ledger): PeriodCursor {
-  const lines = runsOfLines(ledger.past?.lines);
+  const lines = resultsIn(ledger.past);
   const cursor = movedTo(lines.reduce(afterLine, before), ledger.lastLaunched);
   const claims = ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
   const { lastTick } = knownUpTo(cursor, Math.max(newestTime(cursor), ...claims));

@@ -3,7 +3,6 @@
  * LOCKEDCRON_LAST_SUCCESS_TIME, and may begin its work there. So a time that is not certain is left out. Pure.
  */
 import { Reason } from "../../api/reasons.ts";
-import { rfc3339 } from "../../base/text.ts";
 import { withConfirmation } from "./doubt.ts";
 import {
   endOf,
@@ -12,7 +11,7 @@ import {
   isOfUnknownWork,
   isScheduled,
 } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { restoredAt } from "../ledger/ledger.ts";
@@ -70,10 +69,7 @@ export function lastSuccessBefore(
   { tick, previous }: Pick<Run, "tick" | "previous">,
 ): number | undefined {
   const newest = newestSuccess(ledger) ?? Infinity;
-  // A line begins with its time, so a launch need not parse those before the newest success.
-  const since = newest < tick ? rfc3339(newest) : "";
-  const lines = ledger.past?.lines.filter((line) => line > since);
-  const past = runsOfLines(lines).map((run) => withConfirmation(owner, run));
+  const past = resultsIn(ledger.past).map((run) => withConfirmation(owner, run));
   const successes = past.filter(
     (run) => run.outcome === "Succeeded" && run.tick < tick && worksUpToItsTime(run),
   );

@@ -10,10 +10,11 @@
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { activeExternalJobs } from "./external-jobs.ts";
 import type { Waiting, Manual, Run } from "../formats/run.ts";
-import { addPast, missedRun } from "./lines.ts";
 import { withoutOldest } from "./decisions.ts";
 import { semaphoreOf } from "./slots.ts";
 import type { Ledger, Entry } from "../formats/ledger.ts";
+import { missedRun, type Missed, withNewResult } from "./results.ts";
+import { present } from "../../base/present.ts";
 
 /** Older entries are dropped. The ledger has to stay small, because each run writes it. */
 export const MAX_DECISIONS = 10;
@@ -137,18 +138,15 @@ export function withEntry(ledger: Ledger, entry: Entry): Ledger {
   return { ...ledger, decisions: [...kept, entry] };
 }
 
-/** The ledger in which every scheduled time up to `tick` is decided, and `count` of them are recorded as missed. */
-export function miss(ledger: Ledger, tick: number, count: number, entry: Entry): Ledger {
-  return { ...addMissed(ledger, entry, count), lastTick: Math.max(ledger.lastTick, tick) };
+/** The ledger in which every scheduled time up to `tick` is decided, and the times of the entry are recorded as missed. */
+export function miss(ledger: Ledger, tick: number, entry: Entry, missed?: Missed): Ledger {
+  return { ...addMissed(ledger, entry, missed), lastTick: Math.max(ledger.lastTick, tick) };
 }
 
-/** Records `count` scheduled times as missed, with one entry and one line. Unlike `miss`, it leaves `lastTick` alone. */
-export function addMissed(ledger: Ledger, entry: Entry, count: number): Ledger {
-  return {
-    ...withEntry(ledger, entry),
-    missed: ledger.missed + count,
-    past: addPast(ledger.past, missedRun(entry, count)),
-  };
+/** Records scheduled times as missed, with one entry and one result. Unlike `miss`, it leaves `lastTick` alone. */
+export function addMissed(ledger: Ledger, entry: Entry, missed: Missed = {}): Ledger {
+  const counted = { ...withEntry(ledger, entry), missed: ledger.missed + (missed.count ?? 1) };
+  return withNewResult(counted, missedRun(entry, missed));
 }
 
 /** Records that a manual run or a try gets no Job. Unlike a scheduled time, such a run does not count in `missed`. */
@@ -156,11 +154,10 @@ export function addMissedJob(
   ledger: Ledger,
   entry: Entry,
   job: string,
-  manual?: Manual,
-  count = 1,
+  { requested, ...missed }: Missed & Pick<Manual, "requested"> = {},
 ): Ledger {
-  const past = addPast(ledger.past, { ...missedRun(entry, count), job }, manual?.requested);
-  return { ...withEntry(ledger, { ...entry, job }), past };
+  const result = { ...missedRun(entry, missed), job, ...present({ requested }) };
+  return withNewResult(withEntry(ledger, { ...entry, job }), result);
 }
 
 /**

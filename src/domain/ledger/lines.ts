@@ -1,15 +1,7 @@
-/** This file tells what a line of the history says of its run, and adds lines to the ledger. Pure. */
+/** This file tells what a result says of its run. Pure. */
 import { Reason } from "../../api/reasons.ts";
-import {
-  type PastRun,
-  type Past,
-  type Requested,
-  lineOf,
-  runsOfLines,
-} from "../formats/past-run.ts";
-import { present } from "../../base/present.ts";
+import type { PastRun, Requested } from "../formats/past-run.ts";
 import { kindOfRun } from "./run-kind.ts";
-import type { Ledger } from "../formats/ledger.ts";
 
 /**
  * Whether a time with this reason has the outcome Skipped, and not Missed: the policy wants no run beside an active one, a backfill
@@ -81,15 +73,6 @@ export const isOfUnknownWork = ({
 export const isLostInRestore = (reason: string | undefined): boolean =>
   reason === Reason.Restored || reason === Reason.MayHaveRun;
 
-/** What the history has of scheduled times that did not run. */
-export function missedRun(
-  { tick, reason, replica }: Pick<PastRun, "tick" | "reason" | "replica">,
-  count: number,
-): PastRun {
-  const outcome = isSkipped(reason) ? "Skipped" : "Missed";
-  return { tick, outcome, reason, replica, ...(count > 1 ? { count } : {}) };
-}
-
 /** How far `endOf` may be off, ms, because a line has its start and its duration in whole seconds. */
 export const ROUNDING_MS = 2_000;
 
@@ -99,38 +82,3 @@ export const endOf = ({
   startedAt = tick,
   seconds = 0,
 }: Pick<PastRun, "tick" | "startedAt" | "seconds">): number => startedAt + seconds * 1000;
-
-/** The ledger stays small, because each run writes it. */
-const MAX_LINES = 10;
-
-/** The history gets so many runs at once. If a batch is lost, its runs are in the next one as well. */
-export const BATCH = 5;
-
-/** The past with the line of this run. Only the newest MAX_LINES stay, and `count` counts all. */
-export function addPast(past: Past | undefined, run: PastRun, requested?: Requested): Past {
-  const { count = 0, lines = [] } = past ?? {};
-  const line = lineOf({ ...run, ...present({ requested }) });
-  return { count: count + 1, lines: [...lines, line].slice(-MAX_LINES) };
-}
-
-/** The lines that `after` has and `before` did not have. */
-export function newIn(before: Past | undefined, after: Past | undefined): string[] {
-  const added = (after?.count ?? 0) - (before?.count ?? 0);
-  return added > 0 ? (after?.lines.slice(-added) ?? []) : [];
-}
-
-/** Whether the runs that were added begin a batch. So the first run of all is in the history at once. */
-export function isBatch(before: Past | undefined, after: Past | undefined): boolean {
-  return Math.ceil((after?.count ?? 0) / BATCH) > Math.ceil((before?.count ?? 0) / BATCH);
-}
-
-/** The ledger with further facts in its newest line, which the same write has added. */
-export function withLastLine(ledger: Ledger, more: Partial<PastRun>): Ledger {
-  const { past } = ledger;
-  const [run] = runsOfLines(past?.lines.slice(-1));
-  if (past === undefined || run === undefined) return ledger;
-  return {
-    ...ledger,
-    past: { ...past, lines: [...past.lines.slice(0, -1), lineOf({ ...run, ...more })] },
-  };
-}

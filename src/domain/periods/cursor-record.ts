@@ -1,10 +1,10 @@
 /**
  * The cursor says where the next period begins (docs/design/scheduling.md#periods). This file reads the cursor, and moves it in
- * the same write that decides a time. Each write of a ledger calls `withCursor`, so no step can forget the cursor. Pure.
+ * the same write that decides a time.  Pure.
  */
 import { present } from "../../base/present.ts";
-import { isDroppedByEdit, newIn } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { isDroppedByEdit } from "../ledger/lines.ts";
+import type { PastRun } from "../formats/past-run.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { carriedTimes, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -23,7 +23,7 @@ import {
   skippedPeriod,
 } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
-import type { TimesFacts } from "./facts.ts";
+import type { BookFacts } from "./facts.ts";
 
 /**
  * The cursor that the rules use: the stored one, moved past the times that were decided without it.
@@ -144,12 +144,12 @@ export function cursorBeforeLines(ledger: Ledger, before: Ledger): PeriodCursor 
 }
 
 /**
- * The ledger with its cursor after this write. The new lines, the Jobs of scheduled runs and the backfills of skipped times move
+ * The ledger with its cursor after this write. The results, the Jobs of scheduled runs and the backfills of skipped times move
  * it.
  * @param ledger the new version. A step may have given it the cursor of a checkpoint or of the fleet
  */
-export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger }): Ledger {
-  const { owner, before, schedule } = facts;
+export function withCursor(ledger: Ledger, facts: BookFacts): Ledger {
+  const { owner, before, schedule, results } = facts;
   /**
    * Moves the cursor past the times that were decided elsewhere. That waits while the spec has an edit that the ledger lacks,
    * because the edited schedule says nothing of those times.
@@ -160,10 +160,9 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
       ? movedPastUnrecorded(cursor, version, schedule)
       : cursor;
   }
-  const lines = runsOfLines(newIn(before.past, ledger.past));
 
   let cursor = caughtUp(cursorBeforeLines(ledger, before), before);
-  for (const line of lines)
+  for (const line of results)
     cursor = afterLine(cursor, isDroppedByEdit(line) ? withClaimedPeriod(line, before) : line);
   cursor = movedTo(cursor, ledger.lastLaunched);
   for (const { tick } of backfillsOfSkipped(ledger, before)) cursor = movedTo(cursor, tick);
@@ -172,7 +171,7 @@ export function withCursor(ledger: Ledger, facts: TimesFacts & { before: Ledger 
   // `putBack` lowers the `lastTick` of the ledger when it reopens a time, and that of the cursor follows.
   if (cursor.lastTick > ledger.lastTick) cursor = { ...cursor, lastTick: ledger.lastTick };
   if (newestTime(cursor) === 0) return ledger;
-  return { ...(lines.some(isDroppedByEdit) ? withClaimsJoined(ledger, cursor) : ledger), cursor };
+  return { ...(results.some(isDroppedByEdit) ? withClaimsJoined(ledger, cursor) : ledger), cursor };
 }
 
 /** Moves the cursor forward to `at`. This is for a step that knows the end of a period which no line of its write shows. */

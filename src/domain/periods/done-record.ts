@@ -4,8 +4,8 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
-import { hasStarted, isResolution, newIn, isScheduled } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { hasStarted, isResolution, isScheduled } from "../ledger/lines.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
@@ -27,13 +27,8 @@ import { namesDate, namesPeriod } from "../ledger/each-time.ts";
 import { localDate } from "../schedule/units.ts";
 import type { DoneSpans, DoubtfulSpan } from "../formats/done-spans.ts";
 import type { PeriodRecords } from "../history/records.ts";
-import type { TimesFacts } from "./facts.ts";
+import type { TimesFacts, BookFacts } from "./facts.ts";
 import { merged, spanOf, spanOfEqual, within, type TimeSpan } from "../formats/span.ts";
-
-export interface DoneFacts extends TimesFacts {
-  /** The lines of `before` with those of the History, if that was read. */
-  past?: readonly PastRun[] | undefined;
-}
 
 /** A job that has once needed each time goes on with its spans, so that an edit from Queue to Forbid and back loses none. */
 function keepsSpans({ openTimes }: Ledger, { owner }: TimesFacts): boolean {
@@ -47,18 +42,17 @@ function keepsSpans({ openTimes }: Ledger, { owner }: TimesFacts): boolean {
  */
 export const spansNeedHistory = (ledger: Ledger, facts: TimesFacts): boolean =>
   keepsSpans(ledger, facts) &&
-  ledger.past !== undefined &&
-  (ledger.past !== facts.before?.past || ledger.runs.length === 0) &&
-  !needsNoHistory(ledger.openTimes?.done, facts.before?.past);
+  (ledger.unbooked !== undefined || (ledger.past !== undefined && ledger.runs.length === 0)) &&
+  !needsNoHistory(ledger.openTimes?.done, facts.before.past);
 
 /** The spans with each line before this write; undefined if the job keeps none, or the History is needed and was not read. */
-export function spansBefore(ledger: Ledger, facts: DoneFacts): DoneSpans | undefined {
+export function spansBefore(ledger: Ledger, facts: BookFacts): DoneSpans | undefined {
   const { owner, before, schedule } = facts;
   const stored = ledger.openTimes?.done;
-  if (hasAllLines(stored, before?.past)) return stored;
-  if (owner === undefined || before === undefined || !keepsSpans(ledger, facts)) return undefined;
+  if (hasAllLines(stored, before.past)) return stored;
+  if (owner === undefined || !keepsSpans(ledger, facts)) return undefined;
   const ledgerLinesSuffice = needsNoHistory(stored, before.past);
-  const past = facts.past ?? (ledgerLinesSuffice ? runsOfLines(before.past?.lines) : undefined);
+  const past = facts.past ?? (ledgerLinesSuffice ? resultsIn(before.past) : undefined);
   if (past === undefined) return undefined;
   const records = { owner, ledger: before, past, schedule };
   const added = withUncountedLines(stored, spannedLines(records), past);
@@ -117,13 +111,12 @@ const withAllCounted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpa
  * The spans with the results of the lines that this write adds.
  * @param earlier the result of `spansBefore`
  */
-export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts): DoneSpans {
-  const { before } = facts;
-  const fresh = runsOfLines(newIn(before?.past, ledger.past));
+export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts): DoneSpans {
+  const { before, results: fresh } = facts;
   if (fresh.length === 0) return withinBound(earlier);
   let done = earlier;
   for (const line of fresh) {
-    const run = before?.runs.find(({ jobName }) => jobName === line.job);
+    const run = before.runs.find(({ jobName }) => jobName === line.job);
     const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
     if (!isResult) continue;
     const span =
@@ -148,11 +141,11 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: DoneFacts)
  * The parts of a success that another cluster may have done too, without telling: a lost cluster may have run Monday, so a
  * success of Monday here does not show that it was done once.
  */
-function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: DoneFacts): TimeSpan[] {
+function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: BookFacts): TimeSpan[] {
   const { owner, before, schedule } = facts;
-  if (owner === undefined || before?.turn === undefined) return [];
+  if (owner === undefined || before.turn === undefined) return [];
   if (kindOfRun(line) !== "backfill") return within(done.unknown ?? [], span);
-  const past = facts.past ?? runsOfLines(before.past?.lines);
+  const past = facts.past ?? resultsIn(before.past);
   const records = { owner, ledger: { ...before, runs: [] }, past, schedule, done };
   return within(lostSpans(records, before), span);
 }
@@ -173,7 +166,7 @@ export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefi
 }
 
 /** The span that a new line has a result for; undefined for a manual run, which has no period, and if no record has the period. */
-function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan | undefined {
+function spanOfResult(line: PastRun, ledger: Ledger, facts: BookFacts): TimeSpan | undefined {
   const { tick, spanFrom, previous = spanFrom, count } = line;
   if (previous !== undefined) return spanOfEqual({ tick, previous, count });
   if (kindOfRun(line) === "trigger") return undefined;
@@ -181,8 +174,7 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
   const listed = openAt(ledger.openTimes, tick);
   if (listed !== undefined) return spanOfRange(listed);
   const { owner, schedule } = facts;
-  const lines =
-    owner && spannedLines({ owner, ledger, schedule, past: runsOfLines(ledger.past?.lines) });
+  const lines = owner && spannedLines({ owner, ledger, schedule, past: resultsIn(ledger.past) });
   const found = lines?.findLast((one) => one.line.tick === tick);
   return found && spanOf({ tick, previous: found.begin });
 }
@@ -191,7 +183,7 @@ function spanOfResult(line: PastRun, ledger: Ledger, facts: DoneFacts): TimeSpan
  * A person bills Saturday with a trigger at 00:30, and skips 02:00. Sunday's period then has both days, but a program that goes by its
  * date bills only Sunday.
  */
-function isOfLaterDate({ owner, schedule }: DoneFacts, tick: number, told: number): boolean {
+function isOfLaterDate({ owner, schedule }: BookFacts, tick: number, told: number): boolean {
   if (owner === undefined || schedule === undefined) return false;
   const goesByDate = namesDate(owner.spec) && !namesPeriod(owner.spec);
   return goesByDate && localDate(schedule, tick) > localDate(schedule, told);

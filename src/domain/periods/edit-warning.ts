@@ -6,12 +6,12 @@ import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { requestsIn } from "../ledger/request-queue.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 /**
  * The stored warning while it applies; undefined once it is cured, the schedule has decided a time since the edit, or a
@@ -41,7 +41,7 @@ export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["ed
  * which waited: the schedule and its followers are past 01:00, and the next run would do that period again.
  */
 function isCurable({ lastTick, turn, past }: Ledger, tick: number): boolean {
-  const isPassed = runsOfLines(past?.lines).some(
+  const isPassed = resultsIn(past).some(
     (line) => line.reason === Reason.ScheduleChanged && line.tick >= tick,
   );
   return tick > lastTick && turn === undefined && !isPassed;

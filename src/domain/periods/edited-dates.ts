@@ -9,7 +9,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { runsOfLines } from "../formats/past-run.ts";
+import { resultsIn } from "../formats/past-run.ts";
 import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
 import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
@@ -77,7 +77,7 @@ export function lastRunOf(edit: ScheduleEdit): number {
   const last = lastDecided(edit);
   const skipped = skippedPeriod(cursorOfPeriods(before, old));
   if (skipped?.tick === last) return skipped.previous;
-  const line = runsOfLines(before.past?.lines).findLast(({ tick }) => tick === last);
+  const line = resultsIn(before.past).findLast(({ tick }) => tick === last);
   const mayGetRun =
     openAt(before.openTimes, last) !== undefined ||
     requestsIn(before).some(({ from, to }) => from <= last && last <= to);
@@ -102,7 +102,7 @@ export function lastDecided({ before, after, old }: ScheduleEdit): number {
   return Math.max(
     newestTime(cursorOfPeriods(before, old)),
     // The checkpoint of a deleted job has only its lines.
-    ...runsOfLines(lastLaunched === 0 ? before.past?.lines : [])
+    ...(lastLaunched === 0 ? resultsIn(before.past) : [])
       .filter((run) => hasStarted(run) && hasTime(old, run.tick))
       .map(({ tick }) => tick),
     ...runs.filter(({ manual }) => !manual).map(({ tick }) => tick),

@@ -9,9 +9,21 @@ export interface TimesFacts {
   /** undefined when the LockedCronJob is gone. */
   owner: LockedCronJob | undefined;
   /** The version that the write replaces. */
-  before: Ledger | undefined;
+  before: Ledger;
   /** undefined when the schedule is not valid. */
   schedule: Schedule | undefined;
+}
+
+/** What the books are changed by. */
+export interface WriteFacts extends TimesFacts {
+  /** The results of `before` with those of the History, if that was read. */
+  past?: readonly PastRun[] | undefined;
+  now: number;
+}
+
+export interface BookFacts extends WriteFacts {
+  /** Those of this write, each with its period. */
+  results: readonly PastRun[];
 }
 
 /** What the period of a time is chosen from. */

@@ -4,8 +4,7 @@
  */
 import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { addPast, endsPeriod, isDroppedByEdit, newIn, isScheduled } from "../ledger/lines.ts";
-import { runsOfLines } from "../formats/past-run.ts";
+import { endsPeriod, isDroppedByEdit, isScheduled } from "../ledger/lines.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { spanOfEqual, type TimeSpan } from "../formats/span.ts";
@@ -15,6 +14,8 @@ import { MAX_COUNTED, type Edit } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { endOfLastPeriod, withCursorAt } from "./cursor-record.ts";
 import { nextPeriod } from "./period.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
+import type { TimesFacts } from "./facts.ts";
 
 /**
  * The period of a job's first time; undefined once the job has decided a time. A new job is suspended from Monday to Wednesday,
@@ -40,7 +41,7 @@ export function beginOfFirstDropped(
   ledger: Ledger,
   old: Schedule | undefined,
 ): number | undefined {
-  const last = runsOfLines(ledger.past?.lines).findLast(isScheduled);
+  const last = resultsIn(ledger.past).findLast(isScheduled);
   const followsDropped = isDroppedByEdit(last) && last?.previous === endOfLastPeriod(ledger);
   return (
     firstOwnPeriod(owner, ledger, old)?.previous ?? (followsDropped ? last?.previous : undefined)
@@ -88,7 +89,7 @@ function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): bo
   return (
     lastLaunched === undefined &&
     runs.every(({ manual }) => manual !== undefined) &&
-    !runsOfLines(past?.lines).some((line) => isScheduled(line) && endsPeriod(line))
+    !resultsIn(past).some((line) => isScheduled(line) && endsPeriod(line))
   );
 }
 
@@ -99,27 +100,26 @@ function isBeforeFirstTime(owner: LockedCronJob | undefined, ledger: Ledger): bo
  * - A new monthly job misses 1 February and 1 March. Two periods as long as the last one would lose three days of January.
  */
 export function withFirstTimeApart(
-  owner: LockedCronJob | undefined,
+  results: readonly PastRun[],
   ledger: Ledger,
-  before: Ledger,
-  schedule: Schedule | undefined,
-): Ledger {
-  const { past } = ledger;
-  if (past === undefined || ledger.missed - before.missed < 2) return ledger;
-  if (schedule === undefined || ledger.schedule !== before.schedule) return ledger;
-  const [line, ...others] = runsOfLines(newIn(before.past, past));
-  if (line?.count === undefined || line.previous === undefined) return ledger;
-  if (line.tick > ledger.lastTick || line.job !== undefined || others.length > 0) return ledger;
+  { owner, before, schedule }: TimesFacts,
+): readonly PastRun[] {
+  const [line, ...others] = results;
+  if (line?.count === undefined || line.previous === undefined) return results;
+  if (ledger.missed - before.missed < 2) return results;
+  if (schedule === undefined || ledger.schedule !== before.schedule) return results;
+  if (line.tick > ledger.lastTick || line.job !== undefined || others.length > 0) return results;
   const { count, ...single } = line;
   const { tick = Infinity, previous } = nextPeriod(before, schedule) ?? {};
-  if (tick >= line.tick || previous === undefined) return ledger;
+  if (tick >= line.tick || previous === undefined) return results;
   const beginThatReadersInfer = isBeforeFirstTime(owner, before)
     ? spanOfEqual(line).from
     : schedule.previous(tick);
-  if (previous === beginThatReadersInfer) return ledger;
-  const withFirst = addPast(before.past, { ...single, tick, previous });
+  if (previous === beginThatReadersInfer) return results;
   // MAX_COUNTED means "at least". With one less, the list of open times would get only that many.
   const later = count < MAX_COUNTED ? count - 1 : count;
-  const laterTimes = { ...single, ...(later > 1 && { count: later }) };
-  return { ...ledger, past: addPast(withFirst, laterTimes) };
+  return [
+    { ...single, tick, previous },
+    { ...single, ...(later > 1 && { count: later }) },
+  ];
 }

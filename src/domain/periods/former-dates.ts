@@ -5,11 +5,11 @@
 import { orNone } from "../../base/present.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import { periodsOf, withList } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { localDate } from "../schedule/units.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 const MAX_FORMER_DATES = 100;
@@ -34,7 +34,7 @@ export function withFormerDates(
   if (old === NO_TIMES) return ledger;
   const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
   // A person may give a manual run the date of one of these.
-  const recent = runsOfLines(before.past?.lines).filter(({ previous }) => previous !== undefined);
+  const recent = resultsIn(before.past).filter(({ previous }) => previous !== undefined);
   const formerDates = [...new Set([...[...undone, ...recent].map(({ tick }) => tick), ...last])]
     .filter((tick) => tick > 0)
     .toSorted((a, b) => a - b)

@@ -5,9 +5,9 @@
 import { present } from "../../base/present.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
-import { addPast } from "../ledger/lines.ts";
 import { asRanges, withTimesClosed, withTimesOpen } from "../ledger/open-times.ts";
 import { withCursorAt } from "./cursor-record.ts";
+import { withNewResult } from "../ledger/results.ts";
 
 /**
  * The follower's ledger with the copied line, which closes only the hours that the person has given up. After a skip of Friday in
@@ -25,7 +25,7 @@ export function withGiveUpOfOther(
     begin === undefined ? giveUp.previous : Math.max(begin, giveUp.previous ?? begin);
   const token = ledger.token + 1;
   const line = { ...giveUp, startedAt: at, token, replica, ...present({ previous }) };
-  const next = { ...withCursorAt(ledger, tick), token, past: addPast(ledger.past, line) };
+  const next = withNewResult({ ...withCursorAt(ledger, tick), token }, line);
   const { openTimes } = ledger;
   const hasRest = begin !== undefined && previous !== undefined && begin < previous;
   if (!hasRest || openTimes?.since === undefined) return next;

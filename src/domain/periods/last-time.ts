@@ -3,7 +3,6 @@
  * (docs/design/scheduling.md#manual-runs). Pure.
  */
 import { Reason } from "../../api/reasons.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
 import { isDone, outcomeAt, type TimeOutcome } from "../history/outcome.ts";
 import { specText } from "../schedule/spec.ts";
@@ -13,6 +12,7 @@ import { hasStarted, isScheduled, leavesPeriod } from "../ledger/lines.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import type { ManualFacts } from "./facts.ts";
 import { requestsIn } from "../ledger/request-queue.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 /**
  * The last scheduled time that had come when the run started; undefined if that time is done. Started on Saturday at 09:00, a program
@@ -20,7 +20,7 @@ import { requestsIn } from "../ledger/request-queue.ts";
  */
 export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | undefined {
   const { owner, ledger, schedule } = facts;
-  const past = runsOfLines(ledger.past?.lines);
+  const past = resultsIn(ledger.past);
   const latest = schedule?.unmovedAt(startedAt) ?? startedAt;
   // After the night has failed, a deploy may create the CronJob again. `lastTick` is then that moment, which is no scheduled time.
   const isLastTickScheduled =

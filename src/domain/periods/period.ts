@@ -4,7 +4,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
@@ -26,7 +26,7 @@ import type { PeriodCursor } from "../formats/cursor.ts";
 type FactsWithoutOwner = Omit<PeriodFacts, "owner">;
 
 const linesOf = ({ ledger, past }: FactsWithoutOwner): readonly PastRun[] =>
-  past ?? runsOfLines(ledger.past?.lines);
+  past ?? resultsIn(ledger.past);
 
 /** The period of a time by this schedule alone. It knows nothing of skips and edits, so a stored period goes first. */
 export const periodBySchedule = (schedule: Schedule, tick: number): RunPeriod => ({
@@ -212,7 +212,7 @@ export function requestedPeriod(
   const listed = request.kind === "Retry" ? openAt(ledger.openTimes, tick) : undefined;
   if (listed !== undefined && listed.ms > 0 && isRepeatable(listed))
     return { tick, previous: tick - listed.ms };
-  const lines = runsOfLines(ledger.past?.lines).filter((line) => line.tick === fixed.previous);
+  const lines = resultsIn(ledger.past).filter((line) => line.tick === fixed.previous);
   const { job, reason } = lines.at(-1) ?? {};
   const hasLeftOutTimeBefore = job !== undefined && reason === Reason.UpstreamSkipped;
   if (!hasLeftOutTimeBefore) return fixed;

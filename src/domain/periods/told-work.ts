@@ -1,5 +1,4 @@
 /** This file finds the scheduled work of the date or the period that a manual run was told. Pure. */
-import { runsOfLines } from "../formats/past-run.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { parseInterval, type TimeSpan } from "../formats/span.ts";
 import { linesOfTimes } from "../history/outcome.ts";
@@ -13,6 +12,7 @@ import type { ManualFacts } from "./facts.ts";
 import { dateOfTime } from "./former-dates.ts";
 import { lastUndoneTime } from "./last-time.ts";
 import { present } from "../../base/present.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 interface ToldWork {
   time?: number;
@@ -40,7 +40,7 @@ export function workOfDate(facts: ManualFacts, text: string): ToldWork {
 
 /** The times in the span of which the job has a record, oldest first. A skipped time has left its hours to another. */
 function recordedIn({ owner, ledger, past }: ManualFacts, { from, to }: TimeSpan): RunPeriod[] {
-  const lines = linesOfTimes(owner, past ?? runsOfLines(ledger.past?.lines));
+  const lines = linesOfTimes(owner, past ?? resultsIn(ledger.past));
   // A range may have each minute of a month.
   const open = between(ledger.openTimes?.ranges, from + 1, to).flatMap((range) =>
     [range.first, lastOf(range)].flatMap((tick) => periodsOf(between([range], tick, tick))),

@@ -7,8 +7,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { confirmedJobs } from "../history/doubt.ts";
-import { addPast, isResolution } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun, type Requested, type TimeRange } from "../formats/past-run.ts";
+import { isResolution } from "../ledger/lines.ts";
+import { type PastRun, type Requested, type TimeRange, resultsIn } from "../formats/past-run.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import { digestOf, isResolved, withDigests } from "./taken.ts";
@@ -26,6 +26,7 @@ import {
   withoutSpan,
 } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
+import { withNewResult } from "../ledger/results.ts";
 
 /** So many skips may wait. Each run writes the ledger, so it has to stay small. */
 export const MAX_SKIPS = 50;
@@ -98,7 +99,7 @@ export function withResolution(
   before: Ledger,
   asked: Resolution,
   signature: Signature,
-  past = runsOfLines(before.past?.lines),
+  past = resultsIn(before.past),
 ): Resolved {
   const { action, from, to } = asked;
   const finished = withDigests(before, [digestOf(asManual(asked))]);
@@ -152,7 +153,7 @@ function unlistedTime(
   ledger: Ledger,
   { from: tick, token, isUnlisted, previous = tick }: Resolution,
 ): OpenRange | undefined {
-  const isOvertaken = runsOfLines(ledger.past?.lines).some(
+  const isOvertaken = resultsIn(ledger.past).some(
     (line) =>
       line.tick === tick &&
       (line.token ?? 0) > token &&
@@ -172,8 +173,8 @@ function withWord(
   // A request and its followers tell a new result from an old one by its token.
   const token = ledger.token + 1;
   const outcome = word.reason === Reason.Confirmed ? "Succeeded" : "Skipped";
-  const line: PastRun = { ...word, outcome, startedAt: now, token, replica };
-  return { ...ledger, token, past: addPast(ledger.past, line, by) };
+  const line: PastRun = { ...word, outcome, startedAt: now, token, replica, requested: by };
+  return withNewResult({ ...ledger, token }, line);
 }
 
 /**
@@ -196,7 +197,7 @@ function withClosed(
     ...(ms > 0 && { previous: last - ms }),
   };
   const openTimes = before.openTimes && withTimesClosed(before.openTimes, first, last);
-  const failure = runsOfLines(before.past?.lines).findLast(({ outcome }) => outcome === "Failed");
+  const failure = resultsIn(before.past).findLast(({ outcome }) => outcome === "Failed");
   // The count of failures in a row ends when the newest failure is closed. If the ledger has no line of a failure, the count ends
   // once no open time is left.
   const endsFailures =

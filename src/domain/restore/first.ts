@@ -6,7 +6,6 @@ import { GROUP } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withListOfCure } from "../periods/edit-cure.ts";
-import { withOpenTimes } from "../periods/open-times/record.ts";
 import { withKnownRequests } from "./requests.ts";
 import { withKnownList } from "./open-times.ts";
 import { withEndIfExhausted } from "../requests/end.ts";
@@ -27,10 +26,9 @@ import {
   withOwnTimes,
   withRestoredJobs,
 } from "./succession.ts";
-import { withMissedLines } from "../periods/missed-lines.ts";
-import { withCursor } from "../periods/cursor-record.ts";
 import { withMigratedStatus } from "../migrations/status.ts";
 import { isFromVelero } from "../objects/velero.ts";
+import { withBooks } from "../periods/books.ts";
 
 /** What a first ledger can be made from, beside the LockedCronJob and its Jobs. */
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
@@ -113,9 +111,7 @@ export function firstLedger(o: Origins, found: RestoreFacts): Ledger {
   }
 
   ledger = withoutTries(ledger, scene);
-  // Only the lines that were added since the rebuild open times. The earlier lines are older than the list, and must raise no alert.
-  const facts = { ...scene, before: rebuilt };
-  ledger = withOpenTimes(withCursor(withMissedLines(ledger, facts), facts), facts);
+  ledger = withBooks(ledger, { ...scene, before: rebuilt });
   return { ...ledger, token: tokenFromClock(ledger.token, Math.max(now, declaredAt)) };
 }
 
@@ -146,8 +142,7 @@ function fromPredecessor(
   if (!o.isCopy) return withOwnTimes(ledger, scene);
   const restored = withRestoredJobs(ledger, scene, o.pods);
   // The time of a Job that was not restored is open.
-  const hasNewTimes = ledger.openTimes !== undefined && restored.past !== ledger.past;
-  return hasNewTimes ? withOpenTimes(restored, { ...scene, before: ledger }) : restored;
+  return restored.unbooked ? withBooks(restored, { ...scene, before: ledger }) : restored;
 }
 
 /** Adds these runs, whose Job may be gone, as active. Each trigger for which a predecessor has a Job counts as carried out. */

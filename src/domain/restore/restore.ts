@@ -47,7 +47,6 @@ import type { RunRequest } from "../formats/request.ts";
 import { NO_TIMES } from "../schedule/schedule.ts";
 import { shortSchedule, type Loss } from "./mark.ts";
 import type { Mark } from "../formats/mark.ts";
-import { addPast, missedRun } from "../ledger/lines.ts";
 import type { TimeRange } from "../formats/past-run.ts";
 import {
   digestOf,
@@ -63,6 +62,7 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
 import { cursorAfterOldMark } from "../migrations/periods.ts";
 import { mergedCursor } from "../ledger/cursor.ts";
+import { missedRun, withNewResult } from "../ledger/results.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
 export interface RestoreFacts {
@@ -186,7 +186,7 @@ function passOverGaps(before: Ledger, { gaps }: Mark, scene: RestoreFacts): Ledg
   }
   // Only the checkpoint may know where the open times of `@every` lie.
   const needsNoAnchor = scene.schedule === undefined || ticksFrom(before) >= gaps.until;
-  const hasRecordedNothing = ledger.past === before.past;
+  const hasRecordedNothing = ledger.unbooked === before.unbooked;
   if (needsNoAnchor && hasRecordedNothing) return before;
   const later = carried.filter((tick) => tick > gaps.until);
   const anchor = Math.max(ledger.anchor, gaps.until);
@@ -277,13 +277,15 @@ function record(
 ): Ledger {
   if (entry.reason === Reason.MayHaveRun) {
     return withHeldRange(
-      addMissed(ledger, entry, count),
+      addMissed(ledger, entry, { count }),
       { first, last: entry.tick, count },
       scene,
     );
   }
-  const past = addPast(ledger.past, { ...missedRun(entry, count), outcome: "Skipped" });
-  return { ...withEntry(ledger, entry), past };
+  return withNewResult(withEntry(ledger, entry), {
+    ...missedRun(entry, { count }),
+    outcome: "Skipped",
+  });
 }
 
 /** Adds times to `mayHaveRun`. If they continue the last range of the same restore, that range grows. */

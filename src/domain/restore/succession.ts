@@ -15,12 +15,12 @@ import { newLedger, type Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { shortSchedule, shortUid } from "./mark.ts";
 import type { Mark, Trace } from "../formats/mark.ts";
-import { addPast } from "../ledger/lines.ts";
 import { foundRun, isOfThisLedger } from "../runs/found.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
 import type { RestoreFacts } from "./restore.ts";
 import { specText } from "../schedule/index.ts";
+import { withNewResult } from "../ledger/results.ts";
 
 /** A deploy that deletes and creates takes no longer. After a longer gap it is a new job, which catches nothing up, ms. */
 export const LONGEST_GAP_MS = 600_000;
@@ -129,7 +129,7 @@ export function afterGap(ledger: Ledger, scene: RestoreFacts, endedAt = 0): Ledg
   const message = `${text} missed: the LockedCronJob of this name was deleted`;
   const { now: at, replica } = scene;
   const entry = { at, tick, reason: Reason.Deleted, message, replica };
-  return miss(ledger, tick, count, { ...entry, decision: "Missed" });
+  return miss(ledger, tick, { ...entry, decision: "Missed" }, { count });
 }
 
 /**
@@ -141,7 +141,7 @@ export function withRestoredJobs(
   scene: RestoreFacts,
   pods: readonly Trace[],
 ): Ledger {
-  let { past } = ledger;
+  let ended = ledger;
   const runs = ledger.runs.flatMap((run): Run[] => {
     const { runId, tick, token, jobName: job } = run;
     const jobUID = (jobOf(scene.jobs, runId) ?? pods.find((pod) => pod.runId === runId))?.uid;
@@ -151,10 +151,10 @@ export function withRestoredJobs(
     if (run.jobUID === undefined) return [{ ...run, attempts }];
     const { replica } = scene;
     const how = { outcome: "Stopped", reason: Reason.Restored } as const;
-    past = addPast(past, { tick, ...how, token, job, replica });
+    ended = withNewResult(ended, { tick, ...how, token, job, replica });
     return [];
   });
-  return { ...ledger, ...present({ past }), runs };
+  return { ...ended, runs };
 }
 
 /**

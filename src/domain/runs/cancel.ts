@@ -19,7 +19,6 @@ import { withRequestEnded } from "../requests/end.ts";
 import { withOutdated } from "../after/outdated.ts";
 import { piecesByPeriod, wasDone } from "../periods/repeats.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
-import { withMissedPeriod } from "../periods/missed-lines.ts";
 import { addMissedJob } from "../ledger/ledger.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
@@ -76,10 +75,10 @@ export function withRequestCancelled(
   if (first === undefined || last === undefined) return ended;
   const job = manualJobName(owner.metadata.name, asManual(request), first.tick);
   const entry: Entry = { at, tick: last.tick, decision: "Missed", reason, message, replica };
-  return withMissedPeriod(
-    addMissedJob(ended, entry, job, undefined, missed.length + laterCount),
-    last.previous,
-  );
+  return addMissedJob(ended, entry, job, {
+    count: missed.length + laterCount,
+    previous: last.previous,
+  });
 }
 
 /**

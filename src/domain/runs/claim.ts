@@ -11,6 +11,7 @@ import { withYielded, withYieldCleared } from "../requests/order.ts";
 import { withTriggerTaken } from "../requests/taken.ts";
 import { closedUpTo, findRecord, withReached } from "../ledger/request-queue.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
+import type { Missed } from "../ledger/results.ts";
 
 type Names = Pick<Run, "tick" | "previous" | "runId" | "jobName" | "lockKey" | "lockValue" | "why">;
 
@@ -18,7 +19,7 @@ export interface Claim extends Names {
   /** The process that claims, and that may send the first POST. */
   by: string;
   /** Earlier runs that this one replaces, and the entry that says so. */
-  superseded?: { entry: Entry; count: number } | undefined;
+  superseded?: ({ entry: Entry } & Missed) | undefined;
   /** A claim that waits for mutexes. It is missed, as the entry says, and this run takes its place. */
   outdated?: { runId: string; entry: Entry } | undefined;
   /** The kinds of request that a scheduled run passes. */
@@ -47,8 +48,8 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   // Any run of a time takes the place of its next try. If a backfill starts Saturday while try 2 of Saturday waits, that try would
   // otherwise do the same work again.
   let next = withoutRetries(ledger, (retry) => isSameWork(workOfTry(retry), run));
-  if (outdated) next = addMissed(next, outdated.entry, 1);
-  if (superseded) next = addMissed(next, superseded.entry, superseded.count);
+  if (outdated) next = addMissed(next, outdated.entry);
+  if (superseded) next = addMissed(next, superseded.entry, superseded);
   return {
     ...(manual
       ? carriedOut(withYieldCleared(next, manual.kind), manual, names.tick)

@@ -5,13 +5,13 @@
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
-import { runsOfLines } from "../formats/past-run.ts";
 import type { Run } from "../formats/run.ts";
 import { describesRun, type JobView } from "../job/job.ts";
 import { findRun, isOver, lastResult, MAX_RUNS, withEntry } from "../ledger/ledger.ts";
 import { isSameWork, withoutRetries, workOfTry } from "../ledger/retries.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { foundRun, isOfThisLedger } from "./found.ts";
+import { resultsIn } from "../formats/past-run.ts";
 
 /** Whether this Job has taken the place of the Job that the ledger has for the run. */
 export const replacesJobOf = (job: JobView, { runId, jobUID }: Run): boolean =>
@@ -41,7 +41,7 @@ const wasLaunched = ({ name, tick = 0, token = 0 }: JobView, ledger: Ledger): bo
  * record was lost in a restore, and whose success would count twice.
  */
 function isYoungerThanItsRun({ name, token = 0, createdAt }: JobView, { past }: Ledger): boolean {
-  const lines = runsOfLines(past?.lines).filter((line) => (line.token ?? 0) >= token);
+  const lines = resultsIn(past).filter((line) => (line.token ?? 0) >= token);
   return (
     lines.some(({ startedAt = Infinity }) => startedAt < createdAt) &&
     !lines.some(({ job, startedAt = 0 }) => job === name && startedAt >= createdAt)

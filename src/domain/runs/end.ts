@@ -15,10 +15,10 @@ import {
 import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { countLastFailure, withRetry } from "../ledger/retries.ts";
-import { addPast } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { withLastSuccess } from "../history/last-success.ts";
 import { present } from "../../base/present.ts";
+import { withNewResult } from "../ledger/results.ts";
 
 /** How a run ended. */
 export interface Ending {
@@ -52,14 +52,16 @@ export function endRun(before: Ledger, runId: string, ending: Ending): Ledger {
     run,
     ending,
   );
-  const past = ending.past && { ...ending.past, ...present({ previous: run?.previous }) };
+  const past = ending.past && {
+    ...ending.past,
+    ...present({ previous: run?.previous, requested: run?.manual?.requested }),
+  };
   // Without the name of the try, a ledger that is rebuilt from the status would take the scheduled time for open.
   const ofTry = isReopened && run.manual !== undefined && { job: run.jobName };
   const entry = withResult({ ...ending.entry, ...ofTry }, past);
-  const recorded: Ledger = {
-    ...(ending.missed === true ? addMissed(ledger, entry, 1) : withEntry(ledger, entry)),
-    ...(past === undefined ? {} : { past: addPast(ledger.past, past, run?.manual?.requested) }),
-  };
+  const told =
+    past === undefined ? withEntry(ledger, entry) : withNewResult(withEntry(ledger, entry), past);
+  const recorded = ending.missed === true ? addMissed(ledger, entry) : told;
   const counted = withOutcome(recorded, run, ending);
   if (ending.goesOn === true) return counted;
   const kept = ending.keptUntil === undefined ? undefined : { keptUntil: ending.keptUntil };

@@ -6,7 +6,7 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJobSpec } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import type { PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import { catchUpOf, currentOf } from "../gates/lateness.ts";
 import { listTimes } from "../ledger/backlog.ts";
 import { activeLimit, isUnlimited } from "../ledger/ledger.ts";
@@ -14,7 +14,7 @@ import { endOf, isScheduled, ROUNDING_MS } from "../ledger/lines.ts";
 import { conditionOf } from "../objects/conditions.ts";
 import type { Schedule } from "../schedule/index.ts";
 import { isStopped } from "../suspend/pause.ts";
-import { pastRunsOf, resumedAt } from "./last-runs.ts";
+import { resumedAt } from "./last-runs.ts";
 import type { RunFacts } from "./overdue.ts";
 import { yes, type Verdict } from "./verdict.ts";
 
@@ -60,7 +60,7 @@ function canFallBehind(spec: LockedCronJobSpec): boolean {
 
 /** The scheduled runs since the last edit of the schedule and the last resume, in the order of their ends. */
 function runsToJudge(ledger: Ledger, resumed: number): StartedRun[] {
-  const lines = pastRunsOf(ledger).filter(isScheduled);
+  const lines = resultsIn(ledger?.past).filter(isScheduled);
   // Another cluster has gone on since. Its runs are not known here, and ours would stay the newest for ever.
   if (![...lines, ...ledger.runs].some(({ tick }) => tick >= ledger.lastTick)) return [];
   return lines.filter(

@@ -7,10 +7,9 @@ import { confirmedJobs, withConfirmation } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../ledger/misses.ts";
 import { countsForHealth } from "../ledger/health.ts";
 import { endOf } from "../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult } from "../ledger/ledger.ts";
-import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { triggeredJob } from "../ledger/run-kind.ts";
 import { stateOfLine } from "../history/outcome.ts";
@@ -34,7 +33,7 @@ export function isCounted(
 
 /** The newest runs that are over and tell how the job is doing, oldest first. */
 export const countedRunsOf = (facts: Facts): PastRun[] =>
-  pastRunsOf(facts.ledger).filter((run) => isCounted(facts, run));
+  resultsIn(facts.ledger?.past).filter((run) => isCounted(facts, run));
 
 /** As a CronJob, it counts Jobs that a person created. When they are gone, only the old status knows of them. 0: never. */
 export function lastSuccessOf(facts: Facts): number {
@@ -45,11 +44,10 @@ export function lastSuccessOf(facts: Facts): number {
       job.ownerUid === owner.metadata.uid && job.manual?.kind !== "trigger" && provesSuccess(job),
   );
   const told = parseTime(owner.status?.lastSuccessfulTime);
-  const hasAny =
-    confirmedJobs(owner).length > 0 ||
-    ledger?.past?.lines.some((line) => line.includes(Reason.Confirmed));
-  const confirmed = (hasAny ? countedRunsOf(facts) : [])
-    .filter((run) => stateOfLine(withConfirmation(owner, run)) === "Confirmed")
+  const confirmed = resultsIn(ledger?.past)
+    .filter(
+      (run) => stateOfLine(withConfirmation(owner, run)) === "Confirmed" && isCounted(facts, run),
+    )
     .map(endOf);
   return Math.max(
     ledger?.lastSuccess ?? 0,
@@ -62,10 +60,6 @@ export function lastSuccessOf(facts: Facts): number {
 /** Whether an instant is after a time of the status, which has whole seconds. */
 export const isNewerThan = (instant: number, stored: string | undefined): boolean =>
   instant >= parseTime(stored) + 1000;
-
-/** The newest runs that are over, oldest first. */
-export const pastRunsOf = (ledger: Ledger | undefined): PastRun[] =>
-  runsOfLines(ledger?.past?.lines);
 
 /** Whether the decision records the end of a run that tells how the job is doing. */
 export const isCountedEnd = ({

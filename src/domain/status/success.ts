@@ -12,7 +12,7 @@ import { endOf, isSkippedByPerson, ROUNDING_MS } from "../ledger/lines.ts";
 import { inRhythm, listTimes } from "../ledger/backlog.ts";
 import { activeOf } from "../job/active.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import type { PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import { namesPeriod } from "../ledger/each-time.ts";
 import { isDone, stateOfLine } from "../history/outcome.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
@@ -23,7 +23,6 @@ import {
   isCounted,
   isNewerThan,
   lastSuccessOf,
-  pastRunsOf,
   resumedAt,
   slowAfterMs,
   usualRunSecondsOf,
@@ -212,7 +211,7 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
 function newestSucceededTime(facts: KnownFacts): number {
   const { owner, ledger, jobs, schedule } = facts;
   const { lastSuccess = 0 } = ledger;
-  const past = pastRunsOf(ledger);
+  const past = resultsIn(ledger?.past);
   const recorded = past
     .filter((run) => isCounted(facts, run))
     .filter(

@@ -2,7 +2,6 @@
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
-import { addPast } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { uncounted, withOutcome, withResult, type Ending } from "../runs/end.ts";
@@ -13,6 +12,7 @@ import type { Entry, Ledger } from "../formats/ledger.ts";
 import { withManualWork } from "../periods/manual-work.ts";
 import { countsForHealth } from "../ledger/health.ts";
 import type { ManualFacts } from "../periods/facts.ts";
+import { withNewResult } from "../ledger/results.ts";
 
 type Result = Pick<PastRun, "outcome" | "reason" | "startedAt" | "seconds">;
 
@@ -73,10 +73,8 @@ export function withExternalEnd(facts: ManualFacts, { job, seen, exit, now }: Ex
     }),
   };
   const past = mayHaveWorked ? withManualWork(facts, { ...job, isExternal: true }, line) : line;
-  const recorded = {
-    ...withExternalJob(ledger, { name, uid, tick, ended: true }),
-    past: addPast(ledger.past, past, requested),
-  };
+  const ended = withExternalJob(ledger, { name, uid, tick, ended: true });
+  const recorded = withNewResult(ended, { ...past, ...present({ requested }) });
   // Monday's success, found after an upgrade on Wednesday, must not end the alert for Tuesday's failure.
   if ((ending.success ?? ending.failure ?? Infinity) < lastResult(ledger)) return recorded;
   const entry: Entry = {

@@ -2,10 +2,10 @@
 import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { DecisionRecord, LockedCronJob } from "../../api/types.ts";
-import { missedRun } from "../../domain/ledger/lines.ts";
 import { present } from "../../base/present.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
 import type { Run, State } from "./run.ts";
+import { missedRun } from "../../domain/ledger/results.ts";
 
 /** @param known what the history has already */
 export function runsOfStatus({ status }: LockedCronJob, known: readonly Run[]): Run[] {
@@ -36,5 +36,5 @@ function stateOf({ decision, reason, outcome }: DecisionRecord): State {
   if (decision === "Launched") return "Running";
   if (decision === "Waiting") return "Waiting";
   if (reason === Reason.Restored) return "Skipped";
-  return missedRun({ tick: 0, reason, replica: "" }, 1).outcome;
+  return missedRun({ tick: 0, reason, replica: "" }).outcome;
 }

@@ -1,9 +1,9 @@
 import { expect, it } from "vitest";
 import { finish } from "../../../src/controller/runs/end.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { pastRunsOf } from "../../../src/domain/status/last-runs.ts";
 import { aJobView, aLedger, aRun, NOON } from "../../../tools/samples/objects.ts";
 import { aContext, aStepInput, ledgersInto } from "../../builders/context.ts";
+import { resultsIn } from "../../../src/domain/formats/past-run.ts";
 
 const exit = { pod: "p", container: "main", exitCode: 143, exitReason: "EvictionByEvictionAPI" };
 
@@ -23,6 +23,6 @@ it.each([
   });
   await finish(context, aStepInput(aLedger({ runs: [run] })), { run, job });
   expect(
-    written.flatMap((ledger) => pastRunsOf(ledger)).map(({ exitReason }) => exitReason),
+    written.flatMap((ledger) => resultsIn(ledger?.past)).map(({ exitReason }) => exitReason),
   ).toEqual(reasons);
 });

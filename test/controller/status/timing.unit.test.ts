@@ -1,8 +1,8 @@
 import { expect, it } from "vitest";
 import { newsDueAt, SHORT_RUN_MS } from "../../../src/controller/status/timing.ts";
 import type { Entry } from "../../../src/domain/formats/ledger.ts";
-import { addPast } from "../../../src/domain/ledger/lines.ts";
 import { aDecision, aLedger, at, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import { addPast } from "../../../src/domain/ledger/results.ts";
 
 const TOLD = aDecision({ at: NOON - MINUTE, decision: "Finished" });
 const START = aDecision({ at: NOON });

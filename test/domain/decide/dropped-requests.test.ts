@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { STOP_ANNOTATION, TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import { decide } from "../../../src/domain/wiring/decide.ts";
 import { ledgerOf } from "../../../src/domain/decide/types.ts";
-import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import { digestOf } from "../../../src/domain/requests/taken.ts";
 import { manualJobName, triggeredJob } from "../../../src/domain/ledger/run-kind.ts";
 import { withReplaced } from "../../../src/domain/requests/replaced.ts";
@@ -102,7 +101,7 @@ describe("the times that a backfill had left", () => {
       at: NOW,
       replica: "a",
     });
-    const [line] = runsOfLines(ledger.past?.lines);
+    const [line] = ledger.unbooked ?? [];
     expect({ count: 1, ...line }).toMatchObject({
       tick: hour(-1),
       count: -first,

@@ -3,8 +3,7 @@ import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { hasInheritedTimes } from "../../../src/domain/schedule/spec.ts";
 import { resultsOf, type Results } from "../../../src/domain/after/results.ts";
 import { upstreamFor } from "../../../src/domain/after/upstream.ts";
-import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
-import { missedRun } from "../../../src/domain/ledger/lines.ts";
+import { lineOf, type PastRun, resultsIn } from "../../../src/domain/formats/past-run.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import {
   aLedger,
@@ -17,6 +16,7 @@ import {
 } from "../../../tools/samples/objects.ts";
 import type { World } from "./world.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { missedRun } from "../../../src/domain/ledger/results.ts";
 
 export const CREATED = NOON - 2.5 * HOUR;
 export const HOURLY = { schedule: "0 * * * *" };
@@ -37,7 +37,7 @@ export const success = (tick: number, seconds = 1): PastRun => ({
 });
 export const failure = (tick: number): PastRun => ({ ...success(tick), outcome: "Failed" });
 export const missed = (tick: number, reason: string, count = 1): PastRun =>
-  missedRun({ tick, reason, replica: "a" }, count);
+  missedRun({ tick, reason, replica: "a" }, { count });
 
 /** @param first the job that it has its times from */
 export function job(
@@ -62,7 +62,7 @@ export function job(
     owner,
     ledger,
     first?.inherited ?? (parsed.ok ? parsed.schedule : undefined),
-    lines,
+    resultsIn({ lines }),
   );
 }
 

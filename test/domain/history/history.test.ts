@@ -2,8 +2,6 @@ import { describe, expect, it } from "vitest";
 import { addRuns } from "../../../src/domain/history/history.ts";
 import { EMPTY_HISTORY, type History } from "../../../src/domain/formats/history.ts";
 import { addMissed } from "../../../src/domain/ledger/ledger.ts";
-import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { addPast, isBatch, newIn } from "../../../src/domain/ledger/lines.ts";
 import {
   lineOf,
   runOfLine,
@@ -11,6 +9,8 @@ import {
   type PastRun,
 } from "../../../src/domain/formats/past-run.ts";
 import { aDecision, aLedger, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import { addPast, isBatch, newIn } from "../../../src/domain/ledger/results.ts";
+import { booked } from "../booked.ts";
 
 const FAILED: PastRun = {
   tick: NOON,
@@ -56,8 +56,8 @@ describe("a run that is over", () => {
     ["TooLate", "Missed"],
   ])("is there as well when it never started: %s is %s", (reason, outcome) => {
     const entry = aDecision({ decision: "Missed", reason });
-    const { past }: Ledger = addMissed(aLedger(), entry, 3);
-    expect(newIn(undefined, past).map(runOfLine)).toMatchObject([{ outcome, reason, count: 3 }]);
+    const { past } = booked(aLedger(), addMissed(aLedger(), entry, { count: 3 }));
+    expect(newIn(undefined, past)).toMatchObject([{ outcome, reason, count: 3 }]);
   });
 });
 

@@ -25,6 +25,7 @@ import {
 } from "../../../tools/samples/objects.ts";
 import { reachedBy } from "../../../src/domain/ledger/request-queue.ts";
 import { begunUpTo } from "../../builders/queue.ts";
+import { booked } from "../booked.ts";
 
 const { runId } = aRun();
 const entry = aDecision({ at: NOON + 5 });
@@ -239,7 +240,8 @@ describe("the end of a run", () => {
 
   it("adds a line to the past", () => {
     const past = { tick: NOON, outcome: "Failed", reason: "Error", replica: "me" } as const;
-    const ended = endRun({ ...before, past: { count: 4, lines: ["old"] } }, runId, { entry, past });
+    const stored = { ...before, past: { count: 4, lines: ["old"] } };
+    const ended = booked(stored, endRun(stored, runId, { entry, past }));
     expect(ended.past).toEqual({
       count: 5,
       lines: ["old", expect.stringContaining("Failed,Error")],

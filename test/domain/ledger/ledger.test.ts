@@ -53,7 +53,7 @@ describe("a claim", () => {
   it("counts the ticks that it stands for, and says so", () => {
     const entry = aDecision({ decision: "Missed" });
     const ledger = claim(aLedger({ missed: 1 }), aClaim({ superseded: { entry, count: 2 } }));
-    expect(ledger).toMatchObject({ missed: 3, decisions: [entry], past: { count: 1 } });
+    expect(ledger).toMatchObject({ missed: 3, decisions: [entry], unbooked: [{ count: 2 }] });
   });
 
   it.each([
@@ -86,15 +86,15 @@ describe("a claim", () => {
 
 describe("a missed tick", () => {
   it("is decided and counted", () => {
-    const missed = miss(aLedger({ missed: 4 }), NOON, 3, aDecision({ decision: "Missed" }));
+    const missed = miss(aLedger({ missed: 4 }), NOON, aDecision({ decision: "Missed" }), {
+      count: 3,
+    });
     expect(missed).toMatchObject({ lastTick: NOON, missed: 7 });
     expect(missed.decisions).toHaveLength(1);
   });
 
   it("does not take lastTick back", () => {
-    expect(miss(aLedger({ lastTick: NOON + HOUR }), NOON, 1, aDecision()).lastTick).toBe(
-      NOON + HOUR,
-    );
+    expect(miss(aLedger({ lastTick: NOON + HOUR }), NOON, aDecision()).lastTick).toBe(NOON + HOUR);
   });
 });
 
@@ -253,7 +253,7 @@ it("the run of a namesake excludes nobody", () => {
 it("only the newest decisions are kept", () => {
   let ledger = aLedger();
   for (let tick = 1; tick <= MAX_DECISIONS + 2; tick++) {
-    ledger = miss(ledger, tick, 1, aDecision({ tick }));
+    ledger = miss(ledger, tick, aDecision({ tick }));
   }
   expect(ledger.decisions).toHaveLength(MAX_DECISIONS);
   expect(ledger.decisions.map((d) => d.tick)).toEqual([3, 4, 5, 6, 7, 8, 9, 10, 11, 12]);

@@ -16,6 +16,7 @@ import {
   aStartedRun,
   NOON,
 } from "../../../tools/samples/objects.ts";
+import { booked } from "../booked.ts";
 
 const trigger = { kind: "trigger", id: "t1" } as const;
 const past: PastRun = { tick: NOON, outcome: "Missed", reason: "", replica: "a", job: "report-1" };
@@ -85,7 +86,11 @@ it("the page knows who asked while the run waits, while it runs, and when it is 
   const ledgers = [
     [object, aLedger(), "Waiting"],
     [aLockedCronJob(), aLedger({ runs: [aStartedRun({ manual })] }), "Running"],
-    [aLockedCronJob(), endRun(givenUp, runId, { entry: aDecision(), past }), "Missed"],
+    [
+      aLockedCronJob(),
+      booked(givenUp, endRun(givenUp, runId, { entry: aDecision(), past })),
+      "Missed",
+    ],
   ] as const;
   for (const [owner, ledger, state] of ledgers) {
     const runs = runsOf({ object: owner, ledger, history: EMPTY_HISTORY }, NOON);

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import type { OpenState } from "../../../src/api/status.ts";
-import { addPast, missedRun } from "../../../src/domain/ledger/lines.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import {
   withTimesClosed,
@@ -12,7 +11,6 @@ import {
   periodsOf,
 } from "../../../src/domain/ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../../../src/domain/formats/open-times.ts";
-import { withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
 import { withResolution } from "../../../src/domain/requests/resolve.ts";
 import { mergeOpenTimes } from "../../../src/domain/periods/open-times/shared.ts";
 import {
@@ -24,6 +22,9 @@ import { periodsToRetry } from "../../../src/domain/requests/open-times.ts";
 import { aLedger, aLockedCronJob, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { migrated } from "../../builders/migrated.ts";
 import { diceOf } from "../../simulation/plan.ts";
+import { addPast, missedRun, withNewResult } from "../../../src/domain/ledger/results.ts";
+import type { PastRun } from "../../../src/domain/formats/past-run.ts";
+import { booked } from "../booked.ts";
 
 const hour = (count: number) => NOON + count * HOUR;
 const range = (first: number, count = 1, state: OpenState = "Failed"): OpenRange => ({
@@ -34,21 +35,23 @@ const range = (first: number, count = 1, state: OpenState = "Failed"): OpenRange
 });
 const owner = aLockedCronJob({ schedule: "0 * * * *", concurrencyPolicy: "Queue" });
 
+const resultOf = (time: number, outcome: "Failed" | "Succeeded"): PastRun => ({
+  tick: hour(time),
+  previous: hour(time - 1),
+  outcome,
+  reason: "",
+  replica: "a",
+  job: `report-${time}`,
+});
+/** The books know nothing of this line. */
 const withLine = (ledger: Ledger, time: number, outcome: "Failed" | "Succeeded"): Ledger => ({
   ...ledger,
-  past: addPast(ledger.past, {
-    tick: hour(time),
-    previous: hour(time - 1),
-    outcome,
-    reason: "",
-    replica: "a",
-    job: `report-${time}`,
-  }),
+  past: addPast(ledger.past, resultOf(time, outcome)),
 });
 const written = (before: Ledger, after = before, now = NOON) =>
-  withOpenTimes(after, { owner, before, schedule: undefined, now });
+  booked(before, after, { owner, now });
 const ended = (ledger: Ledger, time: number, outcome: "Failed" | "Succeeded") =>
-  written(ledger, withLine(ledger, time, outcome));
+  written(ledger, withNewResult(ledger, resultOf(time, outcome)));
 
 describe("the list of open times", () => {
   it("has the same times, periods and states as a plain map", () => {
@@ -100,8 +103,8 @@ describe("the list of open times", () => {
 
   it("keeps the span since the last decided time, if no schedule can name the missed ones", () => {
     const before = written(aLedger({ lastTick: hour(2) }));
-    const line = missedRun({ tick: hour(5), reason: "UpstreamFailed", replica: "a" }, 3);
-    const after = { ...before, lastTick: hour(5), past: addPast(before.past, line) };
+    const line = missedRun({ tick: hour(5), reason: "UpstreamFailed", replica: "a" }, { count: 3 });
+    const after = withNewResult({ ...before, lastTick: hour(5) }, line);
     expect(written(before, after).openTimes?.unknown).toEqual({
       first: hour(2) + 1,
       last: hour(5),
@@ -116,13 +119,14 @@ describe("the list of open times", () => {
     });
   });
 
-  it("doubts its times when a write adds more lines than the ledger keeps", () => {
-    const before = ended(aLedger(), 2, "Failed");
-    let ledger = before;
-    for (let time = 3; time < 14; time++) ledger = withLine(ledger, time, "Succeeded");
+  it("has each result of a write that adds more lines than the ledger keeps", () => {
+    const before = ended(aLedger(), 1, "Failed");
+    let ledger = withNewResult(before, resultOf(2, "Failed"));
+    for (let time = 3; time < 14; time++)
+      ledger = withNewResult(ledger, resultOf(time, "Succeeded"));
     expect(written(before, ledger, hour(14)).openTimes).toMatchObject({
-      since: hour(14),
-      ranges: [range(2, 1, "InDoubt")],
+      since: NOON,
+      ranges: [range(1, 2)],
     });
   });
 

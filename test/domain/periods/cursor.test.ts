@@ -1,11 +1,8 @@
 /** The cursor of periods, also of a ledger in which release 0.3.0 has the same facts in other fields. */
 import { describe, expect, it } from "vitest";
-import { addPast } from "../../../src/domain/ledger/lines.ts";
 import { runsOfLines, type PastRun } from "../../../src/domain/formats/past-run.ts";
 import { putBack } from "../../../src/domain/ledger/backlog.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { withCursor } from "../../../src/domain/periods/cursor-record.ts";
-import { withMissedLines } from "../../../src/domain/periods/missed-lines.ts";
 import { previousTime } from "../../../src/domain/periods/period.ts";
 import { markOf } from "../../../src/domain/restore/mark.ts";
 import { markText, parseMark } from "../../../src/domain/formats/mark-json.ts";
@@ -13,6 +10,7 @@ import { aLedger, aLockedCronJob, aRun } from "../../../tools/samples/objects.ts
 import { migrated } from "../../builders/migrated.ts";
 import { hour } from "../../builders/queue.ts";
 import { parseSpec, type Schedule } from "../../../src/domain/schedule/index.ts";
+import { booked } from "../booked.ts";
 
 const owner = aLockedCronJob();
 const { schedule } = parseSpec(owner.spec, "team/report") as { schedule: Schedule };
@@ -32,10 +30,10 @@ const BACKFILL = aRun({
 });
 
 const written = (before: Ledger, change: Partial<Ledger>) =>
-  withCursor({ ...before, ...change }, { ...facts, before });
+  booked(before, { ...before, ...change }, facts);
 const missed = (before: Ledger, to: number, more: Partial<PastRun> = {}) => {
   const line = { tick: hour(to), outcome: "Missed", reason: "TooLate", replica: "a" } as const;
-  return written(before, { lastTick: hour(to), past: addPast(before.past, { ...line, ...more }) });
+  return written(before, { lastTick: hour(to), unbooked: [{ ...line, ...more }] });
 };
 const beginOf = (ledger: Ledger, to: number) => previousTime({ ...facts, ledger }, hour(to));
 const passedOn = (to: number, from: number) => ({
@@ -73,11 +71,11 @@ describe("the line of a time that a restore holds back", () => {
   const held = (to: number) =>
     ({ tick: hour(to), outcome: "Missed", reason: "MayHaveRun", replica: "a" }) as const;
   function beginsAfter(cursor: Ledger["cursor"]) {
-    const past = addPast(addPast(backup.past, held(3)), held(4));
-    const restored = withMissedLines(
-      { ...backup, lastTick: hour(4), past, cursor: cursor! },
-      { ...facts, before: backup },
-    );
+    const restored = written(backup, {
+      lastTick: hour(4),
+      unbooked: [held(3), held(4)],
+      cursor: cursor!,
+    });
     return runsOfLines(restored.past!.lines.slice(-2)).map(({ previous }) => previous);
   }
 

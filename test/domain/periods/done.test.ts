@@ -1,13 +1,14 @@
 import { describe, expect, it } from "vitest";
-import { addPast } from "../../../src/domain/ledger/lines.ts";
 import type { PastRun } from "../../../src/domain/formats/past-run.ts";
 import { parseLedger, serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { writeNeedsHistory, withOpenTimes } from "../../../src/domain/periods/open-times/record.ts";
 import { coverage } from "../../../src/domain/periods/coverage.ts";
 import { MAX_DONE_SPANS } from "../../../src/domain/ledger/done-spans.ts";
 import { SPAN_LISTS } from "../../../src/domain/formats/done-spans.ts";
 import { aLedger, aLockedCronJob, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
+import { addPast, withNewResult } from "../../../src/domain/ledger/results.ts";
+import { writeNeedsHistory, withBooks } from "../../../src/domain/periods/books.ts";
+import { present } from "../../../src/base/present.ts";
 
 const hour = (count: number) => NOON + count * HOUR;
 const owner = aLockedCronJob({ schedule: "0 * * * *", concurrencyPolicy: "Queue" });
@@ -52,10 +53,15 @@ function aJob() {
     end(to: number, more: Partial<PastRun> = {}) {
       const facts = { owner, before: job.ledger, schedule: undefined, now: NOON };
       job.endByOld(to, more);
-      const reads = writeNeedsHistory(job.ledger, facts) && !job.isHistoryDown;
+      const { past: _, ...rest } = job.ledger;
+      const next = withNewResult(
+        { ...rest, ...present({ past: facts.before.past }) },
+        job.history.at(-1)!,
+      );
+      const reads = writeNeedsHistory(next, facts) && !job.isHistoryDown;
       job.reads += Number(reads);
       const past = reads ? job.history.slice(0, -1) : undefined;
-      const text = serializeLedger(withOpenTimes(job.ledger, { ...facts, past }));
+      const text = serializeLedger(withBooks(next, { ...facts, past }));
       job.ledger = (parseLedger(text) as { ledger: Ledger }).ledger;
     },
     spans: () => ({ ...job.ledger.openTimes?.done, counted: undefined }),

@@ -2,12 +2,12 @@ import { expect, it } from "vitest";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
 import { rfc3339 } from "../../../src/base/text.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { addPast } from "../../../src/domain/ledger/lines.ts";
 import { parseSpec, specText } from "../../../src/domain/schedule/index.ts";
 import { fallingBehind } from "../../../src/domain/status/behind.ts";
 import { oldestWaiting } from "../../../src/domain/status/oldest-waiting.ts";
 import type { RunFacts } from "../../../src/domain/status/overdue.ts";
 import { aLedger, aLockedCronJob, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
+import { addPast } from "../../../src/domain/ledger/results.ts";
 
 interface Scene {
   /** How long the runs from 12:00 on take. */

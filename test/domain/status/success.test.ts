@@ -23,6 +23,7 @@ import {
   NOON,
 } from "../../../tools/samples/objects.ts";
 import { aStanding } from "../../builders/fleet.ts";
+import { booked } from "../booked.ts";
 
 const DAY = 24 * HOUR;
 const CREATED = NOON - 30 * MINUTE;
@@ -66,12 +67,13 @@ function aHistory(spec: Partial<LockedCronJobSpec> = {}) {
     const { runId, jobName: job } = aRun({ tick });
     const { startedAt = tick } = world.jobs.find(({ uid }) => uid === runId) ?? {};
     const seconds = (now - startedAt) / 1000;
-    world.ledger = endRun(world.ledger, runId, {
+    const ended = endRun(world.ledger, runId, {
       entry: aDecision({ at: now, tick, decision: "Finished" }),
       past: { tick, outcome, reason: "", replica: "me", startedAt, seconds, job },
       ...(outcome === "Succeeded" && { success: now }),
       ...(outcome === "Failed" && { failure: now }),
     });
+    world.ledger = booked(world.ledger, ended);
     world.jobs = world.jobs.filter(({ uid }) => uid !== runId);
     return reasonAt(now);
   }
@@ -81,7 +83,7 @@ function aHistory(spec: Partial<LockedCronJobSpec> = {}) {
   }
   function skip(tick: number, reason: string = Reason.JobAlreadyActive): string | undefined {
     const entry = aDecision({ at: tick, tick, decision: "Missed", reason });
-    world.ledger = miss(world.ledger, tick, 1, entry);
+    world.ledger = booked(world.ledger, miss(world.ledger, tick, entry));
     return reasonAt(tick);
   }
   function edit(schedule: string, now: number): (string | undefined)[] {

@@ -3,12 +3,12 @@ import { expect, it } from "vitest";
 import type { HistoryObject } from "../../../src/api/types.ts";
 import { API_EVICTION } from "../../../src/domain/job/pods.ts";
 import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
-import { withLastLine } from "../../../src/domain/ledger/lines.ts";
-import { pastRunsOf } from "../../../src/domain/status/last-runs.ts";
 import { historyIn, objectWith } from "../../../src/kube/history.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { seenIn } from "../forecast/world.ts";
 import { jobTemplate, withJobs, type World } from "./world.ts";
+import { resultsIn } from "../../../src/domain/formats/past-run.ts";
+import { addPast } from "../../../src/domain/ledger/results.ts";
 
 const LOAD = { schedule: "1 * * * *", concurrencyPolicy: "Forbid", failedJobsHistoryLimit: 0 };
 
@@ -16,12 +16,16 @@ const LOAD = { schedule: "1 * * * *", concurrencyPolicy: "Forbid", failedJobsHis
 async function failRun(w: World, exitReason: string, container?: string): Promise<void> {
   w.pods("load", { fails: true });
   await w.until("12:01:20");
-  const [key, ledger] = [w.keyOf("load"), withLastLine(seenIn(w, "load").ledger!, { exitReason })];
+  const [key, stored] = [w.keyOf("load"), seenIn(w, "load").ledger!];
+  const ledger = {
+    ...stored,
+    past: addPast(undefined, { ...resultsIn(stored.past)[0]!, exitReason }),
+  };
   w.api.patch("ledgers", key, { spec: { contents: serializeLedger(ledger) } });
   const logs =
     container === undefined
       ? []
-      : [{ job: pastRunsOf(ledger)[0]!.job!, container, text: "loading" }];
+      : [{ job: resultsIn(ledger?.past)[0]!.job!, container, text: "loading" }];
   const before = w.api.find("histories", key) as HistoryObject | undefined;
   const history = await objectWith(
     { ...(await historyIn(undefined)), logs },

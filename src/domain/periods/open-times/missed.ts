@@ -1,5 +1,5 @@
 /** This file finds the times and periods that the list of open times needs for missed times without a line of their own. Pure. */
-import { runsOfLines, type PastRun, type TimeRange } from "../../formats/past-run.ts";
+import { type PastRun, type TimeRange, resultsIn } from "../../formats/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../../ledger/backlog.ts";
 import { isDroppedByEdit } from "../../ledger/lines.ts";
 import { ticksFrom } from "../../ledger/ledger.ts";
@@ -8,7 +8,7 @@ import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts"
 import { skippedPeriod } from "../../ledger/cursor.ts";
 import { cursorOfPeriods, endOfLastPeriod } from "../cursor-record.ts";
 import { previousTime } from "../period.ts";
-import type { TimesFacts } from "../facts.ts";
+import type { TimesFacts, BookFacts } from "../facts.ts";
 import { asRanges, between, openAt, withTimesOpen, periodsOf } from "../../ledger/open-times.ts";
 import { MAX_LISTED_TIMES, type OpenTimes } from "../../formats/open-times.ts";
 import { doneParts } from "../../ledger/done-spans.ts";
@@ -30,7 +30,7 @@ export function beginBeforeWrite(
   { owner, before, schedule }: TimesFacts,
   tick: number,
 ): number | undefined {
-  const records = before?.schedule === ledger.schedule ? before : ledger;
+  const records = before.schedule === ledger.schedule ? before : ledger;
   return owner && schedule && previousTime({ owner, ledger: records, schedule }, tick);
 }
 
@@ -38,14 +38,13 @@ export function beginBeforeWrite(
  * The times that a line of several missed times stands for. Friday to Sunday were missed together, and the line has only Sunday
  * and the count 3. So only the schedule of this moment can name the others. The first period begins at the cursor.
  */
-export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): NamedTimes {
+export function timesOfMiss(line: PastRun, ledger: Ledger, facts: BookFacts): NamedTimes {
   const { tick, count = 1 } = line;
-  const backlog = backlogOfMiss(line, ledger, facts);
+  const backlog = backlogOfMiss(line, facts);
   const { from = 0, schedule: times } = backlog ?? {};
   const isTimeOfSchedule = times?.lastFire(from, tick) === tick;
   if (!isTimeOfSchedule) {
-    const first =
-      Math.floor(lastDecidedBefore(tick, ledger, facts) || (ledger.openTimes?.since ?? 0)) + 1;
+    const first = Math.floor(lastDecidedBefore(tick, facts) || (ledger.openTimes?.since ?? 0)) + 1;
     return { periods: [], unknown: { first, last: tick, count } };
   }
   // The newest time before those that are named; null if there is none. A count of MAX_COUNTED means "at least".
@@ -60,21 +59,21 @@ export function timesOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): N
 }
 
 /** The newest time before a miss that was decided apart from it; 0 if none is known. One write of a restore has several misses. */
-function lastDecidedBefore(tick: number, { past }: Ledger, { before }: TimesFacts): number {
+function lastDecidedBefore(tick: number, { before, results }: BookFacts): number {
   // An edit has dropped Sunday 02:00, and carried Friday to Sunday at 04:00. Its line decides none of those.
-  const missed = runsOfLines(past?.lines).filter(
+  const missed = [...resultsIn(before.past), ...results].filter(
     (line) => line.job === undefined && !isDroppedByEdit(line),
   );
-  const times = [before?.lastTick ?? 0, ...missed.map((line) => line.tick)];
+  const times = [before.lastTick, ...missed.map((line) => line.tick)];
   return Math.max(0, ...times.filter((time) => time < tick));
 }
 
 /** The undecided times among which the line's times were; undefined if no schedule tells. */
-function backlogOfMiss(line: PastRun, ledger: Ledger, facts: TimesFacts): Backlog | undefined {
+function backlogOfMiss(line: PastRun, facts: BookFacts): Backlog | undefined {
   const { before, schedule } = facts;
-  const backlog = before && schedule && backlogOf(before, schedule);
+  const backlog = schedule && backlogOf(before, schedule);
   if (backlog === undefined || backlog.from >= line.tick) return undefined;
-  const from = backlog.schedule.lastFire(backlog.from, lastDecidedBefore(line.tick, ledger, facts));
+  const from = backlog.schedule.lastFire(backlog.from, lastDecidedBefore(line.tick, facts));
   return { ...backlog, from: from ?? backlog.from };
 }
 
@@ -91,7 +90,7 @@ export function withTimesNotInherited(
   { owner, before, schedule }: TimesFacts,
 ): OpenTimes {
   const { lastTick, runs, turn } = ledger;
-  if (!owner || !before || !schedule?.origin) return list;
+  if (!owner || !schedule?.origin) return list;
   const keepsList = list.since !== undefined;
   const isInFleet = turn !== undefined;
   if (!keepsList || isInFleet) return list;

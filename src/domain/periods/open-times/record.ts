@@ -1,32 +1,24 @@
 /**
- * This file brings the list of open times up to date with the lines that a write adds, in that same write
- * (docs/design/launch.md#open-times). Each write of a ledger calls `withOpenTimes`, so no step can forget the list. Pure.
+ * This file brings the list of open times up to date with the results of a write (docs/design/launch.md#open-times). Pure.
  */
 import { Reason } from "../../../api/reasons.ts";
 import type { OpenState } from "../../../api/status.ts";
 import { present } from "../../../base/present.ts";
 import { parseTime } from "../../../base/text.ts";
 import { mayHaveFinished } from "../../history/doubt.ts";
-import { hasStarted, isResolution, newIn, passesPeriodOn } from "../../ledger/lines.ts";
-import { runsOfLines, type PastRun } from "../../formats/past-run.ts";
+import { hasStarted, isResolution, passesPeriodOn } from "../../ledger/lines.ts";
+import { type PastRun, resultsIn } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { isOfTrigger } from "../../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { goesToComingRun } from "../cursor-record.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
-import {
-  spansAfter,
-  spansBefore,
-  spansNeedHistory,
-  uncheckedLostTimes,
-  type DoneFacts,
-} from "../done-record.ts";
+import { spansAfter, spansBefore, uncheckedLostTimes } from "../done-record.ts";
 import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import { withOneTimePerDate } from "./dates.ts";
 import { unitOfWork } from "../../ledger/each-time.ts";
 import type { PeriodRecords } from "../../history/records.ts";
-import type { TimesFacts } from "../facts.ts";
 import { contains, spanOf, spanOfEqual, without } from "../../formats/span.ts";
 import { findRequest } from "../../ledger/request-queue.ts";
 import {
@@ -51,51 +43,24 @@ import {
 } from "../../history/outcome.ts";
 import { withoutPastSkips, withRestOfSkipped } from "./skipped-period.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
-
-export interface WriteFacts extends DoneFacts {
-  now: number;
-}
-
-/**
- * Whether this write has to read the History first. The done spans may need it, and so may a request or a try that has not
- * succeeded. A backfill of last month's Monday fails. Only the History tells whether a policy had left Monday out, or a manual
- * run may have done it.
- */
-export function writeNeedsHistory(ledger: Ledger, facts: TimesFacts): boolean {
-  if (spansNeedHistory(ledger, facts)) return true;
-  const { past, openTimes } = ledger;
-  if (openTimes === undefined) return false;
-  return runsOfLines(newIn(facts.before?.past, past)).some((line) => {
-    const { tick, previous, outcome } = line;
-    if (previous === undefined || outcome === "Succeeded" || !hasStarted(line)) return false;
-    const { state, ms } = openAt(openTimes, tick) ?? {};
-    const isPlainRetry = (state === "Failed" || state === "Missed") && ms === tick - previous;
-    return kindOfRun(line) !== undefined && !isPlainRetry;
-  });
-}
+import type { BookFacts } from "../facts.ts";
 
 /** The ledger with its open times and its done spans after this write. In a fleet, the changes are noted for the other clusters. */
-export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
+export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
   const { owner, before } = facts;
   const isNeeded =
     owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner);
   if (!isNeeded && ledger.openTimes === undefined) return ledger;
   const now = Math.floor(facts.now);
   const { since = now, ...stored } = ledger.openTimes ?? {};
-  const added = (ledger.past?.count ?? 0) - (before?.past?.count ?? 0);
-  const lines = newIn(before?.past, ledger.past);
-  // One write of a restore may add more lines than the ledger keeps, and a lost line may be that of an open Saturday. So each open
-  // time is in doubt, and the list is complete only from now on.
-  const hasGap = added > lines.length;
   const doneBefore = spansBefore(ledger, facts);
   const done = doneBefore && spansAfter(doneBefore, ledger, facts);
   let list: OpenTimes = {
     ...stored,
     ...present({ done }),
-    ...(isNeeded && { since: hasGap ? now : since }),
+    ...(isNeeded && { since }),
   };
-  if (hasGap) list = withTimesInDoubt(list, "InDoubt");
-  const fresh = runsOfLines(lines);
+  const fresh = facts.results;
   for (const line of fresh) list = withLine(list, line, ledger, facts);
   list = withTimesNotInherited(list, fresh, ledger, facts);
   if (owner !== undefined && fresh.length > 0 && list.ranges !== undefined) {
@@ -119,8 +84,8 @@ export function withOpenTimes(ledger: Ledger, facts: WriteFacts): Ledger {
 }
 
 /** The lines from before this write, with those of the History if that was read. */
-const olderLines = ({ past, before }: WriteFacts): readonly PastRun[] =>
-  past ?? runsOfLines(before?.past?.lines);
+const olderLines = ({ past, before }: BookFacts): readonly PastRun[] =>
+  past ?? resultsIn(before.past);
 
 /**
  * Closes or doubts the open times that share an instant with a new line.
@@ -143,10 +108,10 @@ function withOverlapJudged(
 }
 
 /** The list after one new line. A success closes its time, and a failure or a miss opens it. */
-function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): OpenTimes {
+function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFacts): OpenTimes {
   const { tick, job = "", previous } = line;
   if (passesPeriodOn(line)) return list;
-  const run = facts.before?.runs.find(({ jobName }) => jobName === job);
+  const run = facts.before.runs.find(({ jobName }) => jobName === job);
   const kind = kindOfRun(line);
   const listed = openAt(list, tick);
   // The name of a try does not show what it repeats. Without a period and without an open time, it counts as the try of a trigger.
@@ -197,17 +162,17 @@ function stateForList(line: PastRun): OutcomeState {
   return hasStarted(line) ? "InDoubt" : "Missed";
 }
 
-const isDroppedByNone = ({ reason, job }: PastRun, { owner }: WriteFacts): boolean =>
+const isDroppedByNone = ({ reason, job }: PastRun, { owner }: BookFacts): boolean =>
   owner?.spec.catchUp?.policy === "None" &&
   job === undefined &&
   (reason === Reason.NotCaughtUp || reason === Reason.Superseded);
 
 /** The list lacks a time that is not done. It is complete only from now on, or readers would take that time for repaired. */
-const withIncomplete = (list: OpenTimes, { now }: WriteFacts): OpenTimes =>
+const withIncomplete = (list: OpenTimes, { now }: BookFacts): OpenTimes =>
   list.since === undefined ? list : { ...list, since: Math.floor(now) };
 
 /** The times that a failure or a miss opens, with their periods. */
-function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: WriteFacts): NamedTimes {
+function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFacts): NamedTimes {
   const { tick, count = 1 } = line;
   if (count > 1) return timesOfMiss(line, ledger, facts);
   const previous = beginOfOpen(list, line, facts) ?? beginBeforeWrite(ledger, facts, tick);
@@ -235,7 +200,7 @@ function stateOfEnd(
  * so it is listed as in doubt. As a failed time, `retry --all` would run it again. The days between the creation and the first
  * period count too, because a CronJob may have run them before a move.
  */
-function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts): boolean {
+function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: BookFacts): boolean {
   const { owner, before: ledger, schedule } = facts;
   if (owner === undefined) return true;
   const since = Math.min(list.since ?? 0, parseTime(owner.metadata.creationTimestamp));
@@ -249,7 +214,7 @@ function isClosedWithoutLine(list: OpenTimes, line: PastRun, facts: WriteFacts):
  * Where the open period of the line's time begins. Saturday 02:00 is open with 24 hours, the job becomes hourly, and a backfill of that
  * time fails. The other 23 hours stay in its period, unless they are done or open under other times.
  */
-function beginOfOpen(list: OpenTimes, line: PastRun, facts: WriteFacts): number | undefined {
+function beginOfOpen(list: OpenTimes, line: PastRun, facts: BookFacts): number | undefined {
   const { tick, previous } = line;
   const { owner } = facts;
   const listed = openAt(list, tick);

@@ -3,7 +3,6 @@
  * Pure.
  */
 import { orNone } from "../../../base/present.ts";
-import { runsOfLines } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { cursorOfPeriods, endOfLastPeriod, backfillsOfSkipped } from "../cursor-record.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
@@ -13,6 +12,7 @@ import type { TimesFacts } from "../facts.ts";
 import { spanOf, without } from "../../formats/span.ts";
 import { asRanges, spanOfRange, withTimesOpen, withList } from "../../ledger/open-times.ts";
 import type { OpenTimes } from "../../formats/open-times.ts";
+import { resultsIn } from "../../formats/past-run.ts";
 
 /**
  * Opens the parts of a skipped period that lie before or between its backfills. A month is skipped, the job becomes weekly, and a backfill of
@@ -23,7 +23,7 @@ export function withRestOfSkipped(
   ledger: Ledger,
   { owner, before }: TimesFacts,
 ): OpenTimes {
-  if (list.since === undefined || owner === undefined || before === undefined) return list;
+  if (list.since === undefined || owner === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
   const backfills = backfillsOfSkipped(ledger, before).map(spanOf);
@@ -32,7 +32,7 @@ export function withRestOfSkipped(
   // The next run has got the whole month already.
   if (endOfLastPeriod(ledger, cursorOfPeriods(before)) !== skipped.previous) return list;
   const span = { from: skipped.previous, to: end };
-  const records = { owner, past: runsOfLines(ledger.past?.lines), done: list.done };
+  const records = { owner, past: resultsIn(ledger.past), done: list.done };
   // The backfill may have done its earlier times before the skipped one came, and earlier skipped times may be open already.
   const rest = without(span, [...backfills, ...(list.ranges ?? []).map(spanOfRange)])
     .filter((part) => !coverage(records, part).every(isClosed))

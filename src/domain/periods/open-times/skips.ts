@@ -3,12 +3,12 @@ import { commandFor } from "../../../api/commands.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
 import { passesPeriodOn } from "../../ledger/lines.ts";
-import { runsOfLines } from "../../formats/past-run.ts";
 import { backlogOf } from "../../ledger/backlog.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import type { Schedule } from "../../schedule/schedule.ts";
 import type { PlannedSkip } from "../../formats/open-times.ts";
 import { cursorOfPeriods } from "../cursor-record.ts";
+import { resultsIn } from "../../formats/past-run.ts";
 
 /** The note of the operator's own skips. It tells them from those of people, also in a status and in the other clusters of a fleet. */
 export const SECOND_RUN = "its date has had a run before the edit of the schedule";
@@ -40,4 +40,4 @@ export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip)
  */
 export const mayBeSkipped = (ledger: Ledger, tick: number): boolean =>
   tick <= (cursorOfPeriods(ledger).skipped ?? 0) ||
-  runsOfLines(ledger.past?.lines).some((line) => line.tick === tick && passesPeriodOn(line));
+  resultsIn(ledger.past).some((line) => line.tick === tick && passesPeriodOn(line));

@@ -1,0 +1,51 @@
+/**
+ * This file gives the result of a missed time what the schedule cannot tell after an edit: its period, and the interval of `@every`.
+ * Pure.
+ */
+import type { Ledger } from "../formats/ledger.ts";
+import type { PastRun } from "../formats/past-run.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { TimesFacts } from "./facts.ts";
+import { backlogOf } from "../ledger/backlog.ts";
+import { beginBeforeWrite } from "./open-times/missed.ts";
+import { cursorBeforeLines } from "./cursor-record.ts";
+import { isResolution, isScheduled } from "../ledger/lines.ts";
+import { present } from "../../base/present.ts";
+import { withFirstTimeApart } from "./first.ts";
+
+export function withMissedPeriods(
+  results: readonly PastRun[],
+  ledger: Ledger,
+  facts: TimesFacts,
+): readonly PastRun[] {
+  const held = results.map((result) => withHeldPeriod(result, ledger, facts));
+  const apart = withFirstTimeApart(held, ledger, facts);
+  return apart.map((result, index) =>
+    index === apart.length - 1 ? withInterval(result, ledger, facts) : result,
+  );
+}
+
+/**
+ * A job's first time was a holiday, so its second has two periods, and a restore holds it back. The proof reads no calendar, and would
+ * let a person confirm only the last one.
+ */
+function withHeldPeriod(result: PastRun, ledger: Ledger, facts: TimesFacts): PastRun {
+  const { reason, tick, previous } = result;
+  if (reason !== Reason.MayHaveRun || !isScheduled(result) || previous !== undefined) return result;
+  // The backup may have a skip that a backfill has taken back since. Only the checkpoint shows that.
+  const before = { ...facts.before, cursor: cursorBeforeLines(ledger, facts.before) };
+  return {
+    ...result,
+    ...present({ previous: beginBeforeWrite(ledger, { ...facts, before }, tick) }),
+  };
+}
+
+/** After an edit, only their interval tells several missed times of `@every` from those of a backfill, which followers must not inherit. */
+function withInterval(result: PastRun, ledger: Ledger, { before, schedule }: TimesFacts): PastRun {
+  const intervalSeconds = schedule?.intervalSeconds;
+  if (!schedule || !intervalSeconds || ledger.schedule !== before.schedule) return result;
+  if (result.count === undefined || result.job !== undefined || isResolution(result)) return result;
+  // Times that an edit has carried over may have another rhythm.
+  const hasCarried = backlogOf(before, schedule).from < before.anchor;
+  return hasCarried ? result : { ...result, intervalSeconds };
+}
