@@ -172,6 +172,8 @@ export interface OpenTimesStatus {
   unknown?: { first: string; last: string; count: number };
   /** The oldest span that was done twice although nobody had asked for that, until a person confirms it. */
   repeated?: { from: string; to: string };
+  /** The oldest span of which no record tells how often it was done, until a person confirms it. */
+  unknownSpan?: { from: string; to: string };
 }
 
 /** A scheduled time that a person has asked to leave out. */

@@ -8,6 +8,7 @@ import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import type { Resolution } from "../../src/domain/requests/queued-request.ts";
 import { withResolution } from "../../src/domain/requests/resolve.ts";
 import { aLedger, aLockedCronJob, at, HOUR, NOON } from "../../tools/samples/objects.ts";
+import { booked } from "../domain/booked.ts";
 
 const NOW = NOON + 1_000;
 const recordsOf = (ledger: Ledger): Records => ({
@@ -45,5 +46,7 @@ it.each([
   const { body, isRecorded } = request(BEFORE, { id: "a", ...times }, NOW);
   const asked = JSON.parse(Object.values(body!.annotations)[0]!) as Resolution;
   const { ledger } = withResolution(BEFORE.ledger, asked, { by: {}, now: NOW, replica: "a" });
-  expect([BEFORE, recordsOf(ledger)].map(isRecorded!)).toEqual([false, true]);
+  expect(
+    [BEFORE, recordsOf(booked(BEFORE.ledger, ledger, { owner: BEFORE.object }))].map(isRecorded!),
+  ).toEqual([false, true]);
 });

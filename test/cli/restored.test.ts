@@ -4,12 +4,11 @@ import { Reason } from "../../src/api/reasons.ts";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
 import { entryOf, reportText } from "../../src/cli/commands/restored/report.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
-import { manualJobName, triggeredJob } from "../../src/domain/ledger/run-kind.ts";
+import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import type { Change } from "../../src/domain/requests/change.ts";
 import { dismissed, startRequested } from "../../src/client/requests/restored.ts";
 import { retryRequested } from "../../src/client/requests/retry.ts";
-import { restoredId } from "../../src/domain/ledger/request-queue.ts";
 import { stretchesOf } from "../../src/client/view/may-have-run.ts";
 import {
   aLedger,
@@ -20,18 +19,22 @@ import {
   NOON,
 } from "../../tools/samples/objects.ts";
 import { call } from "../../tools/lab/call.ts";
-import { begunUpTo, requestIn } from "../builders/queue.ts";
+import { requestIn } from "../builders/queue.ts";
+import type { OpenRange } from "../../src/domain/formats/open-times.ts";
+import type { OpenState } from "../../src/api/status.ts";
+import { retryAllRequested } from "../../src/client/requests/retry-all.ts";
 
 const hour = (n: number): number => NOON + n * HOUR;
 const RESTORE = hour(9) + 1_234;
 const REVIEWED = { [REVIEWED_ANNOTATION]: new Date(RESTORE).toISOString() };
 
-const range = (first: number, last: number, when = RESTORE) => ({
+const held = (first: number, last: number, state: OpenState = "MayHaveRun"): OpenRange => ({
   first: hour(first),
-  last: hour(last),
+  ms: HOUR,
   count: last - first + 1,
-  at: when,
+  state,
 });
+const listing = (...ranges: OpenRange[]) => ({ openTimes: { since: NOON, ranges } });
 
 interface Scene {
   spec?: Partial<LockedCronJobSpec>;
@@ -46,7 +49,8 @@ const records = ({ spec, annotations = {}, ledger, past = [] }: Scene) => ({
   ledger: aLedger({
     lastTick: hour(9),
     restore: { at: RESTORE },
-    mayHaveRun: [range(1, 5)],
+    heldBack: { at: RESTORE, from: hour(1) },
+    ...listing(held(1, 5)),
     ...ledger,
   }),
   past,
@@ -73,13 +77,16 @@ const pending = (from: number, to: number) => ({
   [BACKFILL_ANNOTATION]: JSON.stringify({ id: "old", from: at(hour(from)), to: at(hour(to)) }),
 });
 const hourOf = (ms: number): number => (ms - NOON) / HOUR;
-/** The history has lost its lines from the time of the restore. */
-const LONG = { past: { count: 900, lines: [] } };
 
 describe("the list", () => {
+  const unknown = { first: hour(1), last: hour(2), count: 2 };
   it.each<[string, Scene, string]>([
     ["has open times", {}, "1-5 Open"],
-    ["knows a run of any backfill", { past: [backfilled(3)] }, "1-2 Open, 3-3 Started, 4-5 Open"],
+    [
+      "lacks a time with a new result",
+      { ledger: listing(held(1, 2), held(3, 3, "Failed"), held(4, 5)) },
+      "1-2 Open, 4-5 Open",
+    ],
     [
       "knows an active run",
       { ledger: { runs: [aStartedRun({ tick: hour(1) })] } },
@@ -87,65 +94,31 @@ describe("the list", () => {
     ],
     ["knows a backfill that waits", { annotations: pending(4, 7) }, "1-3 Open, 4-5 Requested"],
     [
-      "knows what it has started, also when the history does not",
-      { ledger: { ...LONG, ...begunUpTo(restoredId(range(2, 5)), hour(3)) } },
-      "1-1 Open, 2-3 Started, 4-5 Open",
+      "lacks the times of an earlier review",
+      { ledger: listing(held(-3, -2), held(1, 5)) },
+      "1-5 Open",
     ],
     [
-      "does not guess what a forgotten backfill has started",
-      { ledger: { ...LONG, ...begunUpTo("x", hour(2)) } },
+      "joins periods of different lengths",
+      { ledger: listing(held(1, 2), { ...held(5, 5), ms: 3 * HOUR }) },
+      "1-5 Open",
+    ],
+    ["keeps its times through an edit", { spec: { schedule: "*/30 * * * *" } }, "1-5 Open"],
+    [
+      "has the times that are only counted",
+      { ledger: { openTimes: { unknown, ranges: [held(3, 5)] } } },
       "1-2 Unknown, 3-5 Open",
     ],
-    [
-      "trusts a history that reaches back to the restore",
-      {
-        ledger: { ...LONG, ...begunUpTo("x", hour(2)) },
-        past: [line(5, "Missed", { reason: Reason.MayHaveRun }), backfilled(2)],
-      },
-      "1-1 Open, 2-2 Started, 3-5 Open",
-    ],
-    [
-      "does not count a run from before the restore, a trigger, or a run without a Job",
-      {
-        past: [
-          backfilled(1, { token: 7, startedAt: hour(6), seconds: 5 }),
-          backfilled(2, { job: triggeredJob("report", "x") }),
-          backfilled(3, {}, "Missed"),
-        ],
-      },
-      "1-5 Open",
-    ],
-    [
-      "does not count what was started for an earlier restore",
-      { ledger: begunUpTo(restoredId(range(1, 5, hour(6))), hour(5)) },
-      "1-5 Open",
-    ],
-    ["joins ranges in a row", { ledger: { mayHaveRun: [range(3, 5), range(1, 2)] } }, "1-5 Open"],
-    [
-      "keeps the rhythm of @every",
-      { spec: { schedule: "@every 1h" }, past: [backfilled(2)] },
-      "1-1 Open, 2-2 Started, 3-5 Open",
-    ],
-    [
-      "notices more times in the schedule",
-      { spec: { schedule: "*/30 * * * *" } },
-      "1-5 ScheduleChanged",
-    ],
-    [
-      "shows what is dismissed",
-      { annotations: REVIEWED, past: [backfilled(5)] },
-      "1-4 Dismissed, 5-5 Started",
-    ],
+    ["shows what is dismissed", { annotations: REVIEWED }, "1-5 Dismissed"],
   ])("%s", (_, scene, expected) => {
     const stretches = stretchesOf(records(scene));
     const texts = stretches.map((one) => `${hourOf(one.first)}-${hourOf(one.last)} ${one.state}`);
     expect(texts.join(", ")).toBe(expected);
-    expect(stretches.reduce((sum, { count }) => sum + count, 0)).toBe(5);
   });
 
   it("names the problem, and the step that is left", () => {
-    const ledger = { restore: { at: RESTORE, problem: "no Ledger" }, mayHaveRun: [range(1, 1)] };
-    const entry = entryOf(records({ ledger, past: [backfilled(1)] }));
+    const ledger = { restore: { at: RESTORE, problem: "no Ledger" }, ...listing() };
+    const entry = entryOf(records({ ledger }));
     const text = reportText(entry === undefined ? [] : [entry]);
     expect(text).toContain("Problem of team/report: no Ledger");
     expect(text).toContain("To end the alert: lockedcron restored report -n team --dismiss");
@@ -155,67 +128,53 @@ describe("the list", () => {
 
 describe("--start", () => {
   const start = (scene: Scene, from = -Infinity, to = Infinity) =>
-    startRequested(records(scene), { from: hour(from), to: hour(to), policy: "Forbid" }, hour(100));
+    startRequested(
+      records(scene),
+      { id: "a", from: hour(from), to: hour(to), policy: "Forbid" },
+      hour(100),
+    );
 
   function asked({ body }: Change) {
-    const { from, to } = JSON.parse(requestIn(body)) as {
-      from: string;
-      to: string;
-    };
-    const isDismissed = body?.annotations[REVIEWED_ANNOTATION] !== undefined;
-    return [hourOf(Date.parse(from)), hourOf(Date.parse(to)), isDismissed];
+    const { from, to } = JSON.parse(requestIn(body)) as { from: string; to: string };
+    return [hourOf(Date.parse(from)), hourOf(Date.parse(to))];
   }
 
-  it("starts only listed times of a range", () => {
-    expect(asked(start({}, -3, 2.5))).toEqual([1, 2, false]);
-    expect(asked(start({}, 3.5, 8))).toEqual([4, 5, false]);
+  it("writes the request of retry --unfinished", () => {
+    const wanted = { id: "a", from: at(hour(1)), to: at(hour(5)), isUnfinished: true };
+    expect(start({}).body).toEqual(retryAllRequested(records({}), wanted, hour(100)).body);
   });
 
-  it("stops before a time that was started, and says what is left", () => {
-    const change = start({ past: [backfilled(3)] });
-    expect(asked(change)).toEqual([1, 2, false]);
+  it("starts only listed times of a range", () => {
+    expect(asked(start({}, -3, 2.5))).toEqual([1, 2]);
+    expect(asked(start({}, 3.5, 8))).toEqual([4, 5]);
+  });
+
+  it("stops before another open time, and says what is left", () => {
+    const change = start({ ledger: listing(held(1, 2), held(3, 3, "InDoubt"), held(4, 5)) });
+    expect(asked(change)).toEqual([1, 2]);
     expect(change.fallsShort).toBe(true);
     expect(change.text).toContain(`Not requested yet: 2 of the times from ${at(hour(4))}`);
   });
 
-  it("ends the review with the last open time, unless the backup had a problem", () => {
-    expect(asked(start({ past: [backfilled(1)] }))).toEqual([2, 5, true]);
-    const change = start({ ledger: { restore: { at: RESTORE, problem: "no Ledger" } } });
-    expect(asked(change)).toEqual([1, 5, false]);
-    expect(change.text).toContain("--dismiss");
-  });
-
-  it("asks for nothing when it is repeated, before and after the runs", () => {
-    const annotations = start({}).body?.annotations as Record<string, string>;
-    expect(start({ annotations }).body).toBeUndefined();
-    const ledger = begunUpTo(restoredId(range(1, 5)), hour(5));
-    expect(start({ ledger }).body).toBeUndefined();
-  });
-
-  it("starts a time once that two restores list", () => {
-    const mayHaveRun = [range(1, 3, hour(6)), range(3, 5)];
-    const { body } = start({ ledger: { mayHaveRun } });
-    const { id } = JSON.parse(requestIn(body)) as { id: string };
-    const ledger = { mayHaveRun, ...begunUpTo(id, hour(5)) };
-    expect(asked(start({ ledger }))).toEqual([1, 2, true]);
+  it("asks for nothing after the runs", () => {
+    expect(start({ ledger: listing() }).body).toBeUndefined();
   });
 
   it.each<[string, Scene, string, number?]>([
-    ["a time outside of the list", {}, "none of the chosen times", 7],
-    ["a moment between two times", {}, "none of the chosen times", 1.5],
+    ["a time before the list", {}, "none of the chosen times", 0],
+    ["a time after the restore", {}, "none of the chosen times", 10],
     [
       "a dismissed time",
       { annotations: REVIEWED },
-      "has dismissed this restore. To start runs anyway: lockedcron backfill report -n team --from 2026",
+      `To start these times anyway: lockedcron retry report -n team --from ${at(hour(1))} --to ${at(hour(5))} --unfinished`,
     ],
-    ["times of another schedule", { spec: { schedule: "*/30 * * * *" } }, "other times now"],
   ])("refuses %s", (_, scene, why, n) => {
     expect(() => start(scene, n, n)).toThrow(why);
   });
 });
 
 it("--dismiss covers the restore that was read, and says what does not start", () => {
-  const { body, text } = dismissed(records({ past: [backfilled(1)] }));
+  const { body, text } = dismissed(records({ ledger: listing(held(2, 5)) }));
   expect(body?.annotations).toEqual(REVIEWED);
   expect(text).toContain(`Not started: 4 of the times from ${at(hour(2))}`);
   expect(dismissed(records({ annotations: REVIEWED })).body).toBeUndefined();
@@ -225,19 +184,16 @@ describe("retry", () => {
   const retry = (scene: Scene, n?: number) =>
     retryRequested(records(scene), { id: "a", run: n === undefined ? n : at(hour(n)) }, hour(10));
   const mayHaveRun = line(5, "Missed", { reason: Reason.MayHaveRun, count: 5 });
-  const START = "To run it anyway: lockedcron restored report -n team --start --run";
+  const CHECK = /lost in a restore.*lockedcron confirm .*--unfinished/s;
   const BACKFILL = "To run it anyway: lockedcron backfill";
+  const unlisted = { openTimes: {} };
 
-  it.each<[string, Scene, string, number?]>([
-    ["the newest time that may have run", { past: [line(0, "Failed"), mayHaveRun] }, START],
-    ["such a time without a line of its own", { past: [mayHaveRun] }, START, 2],
-    ["an old failure that a lost backfill may have repeated", { past: [line(2, "Failed")] }, START],
-    ["such a time when it is dismissed", { past: [mayHaveRun], annotations: REVIEWED }, BACKFILL],
-    [
-      "such a time that only the history has",
-      { past: [mayHaveRun], ledger: { mayHaveRun: [] } },
-      BACKFILL,
-    ],
+  it.each<[string, Scene, string | RegExp, number?]>([
+    ["the newest time that may have run", { past: [line(0, "Failed"), mayHaveRun] }, CHECK],
+    ["such a time without a line of its own", { past: [mayHaveRun] }, CHECK, 2],
+    ["an old failure that a lost backfill may have repeated", { past: [line(2, "Failed")] }, CHECK],
+    ["such a time when it is dismissed", { past: [mayHaveRun], annotations: REVIEWED }, CHECK],
+    ["such a time that only the history has", { past: [mayHaveRun], ledger: unlisted }, BACKFILL],
     [
       "a time whose record is lost",
       { past: [line(7, "Skipped", { reason: Reason.Restored })] },
@@ -246,7 +202,7 @@ describe("retry", () => {
     ],
     [
       "a run whose Job is lost",
-      { past: [line(7, "Stopped", { reason: Reason.Restored, job: "j" })] },
+      { past: [line(7, "Stopped", { reason: Reason.Restored, job: "j" })], ledger: unlisted },
       BACKFILL,
     ],
     [
@@ -259,7 +215,8 @@ describe("retry", () => {
   });
 
   it("takes a run that a person has started since the restore, and that has failed", () => {
-    expect(retry({ past: [mayHaveRun, backfilled(5, {}, "Failed")] }).tick).toBe(hour(5));
+    const ledger = listing(held(1, 4), held(5, 5, "Failed"));
+    expect(retry({ past: [mayHaveRun, backfilled(5, {}, "Failed")], ledger }).tick).toBe(hour(5));
   });
 });
 

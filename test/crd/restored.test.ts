@@ -54,12 +54,15 @@ const untilHistory = (name: string, count: number) =>
 describe.concurrent("lockedcron restored", () => {
   test("starts each chosen time once, and the last one ends the condition", async () => {
     const at = Date.now();
-    const range = { first: Date.parse(day(1)), last: Date.parse(day(3)), count: 3, at };
-    await createRestored("bill", { restore: { at }, mayHaveRun: [range] });
+    const ranges = [
+      { first: Date.parse(day(1)), ms: 86_400_000, count: 3, state: "MayHaveRun" as const },
+    ];
+    const heldBack = { at, from: Date.parse(day(1)) };
+    await createRestored("bill", { heldBack, openTimes: { ranges } });
     const { status } = await untilReason("bill", "MayHaveRun");
     expect(status?.restore?.mayHaveRun).toEqual([{ first: day(1), last: day(3), count: 3 }]);
     expect((await command("list", "--problems")).out).toMatch(/bill .* MayHaveRun/);
-    expect((await command("retry", "bill", "--run", day(2))).error).toContain("--start --run");
+    expect((await command("retry", "bill", "--run", day(2))).error).toContain("--unfinished");
 
     await command("restored", "bill", "--start", "--run", day(1));
     await untilHistory("bill", 1);
@@ -68,21 +71,18 @@ describe.concurrent("lockedcron restored", () => {
       name: "bill",
       restoredAt: new Date(at).toISOString(),
       needsReview: true,
-      times: [
-        { first: day(1), last: day(1), count: 1, state: "Started" },
-        { first: day(2), last: day(3), count: 2, state: "Open" },
-      ],
+      times: [{ first: day(2), last: day(3), count: 2, state: "Open" }],
     });
 
     const all = () => command("restored", "bill", "--start", "--all");
-    expect((await all()).out).toContain("Nothing is left to review");
+    expect((await all()).out).toContain("retry requested for 2 of the times");
     expect(await all()).toMatchObject({
       code: 0,
       out: expect.stringContaining("nothing to start"),
     });
     const runs = await untilHistory("bill", 3);
     expect(runs.map(({ scheduled }) => scheduled)).toEqual([day(1), day(2), day(3)]);
-    expect((await untilReason("bill", undefined)).status?.restore).toBeUndefined();
+    expect((await untilReason("bill", undefined)).status?.restore?.mayHaveRun).toBeUndefined();
   });
 
   test("shows the problem of a backup until a person dismisses it", async () => {

@@ -23,6 +23,7 @@ const MAY_IMPORT_MIGRATIONS = {
   "src/domain/formats/history.ts": "a History",
   "src/domain/formats/ledger-json.ts": "a ledger",
   "src/domain/formats/mark-json.ts": "a checkpoint",
+  "src/domain/periods/books.ts": "held times whose later results only the History has",
   "src/domain/requests/annotations.ts": "an annotation that a command has left on a job",
   "src/domain/requests/deploys.ts": "the defaults that a CRD has stored in a spec",
   "src/domain/restore/first.ts": "a status, for a rebuild",

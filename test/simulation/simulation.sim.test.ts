@@ -95,7 +95,7 @@ describe("what runs cost with three replicas", () => {
       "delete jobs": 3,
       "get pods": 1 + 6,
       // The first done span looks for what a deleted job of this name has done.
-      "get histories": (row === "queued-runs" ? 1 : 0) + 2,
+      "get histories": 1 + 2,
       "create histories": 1,
       "update histories": 1,
     });

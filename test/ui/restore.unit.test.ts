@@ -12,7 +12,8 @@ import { statusOf } from "../builders/status.ts";
 const ledger = aLedger({
   lastTick: NOON,
   restore: { at: NOON },
-  mayHaveRun: [{ first: NOON, last: NOON, count: 1, at: NOON }],
+  heldBack: { at: NOON, from: NOON },
+  openTimes: { ranges: [{ first: NOON, ms: 0, count: 1, state: "MayHaveRun" }] },
   decisions: [aDecision({ decision: "Missed", reason: Reason.Restored })],
 });
 const object = { ...aLockedCronJob(), status: statusOf({ ledger }) };

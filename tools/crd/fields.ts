@@ -177,6 +177,10 @@ function requestsField(): Field {
 }
 
 function openTimesField(): Field {
+  const ends = {
+    from: { ...time("Where it begins."), mandatory: true },
+    to: { ...time("Where it ends."), mandatory: true },
+  } as const;
   const span = {
     first: { ...time("The first scheduled time."), mandatory: true },
     last: { ...time("The last one."), mandatory: true },
@@ -203,10 +207,11 @@ function openTimesField(): Field {
     unknown: object("Up to so many times of this span are open, and it is not known which.", span),
     repeated: object(
       "The oldest span that was done twice although nobody had asked for that, until it is confirmed.",
-      {
-        from: { ...time("Where it begins."), mandatory: true },
-        to: { ...time("Where it ends."), mandatory: true },
-      },
+      ends,
+    ),
+    unknownSpan: object(
+      "The oldest span of which no record tells how often it was done, until it is confirmed.",
+      ends,
     ),
   });
 }

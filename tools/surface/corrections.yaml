@@ -10,3 +10,6 @@
 - step: Install Node.js 26
   entries:
     - "package.json node = >=22.19"
+- step: no longer has the state `ScheduleChanged`
+  entries:
+    - 'restored: entry.times[].state can be "ScheduleChanged"'

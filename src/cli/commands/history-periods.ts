@@ -23,7 +23,7 @@ import {
 } from "../../client/periods/proof.ts";
 import { writtenTimes } from "../../client/facts/schedule.ts";
 import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
-import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt, needsEachTime } from "../../domain/ledger/open-times.ts";
 import { spanOf, within } from "../../domain/formats/span.ts";
 import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
@@ -98,7 +98,7 @@ export async function showPeriods(
   else await io.out((entries.length > 0 ? periodsTable(object, rows) : "") + summary);
   if (values.output !== undefined) io.error(summary);
   const unknown = unknownIn(ledger, span);
-  if (unknown) io.error(`${unknownTimesText(object, unknown)}\n`);
+  if (unknown && needsEachTime(object)) io.error(`${unknownTimesText(object, unknown)}\n`);
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
@@ -172,10 +172,10 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
 }
 
 /** For the unknown and repeated rows at the start, unless that is one time. It ends before the next open time, which needs its own check. */
-function spanAction({ object, ledger }: Records, rows: readonly PeriodRow[]): Action | undefined {
+function spanAction({ object }: Records, rows: readonly PeriodRow[]): Action | undefined {
   const end = rows.findIndex((row) => !isUnproven(row));
   const [first, ...others] = end < 0 ? rows : rows.slice(0, end);
-  if (first === undefined || ledger?.openTimes?.since === undefined) return undefined;
+  if (first === undefined) return undefined;
   if (others.length === 0 && !first.span) return undefined;
   const from = first.span ? spanOf(first).from + 1000 : first.tick;
   return toConfirmSpan(object, from, (others.at(-1) ?? first).tick);

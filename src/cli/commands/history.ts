@@ -107,7 +107,8 @@ ${TIME_DETAILS} With --days, it is in UTC.`,
     const moved = movedInNote(kept, chosen);
     if (moved !== "") io.error(`${moved}\n`);
     // The done spans outlast the lines, and have the runs of the whole fleet.
-    if (call.switches.has("periods") && kept.ledger?.openTimes?.done) return code;
+    const { done } = kept.ledger?.openTimes ?? {};
+    if (call.switches.has("periods") && done && !done.counted?.isShort) return code;
     const others = otherRuns(kept.object);
     io.error(beginningText(kept, chosen, call) + (others === undefined ? "" : `${others}.\n`));
     return code;

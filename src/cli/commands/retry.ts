@@ -7,9 +7,8 @@ import { needsLookup, pastTimes, runNamed } from "../../client/periods/named-run
 import type { Observed } from "../../client/view/awaited.ts";
 import { awaitsStop } from "../../client/view/presence.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
-import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { firstTimesOf, waitingTimes } from "../../client/facts/blockers.ts";
-import type { Records, Seen } from "../../client/facts/records.ts";
+import type { Seen } from "../../client/facts/records.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest, reachedBy } from "../../domain/ledger/request-queue.ts";
@@ -27,7 +26,7 @@ import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
 import { recordsOf } from "./history.ts";
 import { blockedText, tellBlocked } from "./retry-blockers.ts";
 import { awaitFollowers, awaitOpenTimes } from "./retry-wait.ts";
-import { PLAN_FLAGS, requestRuns } from "./runs-again.ts";
+import { PLAN_FLAGS, requestRuns, readForRetry } from "./runs-again.ts";
 import { SPAN_FLAGS, spanProblems, TIME_DETAILS } from "./span-flags.ts";
 
 export const retry: CommandSpec = {
@@ -36,7 +35,7 @@ export const retry: CommandSpec = {
 
 It refuses a time that has succeeded, or whose run is still active. For a time that has succeeded, use backfill. It also refuses a triggered run, and a time from before a restore. A time in doubt needs --unfinished: its run may have finished, a manual run may have done its work, other runs have done a part of its period, or the repetition of its success has failed.
 
-With --all, --from, --to or several --run, it retries the open times of a job with Queue, catchUp.policy All or a template that names its date, one after the other, and nothing else. It requests no time that is under way, so you can repeat the command. If it leaves out any other time, such as one whose work may be done, it requests the rest and exits with 1, also with --dry-run. With --downstream, it takes up to 1,000 times, and --wait follows each job.
+With --all, --from, --to or several --run, it retries the open times of the job, one after the other, and nothing else. It requests no time that is under way, so you can repeat the command. If it leaves out any other time, such as one whose work may be done, it requests the rest and exits with 1, also with --dry-run. With --downstream, it takes up to 1,000 times, and --wait follows each job.
 
 If a chosen time lacks the success of a job before this one, and no repair of that job is under way, it names the job to repair, and exits with 1.
 
@@ -122,9 +121,6 @@ function whyWaiting(
     run === undefined ? !seen.object.status?.openTimes?.count : tick === parseInstant(run);
   return blockedText(named, seen, waitingTimes(seen, now).filter(isMeant), now);
 }
-
-const readForRetry = async (named: Named): Promise<Records> =>
-  withUnrecordedJobs(named.client, await recordsOf(named));
 
 async function runsNamed(named: Named, texts: readonly string[], now: number): Promise<string[]> {
   if (!texts.some(needsLookup)) return [...texts];

@@ -162,3 +162,6 @@ function planText(stages: readonly Stage[], now: number): string {
   });
   return table([["JOB", "RUNS", "FIRST", "LAST", "AFTER", "NOTE"], ...rows]);
 }
+
+export const readForRetry = async (named: Named): Promise<Records> =>
+  withUnrecordedJobs(named.client, await recordsOf(named));

@@ -5,23 +5,20 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { TimeRange } from "../../domain/formats/past-run.ts";
 import { merged } from "../../domain/formats/span.ts";
-import { Refusal } from "../../domain/requests/change.ts";
 import {
   between,
   countOf,
   isRepeatable,
   lastOf,
-  needsEachTime,
   openAt,
   spanOfRange,
 } from "../../domain/ledger/open-times.ts";
-import type { OpenRange, OpenTimes, SharedTimes } from "../../domain/formats/open-times.ts";
+import type { OpenRange, SharedTimes } from "../../domain/formats/open-times.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { timesText } from "../../domain/ledger/missed-text.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime } from "../time/local.ts";
 import { choicesAfterManual, choicesFor, type Action } from "./actions.ts";
-import type { Seen } from "../facts/records.ts";
 
 export const openText = (count: number): string =>
   `${count} scheduled ${count === 1 ? "time is" : "times are"} not done`;
@@ -139,15 +136,3 @@ export const unknownTimesText = (
   { first, last, count }: TimeRange,
 ): string =>
   `Up to ${count} further times from ${jobTime(object, first)} to ${jobTime(object, last)} are open, and the list does not say which. Backfill those that your own books lack. Then close the span: ${commandFor(object.metadata, "confirm", "--from", jobTime(object, first), "--to", jobTime(object, last))}`;
-
-/** @throws Refusal if the job keeps no list */
-export function requireList({ object, ledger }: Seen): OpenTimes {
-  const list = ledger?.openTimes;
-  if (list !== undefined && (list.since ?? list.ranges ?? list.unknown) !== undefined) return list;
-  const why = needsEachTime(object)
-    ? "the operator has not recorded a run since the job began to need each time"
-    : "it has neither concurrencyPolicy Queue nor catchUp.policy All, and its template names no date";
-  throw new Refusal(
-    `${object.metadata.name} has no list of open times, because ${why}. Name one time, with only --run`,
-  );
-}

@@ -14,8 +14,8 @@ import { partIn } from "./spans.ts";
 import { waitingPeriods } from "./waiting-requests.ts";
 
 /**
- * Both words close the time before the job's first period. Only a confirmation closes what the job may have done itself, and only in
- * a job that stores what is done. Oldest first.
+ * Both words close the time before the job's first period. Only a confirmation closes what the job may have done itself.
+ * Oldest first.
  * @param rows those of the span
  */
 export function spansToClose(
@@ -24,9 +24,7 @@ export function spansToClose(
   span: Span,
   rows: readonly PeriodRow[],
 ): TimeSpan[] {
-  const { since, done } = records.ledger.openTimes ?? {};
-  const storesSpans = since !== undefined || done !== undefined;
-  if (action === "Confirm" && storesSpans) return unprovenSpans(records, span, rows);
+  if (action === "Confirm") return unprovenSpans(records, span, rows);
   return rows.filter(isEarlyUnknown).map(spanOf);
 }
 

@@ -37,17 +37,16 @@ import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import { movedInNote } from "../periods/named-run.ts";
 import { activeIn } from "../advice/fleet.ts";
 import type { Records, Seen, Span } from "../facts/records.ts";
-import { rangesText, requireList } from "../advice/open-times.ts";
+import { rangesText } from "../advice/open-times.ts";
 import {
   allRows,
   belongsToNextRun,
-  isAccountedFor,
   outcomeIn,
   periodRowAt,
   timeNamed,
   toListPeriods,
 } from "../periods/rows.ts";
-import { coverageOf, isEarlyUnknown, MOST_ROWS, type PeriodRow } from "../periods/row.ts";
+import { coverageOf, MOST_ROWS } from "../periods/row.ts";
 import { refuseSharedHours } from "../periods/shared-hours.ts";
 import { spansToClose } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
@@ -189,8 +188,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const { object } = records;
   const { from, to } = spanIn(object, word, now);
   const rows = allRows(records, { from, to }, now);
-  // A job without a list has no open times, but it has a first period.
-  if (!rows.some(isEarlyUnknown)) requireList(records);
+
   const ranges = closableIn(records.ledger, from, to);
   if (action === "Confirm") refuseSharedHours(records, periodsOf(ranges).map(spanOf));
   const coming =
@@ -203,7 +201,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       unproven.length > 0 &&
       rows.length >= MOST_ROWS &&
       `Only the newest ${MAX_LISTED_TIMES} times of this span were looked at. Confirm again for the older ones.`,
-    ...timesLeftOut(records, { from, to }, rows),
+    ...timesLeftOut(records, { from, to }),
     from > now && "The whole span is still to come.",
   ].filter(Boolean);
   const rest = [
@@ -218,6 +216,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
   const spans: TimeRange[] = ranges.map((range) => ({ ...range, last: lastOf(range) }));
   const unknown = closableUnknown(records.ledger, from, to);
   if (unknown) spans.push(unknown);
+  const previous = unknown && rows.find(({ tick }) => tick >= unknown.first)?.previous;
   const beside =
     unproven.length > 0 && !wait ? spansClosed(records, action, unproven, word, now) : undefined;
   const short = (leftOut.length > 0 || beside?.fallsShort) && { fallsShort: true };
@@ -255,7 +254,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
     body: resolutionBody(
       records,
       word,
-      { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf) }) },
+      { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf), previous }) },
       now,
     ),
     isRecorded: (after) =>
@@ -266,19 +265,10 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
 }
 
 /** Why a word on this span does not close each of its times that is not done. */
-function timesLeftOut(
-  { ledger }: Records,
-  { from, to }: Span,
-  rows: readonly PeriodRow[],
-): string[] {
-  const { ranges, since } = ledger?.openTimes ?? {};
+function timesLeftOut({ ledger }: Records, { from, to }: Span): string[] {
+  const { ranges } = ledger.openTimes ?? {};
   const active = countOf(between(ranges, from, to)) - countOf(closableIn(ledger, from, to));
-  return [
-    (ranges ?? since) === undefined &&
-      rows.some((row) => !isAccountedFor(row) && !isEarlyUnknown(row)) &&
-      "This job has no list of open times, so name each of its own times with --run.",
-    active > 0 && `Left out, because a run is active: ${active} of the open times.`,
-  ].filter((text) => text !== false);
+  return active > 0 ? [`Left out, because a run is active: ${active} of the open times.`] : [];
 }
 
 /** The period of a run that is active in another cluster is unknown here. */

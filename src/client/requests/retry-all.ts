@@ -26,7 +26,7 @@ import { actionsText } from "../advice/actions.ts";
 import { waitsForTurn } from "../advice/fleet.ts";
 import { notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records } from "../facts/records.ts";
-import { choicesAt, rangesText, requireList, unknownTimesText } from "../advice/open-times.ts";
+import { choicesAt, rangesText, unknownTimesText } from "../advice/open-times.ts";
 import type { PeriodRow } from "../periods/row.ts";
 import { belongsToNextRun, findPeriodRow, periodRowAt, timeNamed } from "../periods/rows.ts";
 import { missingText } from "../periods/proof.ts";
@@ -34,6 +34,7 @@ import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
 import { notKnownText, repeatWarning, withCheckedOpenTimes } from "./retry-coverage.ts";
 import type { Retry } from "./retry.ts";
+import type { Backfill } from "../../domain/formats/request.ts";
 
 /** They have to fit into one annotation. */
 export const MOST_NAMED = 50;
@@ -41,6 +42,8 @@ export const MOST_NAMED = 50;
 export interface RetryAll extends SpanTexts, Omit<Retry, "run"> {
   /** Names of Jobs, or scheduled times. Default: all open times of the span. */
   runs?: readonly string[] | undefined;
+  /** Default: Forbid. */
+  policy?: Backfill["policy"];
 }
 
 export interface RetriedAll extends RunsChange {
@@ -54,12 +57,12 @@ export interface RetriedAll extends RunsChange {
   notOpen: number;
 }
 
-/** @throws Refusal if the job keeps no list, or if the list says nothing of a named time */
+/** @throws Refusal if the list says nothing of a named time */
 export function retryAllRequested(stored: Records, wanted: RetryAll, now: number): RetriedAll {
   const records = withCheckedOpenTimes(stored);
   const [{ object, ledger }, { id, runs, hasDownstream, isUnfinished }] = [records, wanted];
   refuseStuck(object);
-  const list = requireList(records);
+  const { openTimes: list = {} } = ledger;
   const times =
     runs && [...new Set(runs.map((run) => timeNamed(records, run)))].toSorted((a, b) => a - b);
   const span = times
@@ -112,7 +115,7 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     id,
     from: first,
     to: last,
-    policy: "Forbid",
+    policy: wanted.policy ?? "Forbid",
     onlyOpen: true,
   } as const;
   return {

@@ -10,7 +10,7 @@ import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, isLostInRestore } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
-import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isRepeatable } from "../../domain/ledger/open-times.ts";
 import type { OpenRange } from "../../domain/formats/open-times.ts";
 import {
   isDone,
@@ -19,10 +19,8 @@ import {
   type TimeOutcome,
 } from "../../domain/history/outcome.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
-import { startedSince } from "../view/may-have-run.ts";
 import type { Records } from "../facts/records.ts";
 import { restoredAt } from "../../domain/ledger/ledger.ts";
-import { reviewedAt } from "../../domain/restore/review.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { choicesAt } from "../advice/open-times.ts";
 import { belongsToNextRun, findPeriodRow, toListPeriods } from "../periods/rows.ts";
@@ -136,13 +134,13 @@ export function refuseInDoubt(
   row: PeriodRow | undefined,
 ): never {
   const { object } = records;
-  refuseRestored(records, open.first);
+
   if (row) refuseSharedHours(records, [spanOf(row)]);
   const next = (row && missingText(object, row)) ?? "Check its results.";
   const manualJob = row?.manualJob ?? manualRepairs(records.past).get(open.first)?.job;
   const doubt =
     manualWorkText(object, { tick: open.first, manualJob }) ??
-    `a run may have done the work of ${shownJobTime(object, open.first)}.`;
+    `a run may have done the work of ${shownJobTime(object, open.first)}${row?.state === "MayHaveRun" ? ", and its record was lost in a restore" : ""}.`;
   // `confirm` refuses a Job that a request is about to repeat.
   const request = openBackfills(records, Infinity).find(({ next }) => next === open.first);
   if (request !== undefined)
@@ -186,7 +184,7 @@ export function refuseUnlisted(
   { isRemoved, isChecked }: { isRemoved: boolean; isChecked: boolean },
 ): void {
   const [{ object }, { tick }] = [records, newestRun];
-  refuseRestored(records, tick);
+
   // With `--unfinished`, a person has looked at the data, which also shows what a lost retry has done.
   // No retry or backfill can have run a time that an edit has dropped.
   if (!isChecked && !(isRemoved && isPassedOn(same))) refuseLost(records, newestRun);
@@ -232,24 +230,6 @@ export function refuseDoubt(
   throw new Refusal(
     `Job ${job} failed, but may have done its work. ${check}${actionsText(object, choices)}`,
   );
-}
-
-/** It may have run before a restore, and no person has started it since. */
-export function refuseRestored(records: Records, tick: number): void {
-  const { object, ledger } = records;
-  const range = ledger.mayHaveRun?.findLast(({ first, last }) => first <= tick && tick <= last);
-  if (range === undefined) return;
-  if (startedSince(records, range.at).some(({ from, to }) => from <= tick && tick <= to)) return;
-  const run = ["--run", jobTime(object, tick)];
-  // A backfill would leave a listed time unknown.
-  const afterReview = openAt(ledger.openTimes, tick)
-    ? commandFor(object.metadata, "retry", ...run, "--unfinished")
-    : backfillOfTime(object, tick);
-  const command =
-    range.at > reviewedAt(object)
-      ? commandFor(object.metadata, "restored", "--start", ...run)
-      : afterReview;
-  throw new Refusal(lostText(object, tick, command));
 }
 
 /** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */

@@ -8,7 +8,7 @@ import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { hasStarted, isOfUnknownWork, isResolution } from "../../domain/ledger/lines.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
-import { isRepeatable, lastOf, needsEachTime } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, lastOf } from "../../domain/ledger/open-times.ts";
 import { isDone, isOpenState, linesOfTimes } from "../../domain/history/outcome.ts";
 import { whyCancelled } from "../../domain/requests/cancel.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
@@ -49,7 +49,6 @@ import {
   refuseDoubt,
   refuseInDoubt,
   refuseRepaired,
-  refuseRestored,
   refuseTriggered,
   refuseUnlisted,
   type Run,
@@ -90,7 +89,7 @@ export function retryRequested(
     timeOfDoubt(records.ledger, wanted ?? "") ?? parseInstant(wanted ?? ""),
     now,
   );
-  if (!isUnfinished) refuseRestored(records, parseInstant(wanted ?? "") ?? NaN);
+
   const run =
     wanted === undefined
       ? newest(records, runs, now)
@@ -394,11 +393,9 @@ function named(
 
 function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
   return [
-    count > 1 &&
-      `${count} runs up to this one were missed. For the others, use ${needsEachTime(object) ? "--all" : "backfill"}.`,
+    count > 1 && `${count} runs up to this one were missed. For the others, use --all.`,
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),
-    isInFleet(object) && !needsEachTime(object) && "Only the runs of this cluster were checked.",
   ].filter((text) => typeof text === "string");
 }

@@ -1,13 +1,13 @@
 /** A time without its day, as in `--run 16:28`. */
 import { parseTime, quote } from "../../base/text.ts";
 import { Refusal } from "../../domain/requests/change.ts";
-import { reviewedAt } from "../../domain/restore/review.ts";
 import { dayOf, SECONDS_PER_DAY } from "../../domain/schedule/civil.ts";
 import { loadZone } from "../../domain/schedule/zone.ts";
 import { openRuns } from "../facts/runs.ts";
 import type { Seen } from "../facts/records.ts";
 import { timeZoneOf } from "./local.ts";
 import { instantsAt, type TypedSpan } from "./read.ts";
+import { restoreStatus } from "../../domain/restore/review.ts";
 
 const DAY_MS = 1000 * SECONDS_PER_DAY;
 
@@ -45,10 +45,12 @@ export function spansAtTimeOfDay(seen: Seen, text: string, now: number): TypedSp
 function unfinishedTimes(seen: Seen): TypedSpan[] {
   const { object, ledger } = seen;
   const open = object.status?.openTimes?.ranges ?? [];
-  const restored = ledger?.mayHaveRun?.filter(({ at }) => at > reviewedAt(object)) ?? [];
+  const restored = ledger ? (restoreStatus(object, ledger)?.mayHaveRun ?? []) : [];
   return [
-    ...open.map(({ first, last }) => ({ from: parseTime(first), to: parseTime(last) })),
-    ...restored.map(({ first, last }) => ({ from: first, to: last })),
+    ...[...open, ...restored].map(({ first, last }) => ({
+      from: parseTime(first),
+      to: parseTime(last),
+    })),
     ...openRuns(seen).flatMap(({ tick }) => (tick === undefined ? [] : { from: tick, to: tick })),
   ];
 }

@@ -99,6 +99,7 @@ const TITLES: Readonly<Record<string, string>> = {
   [Reason.PodsPending]: "Pod cannot start",
   [Reason.CreateRefused]: "Job refused",
   [ProblemReason.Repeated]: "Done twice",
+  [ProblemReason.UnknownSpan]: "Result unknown",
   [ProblemReason.LastTimeNotDone]: "Scheduled run not done",
   [Reason.NeverFires]: "No further runs",
 };

@@ -11,6 +11,7 @@ export const ProblemReason = {
   OpenTimes: "OpenTimes",
   LastTimeNotDone: "LastTimeNotDone",
   Repeated: "Repeated",
+  UnknownSpan: "UnknownSpan",
   Slow: "Slow",
   LongSuspension: "LongSuspension",
 } as const;

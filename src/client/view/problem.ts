@@ -99,7 +99,7 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   ];
   const all = [
     ...(ofRuns.length > 0 ? ofRuns : [...lastTimeNotDone(object), ...stopped(object, now)]),
-    ...repeated(object),
+    ...unproven(object),
     ...reminders(object, now),
   ];
   // Ready repeats the reason of another condition.
@@ -229,14 +229,19 @@ function stopped(object: LockedCronJob, now: number): Problem[] {
   return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
 }
 
-function repeated(object: LockedCronJob): Problem[] {
-  const span = object.status?.openTimes?.repeated;
-  if (span === undefined) return [];
-  const [from, to] = [parseTime(span.from), parseTime(span.to)];
-  const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} was done twice`;
-  return [
-    { reason: ProblemReason.Repeated, text, actions: [toConfirmSpan(object, from + 1000, to)] },
-  ];
+/** The proof fails on these spans, although none of their times is open. */
+function unproven(object: LockedCronJob): Problem[] {
+  const { repeated, unknownSpan } = object.status?.openTimes ?? {};
+  const spans = [
+    [ProblemReason.Repeated, repeated, "was done twice"],
+    [ProblemReason.UnknownSpan, unknownSpan, "is not known to be done once"],
+  ] as const;
+  return spans.flatMap(([reason, span, verdict]) => {
+    if (span === undefined) return [];
+    const [from, to] = [parseTime(span.from), parseTime(span.to)];
+    const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} ${verdict}`;
+    return { reason, text, actions: [toConfirmSpan(object, from + 1000, to)] };
+  });
 }
 
 /** No run has gone wrong, but the chart alerts. */

@@ -15,9 +15,11 @@ import { decideAgain, type StepInput, type StepResult, againIn } from "../step.t
 import type { LedgerRecord } from "../interfaces.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { withStopper } from "./persons.ts";
-import { isBatch, newIn } from "../../domain/ledger/results.ts";
-import { writeNeedsHistory, withBooks } from "../../domain/periods/books.ts";
+import { isBatch, BATCH } from "../../domain/ledger/results.ts";
+import { writeNeedsHistory, type Booked, book } from "../../domain/periods/books.ts";
 import { Reason } from "../../api/reasons.ts";
+import { lineOf } from "../../domain/formats/past-run.ts";
+import { present } from "../../base/present.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -48,16 +50,17 @@ export async function writeLedger<S extends StepInput>(
     : undefined;
 
   const facts = { owner, before, schedule, past, now: context.correctedClock.now() };
-  const ledger = withBooks(named, facts);
+  const booked = book(named, facts);
+  const { ledger } = booked;
   try {
     const record = await context.ledgers.write(input.record, ledger);
-    return await confirmed(context, input, record, ledger);
+    return await confirmed(context, input, record, booked);
   } catch (error) {
     const lost = await casLost(context, input.key, error);
     const now = context.ledgers.cached(input.key);
     // Only its answer was lost. What follows from the write is done now: nothing else would tell of it.
     if (isUnknown(error) && now !== undefined && isArrived(now, input.record, ledger)) {
-      return confirmed(context, input, now, ledger);
+      return confirmed(context, input, now, booked);
     }
     return { lost };
   }
@@ -77,9 +80,10 @@ async function confirmed<S extends StepInput>(
   context: Needs<"marks" | "history">,
   input: S,
   record: LedgerRecord,
-  ledger: Ledger,
+  booked: Booked,
 ): Promise<Written<S>> {
-  reportPast(context, input.key, input.owner, input.ledger, ledger);
+  const { ledger } = booked;
+  reportPast(context, input.key, input.owner, input.ledger, booked);
   const periods = periodSourceOf(input);
   if (periods && isOutdated(input.ledger)) context.history.storePeriods(input.key, periods);
   context.history.addAfterRestart(input.key, input.ledger, ledger, periods);
@@ -101,9 +105,8 @@ export function reportPast(
   key: Key,
   owner: StepInput["owner"],
   before: { past?: Ledger["past"] },
-  after: Ledger,
+  { ledger: after, results: runs }: Booked,
 ): void {
-  const runs = newIn(before.past, after.past);
   for (const run of runs) if (!isResolution(run)) context.observe.past({ key, owner, run });
   // Repairs follow outages, in which several batches in a row may be lost.
   const isRepair = runs.some(
@@ -114,7 +117,11 @@ export function reportPast(
   );
   // Only its line shows that a time has passed its period on. Without it, the proof of that day would have no row.
   const passesOn = runs.some(leavesPeriod);
-  if (isRepair || passesOn || isBatch(before.past, after.past)) context.history.add(key, after);
+  if (!isRepair && !passesOn && !isBatch(before.past, after.past)) return;
+  // The results of one edit or restore may be more than the ledger has room for.
+  const lines = [...(before.past?.lines ?? []), ...runs.map(lineOf)];
+  const past = runs.length > BATCH ? { count: after.past?.count ?? 0, lines } : after.past;
+  context.history.add(key, { ...after, ...present({ past }) });
 }
 
 /** The ledger has the lines of two batches. Times without a Job follow each other so fast that a crash could lose more. */

@@ -138,11 +138,12 @@ export async function writeMissed(
   context: Needs<Writes>,
   input: StepInput,
   ledger: Ledger,
-  { tick, count, reason, message, event, skip, previous }: Omit<DecisionTo<"miss">, "do"> & Missed,
-  decided = tick,
+  { reason, message, event, ...result }: Omit<DecisionTo<"miss">, "do"> & Missed,
+  decided = result.tick,
 ): Promise<StepResult | undefined> {
+  const { tick, count, skip, previous } = result;
   const entry = entryOf(context, tick, "Missed", { reason, message });
-  const missed = miss(ledger, decided, entry, { count, previous, skip });
+  const missed = miss(ledger, decided, entry, result);
   const upstream = context.relations?.upstreamOf(input.key);
   const next = skip ? missed : withInheritedGiveUp(missed, entry, previous, upstream);
   const { lost } = await writeLedger(context, input, next);

@@ -39,6 +39,9 @@ import {
 import type { ScheduleEdit } from "../../domain/periods/edited-dates.ts";
 import { liveOwner, STALE, writeMissed } from "./change.ts";
 
+/** A job that runs each minute may have been suspended for weeks, and its dropped times must not fill the History. */
+const MAX_DROPPED_RESULTS = 100;
+
 /** An edited schedule: runs count from now on. Of those that were due and did not start, each stays that the new schedule has, too. */
 export async function rebase(
   context: Needs<Writes | Schedules | "owners">,
@@ -87,14 +90,16 @@ export async function rebase(
   const runs =
     count === 1 ? `run ${rfc3339(tick)} was` : `${count} runs up to ${rfc3339(tick)} were`;
   const message = `${runs} missed: the schedule was edited before they started`;
-  const missed = { tick, count, reason: Reason.ScheduleChanged, message };
+  // No schedule names them any more, and a dependent job may wait for any of them.
+  const times = dropped.newest.slice(-MAX_DROPPED_RESULTS);
+  const missed = { tick, count, times, reason: Reason.ScheduleChanged, message };
   // Earlier times of the new schedule may still be open.
   const open = backlogOf(next, calendar.schedule);
   const decided =
     open.schedule.lastFire(open.from, tick) === null && next.carried === undefined ? tick : 0;
   if (catchesUp && ledger.suspended === true) {
     // A CronJob may have run these times, as after `lockedcron migrate --back`. So only the history has them.
-    const recorded = miss(next, decided, entryOf(context, tick, "Missed", missed), { count });
+    const recorded = miss(next, decided, entryOf(context, tick, "Missed", missed), missed);
     return commit(context, input, recorded, outcome);
   }
   // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.

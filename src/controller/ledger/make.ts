@@ -17,6 +17,7 @@ import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
 import { sceneOf } from "../restore/index.ts";
 import { resultsIn } from "../../domain/formats/past-run.ts";
+import { newIn } from "../../domain/ledger/results.ts";
 
 /** Between looks at a ledger that a person has to fix, ms. */
 const TROUBLE_MS = 30_000;
@@ -130,7 +131,8 @@ async function fill(
     warn(context, { owner }, EventReason.LedgerUnreadable, withProblem(REBUILT, contents));
   }
   if (isRestored) warn(context, { owner }, EventReason.Restored, restoredText(ledger, scene));
-  reportPast(context, key, owner, own ?? old ?? mark ?? {}, ledger);
+  const before: Pick<Mark, "past"> = own ?? old ?? mark ?? {};
+  reportPast(context, key, owner, before, { ledger, results: newIn(before.past, ledger.past) });
   if (old !== undefined && isOutdated(old))
     context.history.storePeriods(key, {
       owner,

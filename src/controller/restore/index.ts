@@ -1,6 +1,6 @@
 /** All that the steps need of restores, and of a predecessor of the same name. The rules are in domain/restore/. */
 import type { Key } from "../../api/names.ts";
-import { EventReason } from "../../api/reasons.ts";
+import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
@@ -30,6 +30,8 @@ import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner } from "../ledger/change.ts";
 import { timesOfSpec } from "../ledger/edit.ts";
 import { withMoves } from "../../domain/restore/moved.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import { isSecondEnd } from "../../domain/restore/second-end.ts";
 
 export function sceneOf(
   context: Needs<Schedules>,
@@ -127,7 +129,7 @@ export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (
   if (owner === undefined || calendar?.ok !== true) return decideAgain("the schedule has changed");
   const scene = { ...sceneOf(context, key, owner, []), schedule: calendar.schedule };
   const ledger = withMoves(input.ledger, scene, anchor);
-  return ledger.mayHaveRun === input.ledger.mayHaveRun
+  return ledger.heldBack === input.ledger.heldBack
     ? commit(context, input, ledger, "noted")
     : recordRestore(context, input, ledger, scene);
 };
@@ -158,9 +160,9 @@ async function recordRestore(
 ): Promise<StepResult> {
   const { written, lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
-  // The write completes the new lines, and the History would keep both forms of a line.
+
   context.history.add(input.key, written.ledger);
-  warn(context, input, EventReason.Restored, restoredText(ledger, scene));
+  warn(context, input, EventReason.Restored, restoredText(written.ledger, scene));
   return decideAgain("moved forward");
 }
 
@@ -171,3 +173,14 @@ export const inheritJob: Step<"inherit", Writes | "jobs"> = async (context, inpu
     return decideAgain("the Job has changed");
   return commit(context, input, inherit(input.ledger, live), "inherited");
 };
+
+/** How a run ends whose result the checkpoint has brought; undefined for any other run. */
+export function secondEndOf(
+  ledger: Ledger,
+  run: Run,
+  result: PastRun | undefined,
+): { reason: Reason; message: string } | undefined {
+  if (result === undefined || !isSecondEnd(ledger, run, result)) return undefined;
+  const message = `Job ${run.jobName} had ended before the restore, and the work of its time is done`;
+  return { reason: Reason.Restored, message };
+}

@@ -38,6 +38,7 @@ import { discard } from "./delete.ts";
 import { replicaOf } from "../membership/lease.ts";
 import type { JobRef } from "../interfaces.ts";
 import { putLabel } from "./record.ts";
+import { secondEndOf } from "../restore/index.ts";
 
 /** Between two looks for pods that outlive their Job, ms. */
 export const PODS_POLL_MS = { least: 100, most: 2_000 };
@@ -66,8 +67,9 @@ export async function runEnded(
   context: Needs<Ends>,
   input: StepInput,
   run: Run,
-  ended: Ended,
+  seen: Ended,
 ): Promise<StepResult | undefined> {
+  const ended: Ended = (seen.copy ? undefined : secondEndOf(input.ledger, run, seen.past)) ?? seen;
   const { reason, message, exit, work, copy, isDeleted: _, ...rest } = ended;
   const facts = factsOf(input);
   const started = run.jobUID !== undefined;
@@ -248,13 +250,13 @@ const awaitPodEnds = (context: Basics): StepResult =>
 /** What the pods say of a run that has none alive; undefined while the end of a pod is being looked for. */
 async function evidenceOf(
   { jobs }: Needs<"jobs">,
-  { ledger }: StepInput,
+  { owner }: StepInput,
   run: Run,
   job: JobRef,
 ): Promise<Evidence | undefined> {
   // The next run waits for this end, and the pods could not change it.
   if (run.stop?.reason === Reason.Replaced && job.outcome !== "Complete") return {};
-  return jobs.podEnds.of(job, mainContainerDecides(run, ledger));
+  return jobs.podEnds.of(job, mainContainerDecides(run, owner));
 }
 
 /** The Job of a predecessor may come from a backup, and then counts its pods anew. */

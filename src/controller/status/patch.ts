@@ -58,6 +58,7 @@ const FIELDS = {
     ranges: true,
     unknown: true,
     repeated: true,
+    unknownSpan: true,
   } satisfies Record<keyof OpenTimesStatus, true>,
   skips: true,
   backfill: { id: true, cursor: true },

@@ -27,9 +27,8 @@ export function withOutdated(
   periods: readonly RunPeriod[],
   upstream: Upstreams | undefined,
 ): Ledger {
-  const { openTimes: list } = ledger;
-  if (list?.since === undefined || request.upstream === undefined || upstream === undefined)
-    return ledger;
+  const { openTimes: list = {} } = ledger;
+  if (request.upstream === undefined || upstream === undefined) return ledger;
   const { token = Infinity, claimed = [] } = request;
   // These runs are at work on the old results, so even their success does not close their times.
   const olderRuns = runsAtWork(ledger).filter(

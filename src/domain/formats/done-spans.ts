@@ -45,6 +45,8 @@ export interface Counted {
   /** The spans have the result of each run up to this token, except those of `active`. */
   token: number;
   active?: number[];
+  /** Older successes may be only in the History: see periods/short-books.ts. */
+  isShort?: true;
 }
 
 export const SPAN_LISTS = [

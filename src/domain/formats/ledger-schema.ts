@@ -9,7 +9,7 @@ import { CURSOR } from "./cursor-json.ts";
 import type { Downstream, RequestProgress, RequestRecord, RunRequest, Rerun } from "./request.ts";
 import type { ExternalJob, Manual, Attempt, Run, LockTerms, Waiting, Semaphore } from "./run.ts";
 import type { Turn } from "./turn.ts";
-import type { MayHaveRun, Past } from "./past-run.ts";
+import type { Past } from "./past-run.ts";
 import { areChanges, type Changes } from "./changes.ts";
 import {
   anyName,
@@ -243,9 +243,7 @@ export const LEDGER = openObject<Omit<Ledger, "unbooked">>()({
   unserved: v.optional(texts),
   taken: v.optional(texts),
   restore: v.optional(openObject<Ledger["restore"]>()({ at: number, problem: v.optional(text) })),
-  mayHaveRun: v.optional(
-    v.array(openObject<MayHaveRun>()({ first: number, last: number, count: number, at: number })),
-  ),
+  heldBack: v.optional(openObject<Ledger["heldBack"]>()({ at: number, from: number })),
   openTimes: v.optional(OPEN_TIMES),
   editWarning: v.optional(
     openObject<Ledger["editWarning"]>()({

@@ -9,7 +9,7 @@ import type { Run, ExternalJob } from "./run.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { FleetPart } from "./turn.ts";
 import type { RequestQueue } from "./request.ts";
-import type { Past, MayHaveRun, PastRun } from "./past-run.ts";
+import type { Past, PastRun } from "./past-run.ts";
 import type { PeriodCursor } from "./cursor.ts";
 import type { OpenTimes } from "./open-times.ts";
 
@@ -145,9 +145,9 @@ export interface SuspensionState {
 export interface RestoreState {
   /** When the ledger was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */
   restore?: { at: number; problem?: string };
-  /** What each restore has held back, for its review. Oldest first. */
-  mayHaveRun?: MayHaveRun[];
-  /** A restore has still to hold back the moved times that were due until then, ms: see restore/moved.ts. */
+  /** When times were last held back, and the oldest one that no person has reviewed, ms. The open times have them as `MayHaveRun`. */
+  heldBack?: { at: number; from: number };
+  /** A restore has still to hold back the moved or inherited times that were due until then, ms: see restore/moved.ts. */
   unknownUntil?: number;
 }
 

@@ -79,6 +79,7 @@ const DONE_SPANS = openObject<DoneSpans>()({
       line: v.optional(number),
       token: number,
       active: v.optional(v.array(number)),
+      isShort: v.optional(flag),
     }),
   ),
 });

@@ -39,7 +39,7 @@ export interface SharedTimes {
 }
 
 export interface OpenTimes extends SharedTimes {
-  /** Each time that has become open since then is listed, ms. Absent while the job does not need each time. */
+  /** Each time that has become open since then is listed, ms. Absent until the next write, if results may be lost. */
   since?: number;
   /** Absent until a write has counted the lines that the job had before. */
   done?: DoneSpans;

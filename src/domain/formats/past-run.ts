@@ -87,12 +87,6 @@ export interface TimeRange {
   count: number;
 }
 
-/** Scheduled times that may have run between a backup and its restore. They do not start by themselves. */
-export interface MayHaveRun extends TimeRange {
-  /** When they were recorded, ms. */
-  at: number;
-}
-
 /** The cells that each line has. */
 export const COLUMNS = [
   "scheduled",

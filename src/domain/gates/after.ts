@@ -110,14 +110,21 @@ function repairText(progress: Progress): string {
     return `. Job ${line.job} may have finished. ${choicesText(owner, line.job, isManual(owner.spec))}`;
   const { time, through } = progress;
   const { listed, manualJob, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
+  const mayLackPart =
+    progress.is === "failed" &&
+    successes === 0 &&
+    manualJob === undefined &&
+    listed?.state !== "Outdated" &&
+    listed?.state !== "MayHaveRun";
+  if (through === undefined && mayLackPart && isPartlyDone(progress.upstream, time))
+    return `. Other runs may have done a part of its period. To see what it lacks: ${commandFor(owner.metadata, "history", "--periods")}`;
   if (line !== undefined && listed !== undefined) return listedText(progress, listed);
   const run = ["--run", rfc3339(time)];
   const retry = commandFor(owner.metadata, "retry", ...run);
   if (successes > 0 && through === undefined) return doubtText(owner, run, `${retry} --downstream`);
   if (manualJob !== undefined)
     return `. Job ${manualJob}, a manual run, may have done its work${doubtText(owner, run, retry)}`;
-  if (through === undefined && progress.is === "failed" && isPartlyDone(progress.upstream, time))
-    return `. Other runs may have done a part of its period. To see what it lacks: ${commandFor(owner.metadata, "history", "--periods")}`;
+
   const command = through === undefined ? retry : backfillText(progress, through);
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);

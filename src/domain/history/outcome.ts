@@ -110,7 +110,7 @@ interface Window {
 
 /**
  * The outcomes by scheduled time. The list of open times decides whether a time is open. The lines tell how any other time has
- * ended, and stand in for a job without a list.
+ * ended, and stand in where the list is not complete.
  */
 export function outcomesOf(
   { owner, ledger, past }: OutcomeFacts,

@@ -1,6 +1,6 @@
 /**
- * This file turns lines of the history into done spans (docs/design/scheduling.md#lines-without-spans). A job that stores no spans has
- * only its lines, and stored spans lack some after a rebuild, a restore, or a write that could not read the History. Pure.
+ * This file turns lines of the history into done spans (docs/design/scheduling.md#lines-without-spans). Stored spans lack some
+ * in short books, and after a rebuild, a restore, or a write that could not read the History. Pure.
  */
 import { hash32 } from "../../base/hash.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
@@ -47,7 +47,7 @@ export function withUncountedLines(
   const copies = linesOfCopies(lines.map(({ line }) => line));
   return withToldLines(lines, past).reduce((done, { line, begin }) => {
     const span = line.told ?? spanOf({ tick: line.tick, previous: begin });
-    // A run of the CronJob controller has no token. Its success is new if the spans have nothing of its period.
+    // A run of the CronJob controller has no token, and short books drop successes. These are new if the spans have nothing of their period.
     const isNew =
       isUncounted(stored, line.token) ||
       (line.outcome === "Succeeded" && !recorded.some((one) => overlaps(one, span)));

@@ -9,6 +9,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { carriedTimes, ticksFrom } from "./ledger.ts";
 import { specOfText, type Schedule } from "../schedule/index.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
+import { heldRanges, lastOf } from "./open-times.ts";
 
 /** As many as queueLimit and catchUp.limit can keep waiting. */
 export const MAX_CARRIED = 1_000;
@@ -129,8 +130,8 @@ export function withListed(list: readonly number[], anchor: number, schedule: Sc
 /** What an edit of the schedule leaves. */
 export interface Edit {
   ledger: Ledger;
-  /** The times that only the old schedule has. */
-  dropped: { last: number; count: number } | undefined;
+  /** The times that only the old schedule has. `newest` names up to MAX_CARRIED of them, oldest first. */
+  dropped: { last: number; count: number; newest: number[] } | undefined;
 }
 
 /**
@@ -187,7 +188,10 @@ export function carryOver(
       ...(carried.length > 0 && { carried }),
       ...(isMoved && { moved: true }),
     },
-    dropped: droppedCount > 0 ? { last: lastDropped, count: droppedCount } : undefined,
+    dropped:
+      droppedCount > 0
+        ? { last: lastDropped, count: droppedCount, newest: due.filter((tick) => !isKept(tick)) }
+        : undefined,
   };
 }
 
@@ -207,9 +211,9 @@ export const hasAllTimes = (
  * spec.businessDays moves a time from before it into the future.
  */
 export function leastAnchor(ledger: Ledger): number {
-  const { anchor, lastLaunched = 0, runs, carried = [], mayHaveRun = [], requests = [] } = ledger;
+  const { anchor, lastLaunched = 0, runs, carried = [], requests = [] } = ledger;
   const claimed = runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick);
-  const heldBack = mayHaveRun.map(({ last }) => last);
+  const heldBack = heldRanges(ledger).map(lastOf);
   const backfilled = requests.flatMap(({ reached }) => reached ?? []);
   return Math.min(
     anchor,

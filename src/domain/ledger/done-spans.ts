@@ -200,10 +200,11 @@ export const isUncounted = ({ counted }: DoneSpans, token: number | undefined): 
  */
 export const withCounted = (
   done: DoneSpans,
-  { line, token, active }: Required<Counted>,
+  { line, token, active }: Required<Omit<Counted, "isShort">>,
 ): DoneSpans => ({
   ...done,
   counted: present({
+    ...done.counted,
     line,
     token: Math.max(token, done.counted?.token ?? 0),
     // A restored ledger may have a run whose result has come with the checkpoint.

@@ -51,8 +51,8 @@ export const lastResult = (results: Pick<Ledger, "lastSuccess" | "lastFailure">)
   Math.max(results.lastSuccess ?? 0, results.lastFailure ?? 0);
 
 /** When the newest restore was recognised, ms; 0: never. */
-export const restoredAt = ({ restore, mayHaveRun = [] }: Ledger): number =>
-  Math.max(restore?.at ?? 0, ...mayHaveRun.map(({ at }) => at));
+export const restoredAt = ({ restore, heldBack }: Ledger): number =>
+  Math.max(restore?.at ?? 0, heldBack?.at ?? 0);
 
 /** A CronJob that has not run for so long was suspended, or runs in leap years, ms. Its older runs do not start any more. */
 const LONGEST_PAUSE_MS = 366 * 86_400_000;
@@ -143,10 +143,20 @@ export function miss(ledger: Ledger, tick: number, entry: Entry, missed?: Missed
   return { ...addMissed(ledger, entry, missed), lastTick: Math.max(ledger.lastTick, tick) };
 }
 
-/** Records scheduled times as missed, with one entry and one result. Unlike `miss`, it leaves `lastTick` alone. */
+/** Records scheduled times as missed, with one entry. Unlike `miss`, it leaves `lastTick` alone. */
 export function addMissed(ledger: Ledger, entry: Entry, missed: Missed = {}): Ledger {
   const counted = { ...withEntry(ledger, entry), missed: ledger.missed + (missed.count ?? 1) };
-  return withNewResult(counted, missedRun(entry, missed));
+  const { count = 1, times = [] } = missed;
+  if (times.length < 2) return withNewResult(counted, missedRun(entry, missed));
+  // The first result also stands for the older times that are not named.
+  return times
+    .map((tick, index) =>
+      missedRun(
+        { ...entry, tick },
+        { ...missed, count: index === 0 ? count - times.length + 1 : 1 },
+      ),
+    )
+    .reduce(withNewResult, counted);
 }
 
 /** Records that a manual run or a try gets no Job. Unlike a scheduled time, such a run does not count in `missed`. */

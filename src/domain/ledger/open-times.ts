@@ -12,12 +12,13 @@ import type { TimeSpan } from "../formats/span.ts";
 import { lacksTemplate } from "../objects/variables.ts";
 import { unitOfWork } from "./each-time.ts";
 import type { OpenTimes, OpenRange, SharedTimes } from "../formats/open-times.ts";
+import type { Ledger } from "../formats/ledger.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 export const MAX_OPEN_RANGES = 200;
 
 /**
- * Whether each scheduled time has work of its own, so that the job's open times are listed. The commands and the page lack the template
+ * Whether each scheduled time has work of its own, so that an open time is a problem. The commands and the page lack the template
  * of a reference, and so does the operator while a deploy replaces the CronJob. The status then has the last answer.
  */
 export function needsEachTime({ spec, status }: Pick<LockedCronJob, "spec" | "status">): boolean {
@@ -181,3 +182,9 @@ export const withTimesInDoubt = <T extends SharedTimes>(
     list,
     ranges.filter(isRepeatable).map((range) => ({ ...range, state })),
   );
+
+/** The open times that a restore or a re-creation has held back. */
+export function heldRanges({ openTimes, heldBack }: Ledger): OpenRange[] {
+  if (heldBack === undefined) return [];
+  return between(openTimes?.ranges, heldBack.from).filter(({ state }) => state === "MayHaveRun");
+}

@@ -1,7 +1,6 @@
 /** These functions find and store the records of backfills and retries (docs/design/launch.md#requests). Pure. */
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
-import type { MayHaveRun } from "../formats/past-run.ts";
 import type { Manual } from "../formats/run.ts";
 import type {
   RequestProgress,
@@ -16,16 +15,6 @@ export const MAX_OPEN_REQUESTS = 100;
 export const MAX_FIXED_TIMES = 1_000;
 /** The bound for the open requests as JSON, and again for those that have ended. etcd limits the size of a Ledger. */
 export const MAX_REQUESTS_SIZE = 200_000;
-
-/**
- * The id of a backfill that `restored --start` asks for. The ledger keeps the id and the progress of a backfill, so they tell what it has
- * started when the history does not.
- */
-export const restoredId = ({ at, first, last }: MayHaveRun): string =>
-  `restored-${at}-${first}-${last}`;
-
-/** Reads such an id: the time of the restore, and the first scheduled time. */
-export const RESTORED_ID = /^restored-(\d+)-(\d+)-\d+(-again)*$/;
 
 /** What the runs of a request have in `manual`. That is `backfill` also for a retry, because `retry` there means an automatic try. */
 export const asManual = ({ id }: { id: string }): Manual => ({ kind: "backfill", id });

@@ -43,7 +43,9 @@ export function missedRun(
 export interface Missed {
   /** So many times up to the one of the entry. Default: 1. */
   count?: number | undefined;
-  /** Where the period of the last one begins. */
+  /** The newest of them, oldest first, if each gets a result of its own. */
+  times?: readonly number[] | undefined;
+  /** Where the period of the last one begins. Times that an edit drops all have the begin of the first one. */
   previous?: number | undefined;
   /** A person has skipped the time, here or in a job before this one. The next run gets its period. */
   skip?: Pick<PastRun, "requested"> | undefined;

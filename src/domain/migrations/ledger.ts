@@ -12,6 +12,7 @@ import { withJobAndOutcome } from "./status.ts";
 import { OLD_REQUEST_FIELDS, withMigratedRequests, type OldRequestFields } from "./requests.ts";
 import { migratePast } from "./lines.ts";
 import { migratePeriods, OLD_PERIOD_FIELDS, type OldPeriodFields } from "./periods.ts";
+import { OLD_HELD_FIELDS, type OldHeldFields, migrateHeldBack } from "./held-back.ts";
 
 /** Old JSON calls `formerOwner` `of`. */
 type OldRun = Run & { of?: string };
@@ -28,12 +29,14 @@ interface OldFields {
 export type OldLedger = Omit<Ledger, "runs"> &
   Omit<OldFields, "runs"> &
   OldRequestFields &
+  OldHeldFields &
   OldPeriodFields & { runs: OldRun[] };
 
 export const OLD_LEDGER = allOf(
   LEDGER,
   OLD_REQUEST_FIELDS,
   OLD_PERIOD_FIELDS,
+  OLD_HELD_FIELDS,
   openObject<OldFields>()({
     runs: v.array(openObject<OldFields["runs"][number]>()({ of: v.optional(text) })),
     ahead: v.optional(RUN),
@@ -51,7 +54,9 @@ export function migrateLedger(old: OldLedger): Ledger {
     decisions: old.decisions.map(withJobAndOutcome),
     ...present({ past: old.past && migratePast(old.past) }),
   };
-  return migratePeriods(ahead === undefined ? ledger : withEarlyClaim(ledger, ahead));
+  return migrateHeldBack(
+    migratePeriods(ahead === undefined ? ledger : withEarlyClaim(ledger, ahead)),
+  );
 }
 
 const withFormerOwner = ({ of, ...run }: OldRun): Run => ({

@@ -1,6 +1,6 @@
 /**
  * Books the results of a write (docs/design/launch.md#the-books). The books are the cursor, the open times and the done spans, and the
- * history lines are their output. Each write of a ledger calls `withBooks`, so no step can forget one of them. Pure.
+ * history lines are their output. Each write of a ledger calls `book`, so no step can forget one of them. Pure.
  */
 import type { Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
@@ -14,14 +14,24 @@ import { spansNeedHistory } from "./done-record.ts";
 import { withCursor } from "./cursor-record.ts";
 import { withMissedPeriods } from "./missed-periods.ts";
 import { withOpenTimes } from "./open-times/record.ts";
+import { withoutTimesRunSince } from "../migrations/held-back.ts";
+
+export interface Booked {
+  ledger: Ledger;
+  /** Those of the write, as the History gets them. The ledger has only the lines of the newest ones. */
+  results: readonly PastRun[];
+}
 
 /** @param decided the new version, with the results that its step has handed in */
-export function withBooks(decided: Ledger, write: WriteFacts): Ledger {
-  const { unbooked = [], ...ledger } = decided;
+export function book(decided: Ledger, write: WriteFacts): Booked {
+  const { unbooked = [], ...ledger } = write.past
+    ? withoutTimesRunSince(decided, write.past)
+    : decided;
   const results = withMissedPeriods(unbooked.map(inWholeSeconds), decided, write);
   const facts = { ...write, results };
   const past = results.reduce(addPast, ledger.past);
-  return withOpenTimes(withCursor({ ...ledger, ...present({ past }) }, facts), facts);
+  const moved = withCursor({ ...ledger, ...present({ past }) }, facts);
+  return { ledger: withOpenTimes(moved, facts), results };
 }
 
 /** The History has whole seconds, and must give the same spans when a rebuilt ledger counts it again. */
@@ -40,7 +50,7 @@ function inWholeSeconds(result: PastRun): PastRun {
 export function writeNeedsHistory(ledger: Ledger, facts: TimesFacts): boolean {
   if (spansNeedHistory(ledger, facts)) return true;
   const { unbooked = [], openTimes } = ledger;
-  if (openTimes === undefined) return false;
+
   return unbooked.some((result) => {
     const { tick, previous, outcome } = result;
     if (previous === undefined || outcome === "Succeeded" || !hasStarted(result)) return false;

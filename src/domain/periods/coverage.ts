@@ -71,13 +71,14 @@ interface Evidence extends TimeSpan {
   apply(tally: Tally): void;
 }
 
-/** The stored spans, with the lines that they lack. A job that stores none has only its lines. */
+/** The stored spans, with the lines that they lack.  */
 export function doneOf(records: PeriodRecords, lines?: readonly SpannedLine[]): DoneSpans {
   const { owner, ledger, done } = records;
   const stored = ledger?.openTimes?.done;
   if (done !== undefined) return done;
   // After an edit to `@manual`, triggers are the times of the job. No write adds those.
-  if (stored && hasAllLines(stored, ledger?.past) && !isManual(owner.spec)) return stored;
+  const isWhole = hasAllLines(stored, ledger?.past) && stored?.counted?.isShort !== true;
+  if (stored && isWhole && !isManual(owner.spec)) return stored;
   return withUncountedLines(stored, lines ?? spannedLines(records), records.past);
 }
 

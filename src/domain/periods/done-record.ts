@@ -17,9 +17,9 @@ import {
 } from "../history/uncounted.ts";
 import { spannedLines } from "../history/line-periods.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import { needsEachTime, openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
+import { openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
-import { findRequest, RESTORED_ID } from "../ledger/request-queue.ts";
+import { findRequest } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
 import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
@@ -27,40 +27,51 @@ import { namesDate, namesPeriod } from "../ledger/each-time.ts";
 import { localDate } from "../schedule/units.ts";
 import type { DoneSpans, DoubtfulSpan } from "../formats/done-spans.ts";
 import type { PeriodRecords } from "../history/records.ts";
-import type { TimesFacts, BookFacts } from "./facts.ts";
+import { type TimesFacts, type BookFacts, hasOwnWork } from "./facts.ts";
 import { merged, spanOf, spanOfEqual, within, type TimeSpan } from "../formats/span.ts";
-
-/** A job that has once needed each time goes on with its spans, so that an edit from Queue to Forbid and back loses none. */
-function keepsSpans({ openTimes }: Ledger, { owner }: TimesFacts): boolean {
-  const hasNeededEachTime = openTimes?.done !== undefined || openTimes?.ranges !== undefined;
-  return hasNeededEachTime || (owner !== undefined && needsEachTime(owner));
-}
+import { present } from "../../base/present.ts";
 
 /**
  * Whether this write has to read the History, because the spans may lack lines that have left the ledger. Only a write that adds
  * a line, or after which no run is active, does that.
  */
 export const spansNeedHistory = (ledger: Ledger, facts: TimesFacts): boolean =>
-  keepsSpans(ledger, facts) &&
   (ledger.unbooked !== undefined || (ledger.past !== undefined && ledger.runs.length === 0)) &&
-  !needsNoHistory(ledger.openTimes?.done, facts.before.past);
+  lacksOldResults(ledger.openTimes?.done, ledger.unbooked ?? [], facts);
 
-/** The spans with each line before this write; undefined if the job keeps none, or the History is needed and was not read. */
+/** A backfill of last month's Monday is its second run, and short books no longer have the first one. */
+function lacksOldResults(
+  done: DoneSpans | undefined,
+  results: readonly PastRun[],
+  facts: TimesFacts,
+): boolean {
+  const { past } = facts.before;
+  if (done?.counted?.isShort !== true) return !needsNoHistory(done, past);
+  const mayBeOld = (result: PastRun): boolean =>
+    result.told !== undefined || (!isScheduled(result) && kindOfRun(result) !== "trigger");
+  return hasOwnWork(facts) || !hasAllLines(done, past) || results.some(mayBeOld);
+}
+
+/** The spans with each line before this write; undefined if the History is needed and was not read. */
 export function spansBefore(ledger: Ledger, facts: BookFacts): DoneSpans | undefined {
   const { owner, before, schedule } = facts;
   const stored = ledger.openTimes?.done;
-  if (hasAllLines(stored, before.past)) return stored;
-  if (owner === undefined || !keepsSpans(ledger, facts)) return undefined;
-  const ledgerLinesSuffice = needsNoHistory(stored, before.past);
+  const ledgerLinesSuffice = !lacksOldResults(stored, facts.results, facts);
+  if (ledgerLinesSuffice && hasAllLines(stored, before.past)) return stored;
+  if (owner === undefined) return undefined;
   const past = facts.past ?? (ledgerLinesSuffice ? resultsIn(before.past) : undefined);
   if (past === undefined) return undefined;
   const records = { owner, ledger: before, past, schedule };
   const added = withUncountedLines(stored, spannedLines(records), past);
   // A rebuilt ledger may have a run whose line is in the History. That result is counted now, and must not count again at the run's end.
-  const done = withAllCounted(added, {
-    ...before,
-    runs: before.runs.filter((run) => past.every(({ token }) => token !== run.token)),
-  });
+  const counted = added.counted && present({ ...added.counted, isShort: undefined });
+  const done = withAllCounted(
+    { ...added, ...present({ counted }) },
+    {
+      ...before,
+      runs: before.runs.filter((run) => past.every(({ token }) => token !== run.token)),
+    },
+  );
   // In a fleet, the other clusters have still to tell of their runs.
   if (ledgerLinesSuffice || owner.spec.fleet !== undefined) return done;
   return withUnknownSpans(done, lostSpans({ ...records, done }, before));
@@ -209,8 +220,8 @@ function intentOf(run: Run | undefined, ledger: Ledger | undefined): Intent {
     at,
   } = findRequest(ledger, manual.id) ?? {};
   const isOutdated = openAt(ledger.openTimes, tick)?.state === "Outdated";
-  // `retry` refuses a time in doubt without `--unfinished`, and `restored --start` is for the times that a person has checked.
-  const isChecked = (kind === "Retry" && source !== "Upstream") || RESTORED_ID.test(manual.id);
+  // `retry` refuses a time in doubt without `--unfinished`.
+  const isChecked = kind === "Retry" && source !== "Upstream";
   const checkedAt = isChecked && unfinished ? at : undefined;
   return { isUnasked: onlyOpen && !unfinished && !isOutdated, isChecked, checkedAt };
 }

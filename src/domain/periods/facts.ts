@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Schedule } from "../schedule/index.ts";
+import { needsEachTime } from "../ledger/open-times.ts";
 
 /** What a write of the ledger knows beside its new version. */
 export interface TimesFacts {
@@ -25,6 +26,10 @@ export interface BookFacts extends WriteFacts {
   /** Those of this write, each with its period. */
   results: readonly PastRun[];
 }
+
+/** The books of a deleted job go to its successor, which may need each time. */
+export const hasOwnWork = ({ owner }: Pick<TimesFacts, "owner">): boolean =>
+  owner === undefined || needsEachTime(owner);
 
 /** What the period of a time is chosen from. */
 export interface PeriodFacts {

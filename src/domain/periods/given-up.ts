@@ -26,9 +26,9 @@ export function withGiveUpOfOther(
   const token = ledger.token + 1;
   const line = { ...giveUp, startedAt: at, token, replica, ...present({ previous }) };
   const next = withNewResult({ ...withCursorAt(ledger, tick), token }, line);
-  const { openTimes } = ledger;
+  const { openTimes = {} } = ledger;
   const hasRest = begin !== undefined && previous !== undefined && begin < previous;
-  if (!hasRest || openTimes?.since === undefined) return next;
+  if (!hasRest) return next;
   const rest = asRanges([{ tick: previous, previous: begin }], "Missed");
   return { ...next, openTimes: withTimesOpen(withTimesClosed(openTimes, tick), rest) };
 }

@@ -4,11 +4,11 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { between, lastOf } from "../ledger/open-times.ts";
-import { isDone, outcomeAt, type TimeOutcome } from "../history/outcome.ts";
+import { isDone, outcomeAt } from "../history/outcome.ts";
 import { specText } from "../schedule/spec.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { hasStarted, isScheduled, leavesPeriod } from "../ledger/lines.ts";
+import { isScheduled } from "../ledger/lines.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import type { ManualFacts } from "./facts.ts";
 import { requestsIn } from "../ledger/request-queue.ts";
@@ -47,17 +47,7 @@ export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | 
   const applied = ledger.schedule === specText(owner.spec) ? schedule : undefined;
   const time =
     applied?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
-  // A job without open times has only these lines of a time that an edit has added, and whose backfill has failed.
-  const backfilled = past
-    .filter((line) => hasStarted(line) && line.previous !== undefined)
-    .flatMap(({ tick }) => (time < tick && tick <= latest && tick !== added ? tick : []));
-  const outcomeOf = (tick: number): TimeOutcome | undefined =>
-    outcomeAt({ owner, ledger, past }, tick);
-  const undone = [time, Math.max(0, ...backfilled)].filter(
-    (tick) => tick > 0 && !isDone(outcomeOf(tick)),
-  );
-  // No doubt keeps the next run from the hours of a skipped or dropped time, but it keeps a retry from those of the failed backfill.
-  return undone.find((tick) => !leavesPeriod(outcomeOf(tick)?.line)) ?? undone[0];
+  return time > 0 && !isDone(outcomeAt({ owner, ledger, past }, time)) ? time : undefined;
 }
 
 /**

@@ -6,13 +6,14 @@ import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
 import type { RepeatedSpan } from "../formats/done-spans.ts";
-import { contains, merged, type TimeSpan } from "../formats/span.ts";
+import { contains, merged, type TimeSpan, without } from "../formats/span.ts";
 import { periodsLeft } from "./open.ts";
 import { isOpenRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { countOf, lastOf, openAt, withoutSpan } from "../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../formats/open-times.ts";
 import { voidSkips } from "../periods/open-times/skips.ts";
+import { openOrAtWork } from "../periods/coverage.ts";
 
 /** The status has only the newest ranges, because each change of the status carries them all. */
 const MOST_SHOWN = 20;
@@ -56,13 +57,22 @@ function oldestUnaskedRepetition(again: readonly RepeatedSpan[]): TimeSpan | und
   return oldest && merged(again).find((span) => contains(span, oldest));
 }
 
-/** undefined for a job that does not need each time and has no open one. */
+/** The oldest span that the proof shows as unknown. An open time and an active run have their own advice. */
+function oldestUnknownSpan(ledger: Ledger, unknown: readonly TimeSpan[]): TimeSpan | undefined {
+  const others = openOrAtWork(ledger);
+  return unknown.flatMap((span) => without(span, others))[0];
+}
+
+const shownSpan = (span: TimeSpan | undefined): { from: string; to: string } | undefined =>
+  span && { from: rfc3339(span.from), to: rfc3339(span.to) };
+
+/** Only a job that needs each time shows this, because only there an open time is a problem. */
 export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   const { since, unknown, done } = ledger.openTimes ?? {};
   const ranges = shownRanges(ledger);
   const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
-  const repeated = done?.again && oldestUnaskedRepetition(done.again);
+
   return present({
     since: since === undefined ? undefined : rfc3339(since),
     count,
@@ -87,7 +97,8 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
       last: rfc3339(unknown.last),
       count: unknown.count,
     },
-    repeated: repeated && { from: rfc3339(repeated.from), to: rfc3339(repeated.to) },
+    repeated: shownSpan(done?.again && oldestUnaskedRepetition(done.again)),
+    unknownSpan: shownSpan(done?.unknown && oldestUnknownSpan(ledger, done.unknown)),
   });
 }
 

@@ -133,11 +133,14 @@ export function withResolution(
       message,
     };
   }
-  if (unknown)
+  if (unknown) {
+    // The list has no period of these times, so the command tells where the first one begins.
+    const line = { tick: unknown.last, reason, spanFrom: asked.previous ?? unknown.first - 1 };
     return {
-      ledger: withList(finished, { unknown: undefined }),
+      ledger: withWord(withList(finished, { unknown: undefined }), line, signature),
       message: closedText(unknown.count, unknown.first, unknown.last),
     };
+  }
   return {
     ledger: finished,
     message: `nothing is ${verb} for ${person}, because a run or another person was first at ${rfc3339(from)}`,
@@ -200,10 +203,7 @@ function withClosed(
   const failure = resultsIn(before.past).findLast(({ outcome }) => outcome === "Failed");
   // The count of failures in a row ends when the newest failure is closed. If the ledger has no line of a failure, the count ends
   // once no open time is left.
-  const endsFailures =
-    failure === undefined
-      ? openTimes?.since !== undefined && openTimes.ranges === undefined
-      : isInRange(failure);
+  const endsFailures = failure === undefined ? openTimes?.ranges === undefined : isInRange(failure);
   // These entries keep the alerts and the problems of a missed or failed run going.
   const isAlarm = (entry: Entry): boolean =>
     isInRange(entry) &&

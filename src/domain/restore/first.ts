@@ -28,7 +28,7 @@ import {
 } from "./succession.ts";
 import { withMigratedStatus } from "../migrations/status.ts";
 import { isFromVelero } from "../objects/velero.ts";
-import { withBooks } from "../periods/books.ts";
+import { book } from "../periods/books.ts";
 
 /** What a first ledger can be made from, beside the LockedCronJob and its Jobs. */
 export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
@@ -111,7 +111,7 @@ export function firstLedger(o: Origins, found: RestoreFacts): Ledger {
   }
 
   ledger = withoutTries(ledger, scene);
-  ledger = withBooks(ledger, { ...scene, before: rebuilt });
+  ledger = book(ledger, { ...scene, before: rebuilt }).ledger;
   return { ...ledger, token: tokenFromClock(ledger.token, Math.max(now, declaredAt)) };
 }
 
@@ -142,7 +142,7 @@ function fromPredecessor(
   if (!o.isCopy) return withOwnTimes(ledger, scene);
   const restored = withRestoredJobs(ledger, scene, o.pods);
   // The time of a Job that was not restored is open.
-  return restored.unbooked ? withBooks(restored, { ...scene, before: ledger }) : restored;
+  return restored.unbooked ? book(restored, { ...scene, before: ledger }).ledger : restored;
 }
 
 /** Adds these runs, whose Job may be gone, as active. Each trigger for which a predecessor has a Job counts as carried out. */

@@ -6,18 +6,22 @@
  * Only the calendars tell which times were due by an instant. A calendar, or the job in spec.after, may come later than the ledger, so
  * this is a step of its own. Pure.
  */
-import { leastAnchor } from "../ledger/backlog.ts";
+import { leastAnchor, dueIn, hasAllTimes } from "../ledger/backlog.ts";
 import { ticksFrom, restoredAt } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { withMovedTimesStored } from "../periods/moved-periods.ts";
-import type { Schedule } from "../schedule/index.ts";
+import { type Schedule, NO_TIMES } from "../schedule/index.ts";
 import { holdDue, type RestoreFacts } from "./restore.ts";
 import type { Results } from "../after/results.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 
 /** Whether the ledger needs the step `noteMoves`, and the schedule is known well enough for it. */
-export const lacksMoves = ({ moved, unknownUntil }: Ledger, schedule: Schedule): boolean =>
-  // A job that has its times from another one has no expression while that one is missing or not valid.
-  unknownUntil === undefined ? schedule.isMoved && moved !== true : schedule.resolved.length > 0;
+export function lacksMoves(ledger: Ledger, schedule: Schedule): boolean {
+  const { moved, unknownUntil } = ledger;
+  if (unknownUntil === undefined) return schedule.isMoved && moved !== true;
+  // While the job before it has no valid schedule, a follower gets only the times that this job has recorded.
+  return hasAllTimes(ledger, schedule) || dueIn(ledger, schedule, unknownUntil) !== undefined;
+}
 
 /**
  * The newest time that the job in spec.after had decided by an instant. Its schedule cannot tell, because an edit may have moved
@@ -66,9 +70,12 @@ export function reopenedAnchor(ledger: Ledger, source: Results, now: number): nu
 /** The ledger with this unmoved anchor. If a restore has left `unknownUntil`, the times that were due by then are held back. */
 export function withMoves(before: Ledger, scene: RestoreFacts, anchor: number): Ledger {
   const { unknownUntil, ...rest } = before;
-  const ledger: Ledger = { ...rest, anchor, moved: true };
+  const { schedule = NO_TIMES } = scene;
+  const isMoved = schedule.isMoved || !hasInheritedTimes(scene.owner.spec);
+  const ledger: Ledger = { ...rest, anchor, ...(isMoved && { moved: true }) };
   if (unknownUntil === undefined) return ledger;
   const held = holdDue(ledger, unknownUntil, scene);
+  if (!hasAllTimes(ledger, schedule)) return { ...held, unknownUntil };
   // The restored calendar is the nearest to the one that the lost runs have had.
-  return scene.schedule?.isMoved ? withMovedTimesStored(held, scene.schedule, scene.now) : held;
+  return schedule.isMoved ? withMovedTimesStored(held, schedule, scene.now) : held;
 }

@@ -5,7 +5,7 @@ import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { asRanges, withTimesInDoubt, openAt, withTimesOpen } from "../ledger/open-times.ts";
+import { asRanges, withTimesInDoubt, withTimesOpen } from "../ledger/open-times.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { listOfStatus } from "../requests/open-times-status.ts";
 
@@ -16,13 +16,10 @@ import { listOfStatus } from "../requests/open-times-status.ts";
 export function listForMark(ledger: Ledger): OpenTimes | undefined {
   const { openTimes: list, runs } = ledger;
   if (list === undefined) return undefined;
-  const isTracked = ({ tick }: Run): boolean =>
-    list.since !== undefined || openAt(list, tick) !== undefined;
+
   const mayHaveJob = (run: Run): boolean =>
     run.jobUID !== undefined || (run.manual !== undefined && hasUnsettled(run));
-  const active = runs.filter(
-    (run) => isTracked(run) && !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run),
-  );
+  const active = runs.filter((run) => !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run));
   return withTimesOpen(
     list,
     active.flatMap((run) => asRanges([run], "MayHaveRun")),

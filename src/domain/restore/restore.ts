@@ -9,7 +9,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { nameTaken } from "../runs/end.ts";
-import { backlogOf, rangeOf, withListed, withUndecided } from "../ledger/backlog.ts";
+import { backlogOf, withListed, withUndecided, listTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
 import { jobOf, type JobView } from "../job/job.ts";
 import { timesInLedger } from "./decided.ts";
@@ -24,7 +24,7 @@ import {
 } from "../ledger/ledger.ts";
 import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
-import { periodsIn } from "../formats/period-ranges.ts";
+import { periodsIn, type RunPeriod, periodAt } from "../formats/period-ranges.ts";
 import { cancelRetry, manualOfTry, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
@@ -63,6 +63,10 @@ import { withListOfMark } from "./open-times.ts";
 import { cursorAfterOldMark } from "../migrations/periods.ts";
 import { mergedCursor } from "../ledger/cursor.ts";
 import { missedRun, withNewResult } from "../ledger/results.ts";
+import { MAX_LISTED_TIMES } from "../formats/open-times.ts";
+import { asRanges, countOf, heldRanges, lastOf, withTimesOpen } from "../ledger/open-times.ts";
+import { periodBySchedule } from "../periods/period.ts";
+import { withSuccessesOfMark } from "./second-end.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
 export interface RestoreFacts {
@@ -85,8 +89,6 @@ export type Why = keyof typeof WHY;
 
 export const isOfRestore = (reason: Reason): reason is Why => reason in WHY;
 
-/** `mayHaveRun` keeps so many ranges. The history has the earlier ones. */
-const MAX_RANGES = 50;
 /** `restore.problem` keeps so many characters. */
 const MAX_PROBLEM = 1_000;
 
@@ -109,17 +111,16 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
     const why = whyNot({ ...retry, manual: manualOfTry(retry) }, loss);
     if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
   }
-  if (mark !== undefined) ledger = upToMark(ledger, mark, scene);
+  if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
   if (unknownUntil === undefined) return ledger;
   const { spec } = scene.owner;
-  const hasMovedTimes =
+  const mayLackTimes =
+    hasInheritedTimes(spec) ||
     spec.businessDays !== undefined ||
     ledger.moved !== undefined ||
     scene.schedule?.isMoved === true;
-  // The schedule of the scene may still lack a calendar. So the ledger keeps `unknownUntil`, and moved.ts holds back the rest.
-  return hasMovedTimes
-    ? { ...passOverDue(ledger, unknownUntil, scene), unknownUntil }
-    : holdDue(ledger, unknownUntil, scene);
+  // A calendar, or the job that this one has its times from, may be restored later. So moved.ts holds back the rest.
+  return { ...holdDue(ledger, unknownUntil, scene), ...(mayLackTimes && { unknownUntil }) };
 }
 
 /** Records the times that the checkpoint has decided or tried, and takes over its counters, its requests and its open times. */
@@ -148,18 +149,9 @@ function upToMark(before: Ledger, mark: Mark, scene: RestoreFacts): Ledger {
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
 }
 
-const passOverDue = (ledger: Ledger, until: number, scene: RestoreFacts): Ledger =>
-  passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
-
 /** The ledger in which each undecided time that was due by the instant `until` is held back, because it may have run. */
-export function holdDue(ledger: Ledger, until: number, scene: RestoreFacts): Ledger {
-  const held = passOverDue(ledger, until, scene);
-  // The job from which a follower has its times may be restored later, and bring further times. The anchor keeps those decided too.
-  const anchor = hasInheritedTimes(scene.owner.spec)
-    ? (scene.schedule?.unmovedAt(until) ?? until)
-    : 0;
-  return { ...held, anchor: Math.max(held.anchor, anchor) };
-}
+export const holdDue = (ledger: Ledger, until: number, scene: RestoreFacts): Ledger =>
+  passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
 
 /** Cancels a try that may have started since the backup, and tells a person how to retry the run. */
 function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: RestoreFacts): Ledger {
@@ -242,7 +234,7 @@ export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: RestoreFac
   if (manual === undefined) return record(rest, entry, { first: tick, count: 1 }, scene);
   const recorded = addMissedJob(rest, entry, jobName, manual);
   return manual.kind === "backfill"
-    ? withHeldRange(recorded, { first: tick, last: tick, count: 1 }, scene)
+    ? withRequestedHeld(recorded, [run], scene)
     : asRestored(recorded, scene, heldTriggerText(manual, scene.owner));
 }
 
@@ -276,11 +268,7 @@ function record(
   scene: RestoreFacts,
 ): Ledger {
   if (entry.reason === Reason.MayHaveRun) {
-    return withHeldRange(
-      addMissed(ledger, entry, { count }),
-      { first, last: entry.tick, count },
-      scene,
-    );
+    return withReviewFrom(addMissed(ledger, entry, { count }), first, scene);
   }
   return withNewResult(withEntry(ledger, entry), {
     ...missedRun(entry, { count }),
@@ -288,16 +276,21 @@ function record(
   });
 }
 
-/** Adds times to `mayHaveRun`. If they continue the last range of the same restore, that range grows. */
-function withHeldRange(ledger: Ledger, times: TimeRange, scene: RestoreFacts): Ledger {
-  const { mayHaveRun: ranges = [] } = ledger;
-  const range = { ...times, at: scene.now };
-  const before = ranges.at(-1);
-  const goesOn = before?.at === range.at && scene.schedule?.next(before.last) === range.first;
-  const mayHaveRun = goesOn
-    ? [...ranges.slice(0, -1), { ...range, first: before.first, count: before.count + range.count }]
-    : [...ranges, range].slice(-MAX_RANGES);
-  return { ...ledger, mayHaveRun };
+/** The ledger in which the review of a restore reaches back to this time. */
+function withReviewFrom(ledger: Ledger, tick: number, { owner, now }: RestoreFacts): Ledger {
+  const { at = 0, from = tick } = ledger.heldBack ?? {};
+  const isReviewed = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
+  return { ...ledger, heldBack: { at: now, from: isReviewed ? tick : Math.min(from, tick) } };
+}
+
+/** Opens the times of a request as `MayHaveRun`, also those that have succeeded before: the request may have done them a second time. */
+function withRequestedHeld(
+  ledger: Ledger,
+  periods: readonly RunPeriod[],
+  scene: RestoreFacts,
+): Ledger {
+  const openTimes = withTimesOpen(ledger.openTimes ?? {}, asRanges(periods, "MayHaveRun"));
+  return withReviewFrom({ ...ledger, openTimes }, periods[0]?.tick ?? Infinity, scene);
 }
 
 /**
@@ -374,13 +367,12 @@ function holdBackfill(
     "state" in asked
       ? withListed(fixed, fixed.at(-1) ?? to, later ? schedule : NO_TIMES)
       : timesOfAsked(asked, schedule);
-  const held = rangeOf(
-    times,
-    reachedBy(ledger, id) ?? from - 1,
-    Math.min(to, Math.max(now, ticksFrom(ledger))),
-  );
+  const held = listTimes(times, times.next(reachedBy(ledger, id) ?? from - 1), {
+    to: Math.min(to, Math.max(now, ticksFrom(ledger))),
+    most: MAX_LISTED_TIMES,
+  }).map((tick) => periodAt(request.periods, tick) ?? periodBySchedule(times, tick));
   // The annotation may ask for times of the future.
-  if (held === undefined && request.source === "Annotation") return ledger;
+  if (held.length === 0 && request.source === "Annotation") return ledger;
   const isListed = request.source === "List";
   const message = `${requestName(request)} has ended, because its times may have run since the backup. To review them: ${commandFor(owner.metadata, isListed ? "status" : "restored")}`;
   const ended = withRequestEnded(ledger, request, {
@@ -388,9 +380,9 @@ function holdBackfill(
     reason: Reason.MayHaveRun,
     message,
   });
-  return held === undefined || isListed
+  return held.length === 0 || isListed
     ? asRestored(ended, scene, message)
-    : withHeldRange(ended, held, scene);
+    : withRequestedHeld(ended, held, scene);
 }
 
 const heldTriggerText = ({ id }: Manual, owner: LockedCronJob): string =>
@@ -426,9 +418,9 @@ export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
 
 /** The message for the event of a restore that was recognised at `now`. */
 export function restoredText(ledger: Ledger, { owner, now }: RestoreFacts): string {
-  const ranges = (ledger.mayHaveRun ?? []).filter(({ at }) => at === now);
-  const count = ranges.reduce((sum, range) => sum + range.count, 0);
-  const last = rfc3339(Math.max(0, ...ranges.map((range) => range.last)));
+  const ranges = ledger.heldBack?.at === now ? heldRanges(ledger) : [];
+  const count = countOf(ranges);
+  const last = rfc3339(Math.max(0, ...ranges.map(lastOf)));
   const times = count === 1 ? `Run ${last}` : `${count} runs up to ${last}`;
   return [
     "It was restored from a backup. What has run since then does not start again",

@@ -1,12 +1,13 @@
 /** How a run has ended: first by its Job, and then by the ends of its pods (docs/design/launch.md#the-pod-watch). Pure. */
 import { Reason } from "../../api/reasons.ts";
-import type { Ledger } from "../formats/ledger.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Run } from "../formats/run.ts";
 import type { Evidence } from "../job/evidence.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { isInDoubt } from "../job/pod-end.ts";
 import type { Ending } from "./end.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import { hasOwnWork } from "../periods/facts.ts";
 
 export interface Result extends Evidence, Pick<Ending, "success" | "failure"> {
   /** Of its entry in status.decisions. */
@@ -57,10 +58,8 @@ export function resultOfJob(run: Run, job: JobView, at: number): Result {
  * Whether a plain failure of the main container shows that the work is undone. Where a try or `retry --all` repeats a failed run
  * without a look at it, each container counts. So it does in a run that never started, whose main container we have killed.
  */
-export const mainContainerDecides = (run: Run, { openTimes }: Ledger): boolean =>
-  run.mayRetry !== true &&
-  openTimes?.since === undefined &&
-  run.stop?.reason !== Reason.NeverStarted;
+export const mainContainerDecides = (run: Run, owner: LockedCronJob | undefined): boolean =>
+  run.mayRetry !== true && !hasOwnWork({ owner }) && run.stop?.reason !== Reason.NeverStarted;
 
 /** The result of a finished Job, with what its pods say. */
 export function judgeJob(run: Run, job: JobView, at: number, pods: Evidence): Result {

@@ -25,6 +25,7 @@ import { waitingRuns, waitingStatus, type WaitingRun } from "./waiting.ts";
 import { currentOf, dueAtOf } from "../gates/lateness.ts";
 import { timesInLedger } from "../restore/decided.ts";
 import type { StatusAdditions } from "./additions.ts";
+import { needsEachTime } from "../ledger/open-times.ts";
 
 const NEXT_TIMES = 5;
 /** The fields that only the ledger knows. */
@@ -152,7 +153,7 @@ function factsOf(facts: StatusFacts, ledger: Ledger, runs: readonly Run[]) {
     lastTrigger:
       triggers?.find((id) => asked?.ok === true && id === asked.value.id) ?? triggers?.at(-1),
     requests: requestsStatus(ledger),
-    openTimes: openTimesStatus(ledger),
+    openTimes: needsEachTime(owner) ? openTimesStatus(ledger) : undefined,
     skips: ledger.openTimes?.skips && skipsStatus(ledger, currentOf(facts)),
     backfill: backfillStatus(ledger),
     lastScheduleTime: lastLaunched === undefined ? undefined : rfc3339(lastLaunched),

@@ -5,13 +5,13 @@
 import { signal, type ReadonlySignal, type Signal } from "@preact/signals";
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { readHistory, type HistoryContents } from "../../domain/formats/history.ts";
-import { BATCH } from "../../domain/ledger/lines.ts";
 import type { Past } from "../../domain/formats/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
 import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { pause, retryDelayMs } from "../../kube/transport/waiting.ts";
+import { BATCH } from "../../domain/ledger/results.ts";
 
 const BACKOFF = { baseMs: 200, maxMs: 30_000 };
 

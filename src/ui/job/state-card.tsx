@@ -98,6 +98,9 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
               {reason === ProblemReason.Repeated && (
                 <CalendarLink object={object} tick={parseTime(openTimes?.repeated?.to)} />
               )}
+              {reason === ProblemReason.UnknownSpan && (
+                <CalendarLink object={object} tick={parseTime(openTimes?.unknownSpan?.to)} />
+              )}
               {reason === UNPROVEN && (
                 <CalendarLink object={object} tick={unproven.value?.at(-1)?.tick ?? 0} />
               )}

@@ -204,7 +204,9 @@ describe("an edited schedule", () => {
   it("counts from the moment of the edit", async () => {
     const now = NOON - MINUTE;
     const { written, missed } = await rebased(edited, now);
-    expect(written).toEqual([{ ...old, schedule: action.schedule, anchor: now }]);
+    expect(written).toEqual([
+      { ...old, schedule: action.schedule, anchor: now, openTimes: { since: now } },
+    ]);
     expect(missed).toEqual([]);
   });
 

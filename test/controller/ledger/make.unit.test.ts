@@ -59,11 +59,13 @@ function making(parts: {
   return { context, written, said, missed };
 }
 
+const openTimes = { since: token };
+
 describe("a ledger that is made", () => {
   it("begins when the LockedCronJob was made", async () => {
     const { context, written } = making({});
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger({ token })]);
+    expect(written).toEqual([aLedger({ token, openTimes })]);
   });
 
   it("knows of the last tick that the status tells", async () => {
@@ -202,7 +204,7 @@ describe("a ledger that was lost", () => {
     const owner = { ...aLockedCronJob(), status: { lastScheduleTime: at(NOON - HOUR), token: 5 } };
     const { context, written } = making({ owner, last: { uid: "lease-0", ledger: last } });
     await initLedger(context, KEY);
-    expect(written).toEqual([{ ...last, token }]);
+    expect(written).toEqual([{ ...last, token, openTimes }]);
   });
 
   it("of which the status tells more is behind", async () => {
@@ -226,7 +228,7 @@ describe("a ledger that was lost", () => {
     const ledger = { ...last, owner: "owner-0" };
     const { context, written } = making({ last: { uid: "lease-0", ledger } });
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger({ token })]);
+    expect(written).toEqual([aLedger({ token, openTimes })]);
   });
 });
 
@@ -237,7 +239,7 @@ describe("a corrupt ledger", () => {
   it("that knew of no pending POST is made anew", async () => {
     const { context, written } = making({ contents: corrupt(false) });
     await initLedger(context, KEY);
-    expect(written).toEqual([aLedger({ token })]);
+    expect(written).toEqual([aLedger({ token, openTimes })]);
   });
 
   it("that did is put back as it was, by whoever has read it", async () => {
@@ -247,7 +249,7 @@ describe("a corrupt ledger", () => {
       last: { uid: "lease-1", ledger: last },
     });
     await initLedger(context, KEY);
-    expect(written).toEqual([{ ...last, token }]);
+    expect(written).toEqual([{ ...last, token, openTimes }]);
   });
 
   it.each<[what: string, last: { uid: string; ledger: Ledger } | undefined]>([

@@ -65,5 +65,5 @@ it("an edit records a time that waits for its moved run, if it passes over that 
     edited.schedule.schedule,
     MONDAY - HOUR,
   );
-  expect(dropped).toEqual({ last: SUNDAY, count: 1 });
+  expect(dropped).toEqual({ last: SUNDAY, count: 1, newest: [SUNDAY] });
 });

@@ -65,21 +65,25 @@ describe("45 minutes after the last decided time", () => {
   ])("%s", (_, old, edited, want, count, last) => {
     const { ledger, dropped } = carryOver(before, read(old), read(edited), NOW);
     expect(next(ledger, read(edited))).toEqual(want);
-    expect(dropped).toEqual(count && { count, last: minute(last!) });
+    expect([dropped?.count, dropped?.newest.length, dropped?.last]).toEqual([
+      count,
+      count,
+      last && minute(last),
+    ]);
   });
 
   it("a second edit keeps what all three schedules have", () => {
     const [a, b, c] = [read("*/10 * * * *"), read("*/5 * * * *"), read("0,15,20,50 * * * *")];
     const { ledger, dropped } = carryOver(carryOver(before, a, b, NOW).ledger, b, c, minute(56));
     expect(next(ledger, c)).toEqual([20, 50, 60, 75, 80]);
-    expect(dropped).toEqual({ count: 4, last: minute(55) });
+    expect(dropped).toMatchObject({ count: 4, last: minute(55) });
   });
 
   it("the newest thousand stay, and the older ones are counted", () => {
     const each = read("* * * * *");
     const { ledger, dropped } = carryOver(before, each, each, minute(1_005));
     expect([ledger.carried?.length, next(ledger, each, 1)]).toEqual([1_000, [6]]);
-    expect(dropped).toEqual({ count: 5, last: minute(5) });
+    expect(dropped).toMatchObject({ count: 5, last: minute(5) });
   });
 });
 
@@ -147,7 +151,7 @@ describe("an edit", () => {
 
   it("reports a single time that it drops", () => {
     const { dropped } = carryOver(before, tens, read("*/20 * * * *"), minute(25));
-    expect(dropped).toEqual({ last: minute(10), count: 1 });
+    expect(dropped).toMatchObject({ last: minute(10), count: 1 });
   });
 
   it("of an interval to fixed times keeps those that both have", () => {

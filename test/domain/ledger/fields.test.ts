@@ -20,7 +20,7 @@ const full = aLedger({
   yielded: ["trigger"],
   taken: ["digest"],
   restore: { at: 1, problem: "lost" },
-  mayHaveRun: [{ first: 1, last: 2, count: 2, at: 3 }],
+  heldBack: { at: 3, from: 1 },
   lastLaunched: 1,
   cursor: { at: 1, lastTick: 1 },
   lastSuccess: 2,

@@ -7,7 +7,7 @@ import { MAX_DONE_SPANS } from "../../../src/domain/ledger/done-spans.ts";
 import { SPAN_LISTS } from "../../../src/domain/formats/done-spans.ts";
 import { aLedger, aLockedCronJob, aRun, at, HOUR, NOON } from "../../../tools/samples/objects.ts";
 import { addPast, withNewResult } from "../../../src/domain/ledger/results.ts";
-import { writeNeedsHistory, withBooks } from "../../../src/domain/periods/books.ts";
+import { writeNeedsHistory, book } from "../../../src/domain/periods/books.ts";
 import { present } from "../../../src/base/present.ts";
 
 const hour = (count: number) => NOON + count * HOUR;
@@ -61,7 +61,7 @@ function aJob() {
       const reads = writeNeedsHistory(next, facts) && !job.isHistoryDown;
       job.reads += Number(reads);
       const past = reads ? job.history.slice(0, -1) : undefined;
-      const text = serializeLedger(withBooks(next, { ...facts, past }));
+      const text = serializeLedger(book(next, { ...facts, past }).ledger);
       job.ledger = (parseLedger(text) as { ledger: Ledger }).ledger;
     },
     spans: () => ({ ...job.ledger.openTimes?.done, counted: undefined }),

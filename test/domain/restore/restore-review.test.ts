@@ -21,8 +21,12 @@ import {
 import { statusOf } from "../../builders/status.ts";
 
 const RESTORE = NOON + 500;
-const RANGE = { first: NOON - 2 * HOUR, last: NOON, count: 3, at: RESTORE };
-const TIMES = { restore: { at: RESTORE }, mayHaveRun: [RANGE] };
+const RANGE = { first: NOON - 2 * HOUR, ms: HOUR, count: 3, state: "MayHaveRun" } as const;
+const TIMES = {
+  restore: { at: RESTORE },
+  heldBack: { at: RESTORE, from: RANGE.first },
+  openTimes: { ranges: [RANGE] },
+};
 const PROBLEM = { restore: { at: RESTORE, problem: "Ledger team/report was not restored" } };
 
 function job(fields: Partial<Ledger>, reviewed?: number) {
@@ -74,8 +78,10 @@ it("a restore that leaves nothing open is shown, and is no problem", () => {
 it("a review hides what is not after it", () => {
   const { owner } = job({ ...TIMES, ...PROBLEM }, RESTORE);
   expect([owner.status.restore, conditionOf(owner, "Restored")]).toEqual([undefined, undefined]);
-  const later = { ...RANGE, count: 2, at: RESTORE + 1 };
-  const { status } = job({ restore: { at: later.at }, mayHaveRun: [RANGE, later] }, RESTORE).owner;
+  const { status } = job(
+    { ...TIMES, heldBack: { at: RESTORE + 1, from: NOON - HOUR } },
+    RESTORE,
+  ).owner;
   expect(status.restore?.mayHaveRun).toMatchObject([{ count: 2 }]);
 });
 

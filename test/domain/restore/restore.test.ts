@@ -32,6 +32,9 @@ import {
 import { aScene, hour, linesOf } from "../../builders/scene.ts";
 import { begunUpTo } from "../../builders/queue.ts";
 import { withReached } from "../../../src/domain/ledger/request-queue.ts";
+import { booked } from "../booked.ts";
+import { heldRanges } from "../../../src/domain/ledger/open-times.ts";
+import { inRows } from "../../../src/domain/restore/review.ts";
 
 const ranAt = (n: number, more: Partial<Ledger> = {}): Ledger =>
   aLedger({ lastTick: hour(n), lastLaunched: hour(n), token: 10 + n, ...more });
@@ -62,7 +65,7 @@ describe("a ledger that is behind its mark", () => {
       consecutiveFailures: 2,
       missed: 0,
     });
-    expect(ledger.mayHaveRun).toBeUndefined();
+    expect(ledger.heldBack).toBeUndefined();
   });
 
   it("does not guess about a POST that was on its way", () => {
@@ -74,7 +77,7 @@ describe("a ledger that is behind its mark", () => {
       ["1 Skipped Restored 1", "2 Missed MayHaveRun 1"],
       3,
     ]);
-    expect(ledger.mayHaveRun).toEqual([{ first: hour(2), last: hour(2), count: 1, at: now }]);
+    expect(ledger.heldBack).toEqual({ from: hour(2), at: now });
   });
 
   const claimed = ranAt(0, { lastTick: hour(1), runs: [aRun({ tick: hour(1), ...refused })] });
@@ -133,7 +136,9 @@ describe("a restored ledger without a mark", () => {
   it("lists each time since the backup, with the claims that had no Job", () => {
     const claimed = ranAt(0, { lastTick: hour(1), runs: [aRun({ tick: hour(1) })] });
     const ledger = moveForward(claimed, { unknownUntil: hour(4) + MINUTE }, aScene());
-    expect(ledger.mayHaveRun).toEqual([{ first: hour(1), last: hour(4), count: 4, at: now }]);
+    expect(inRows(heldRanges(booked(claimed, ledger, aScene())))).toEqual([
+      { first: hour(1), last: hour(4), count: 4 },
+    ]);
     expect([ledger.runs, ledger.missed, nextOf(ledger)]).toEqual([[], 4, 5]);
   });
 
@@ -145,7 +150,7 @@ describe("a restored ledger without a mark", () => {
       triggers: ["t1"],
       requests: [{ id: "b1", state: "Cancelled" }],
     });
-    expect(ledger.mayHaveRun).toEqual([{ first: hour(-7), last: hour(-5), count: 3, at: now }]);
+    expect(inRows(heldRanges(ledger))).toEqual([{ first: hour(-7), last: hour(-5), count: 3 }]);
     expect(ledger.restore?.problem).toContain("lockedcron trigger report -n team");
     const { restore: _, ...again } = ledger;
     expect(holdRequests(again, scene)).toEqual(again);

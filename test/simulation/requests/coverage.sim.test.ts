@@ -75,9 +75,7 @@ describe("an open period of which other runs have done", () => {
 
   it.each([{}, DEFAULTS])("a part is in doubt, and says what it lacks, with %j", (spec) =>
     withFinerTimes(spec, async (w) => {
-      expect((await backfill(w, 2, 3)).includes("only a part of an open period")).toBe(
-        spec !== DEFAULTS,
-      );
+      expect(await backfill(w, 2, 3)).toContain("only a part of an open period");
       const lacks = `It lacks 2027-01-14T11:52:00Z to ${at(1)}, ${at(3)} to ${at(4)}.`;
       expect(await check(w, "load")).toMatchObject({
         code: 1,

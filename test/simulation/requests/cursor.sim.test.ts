@@ -113,7 +113,12 @@ it.each([
   withJobs({ load: DEFAULTS }, async (w) => {
     await failAt(w, "load", [1], 2);
     await w.withoutOperator(() => {
-      const { cursor: _cursor, past, ...ledger } = JSON.parse(w.ledgerText("load")) as Ledger;
+      const {
+        cursor: _cursor,
+        openTimes: _list,
+        past,
+        ...ledger
+      } = JSON.parse(w.ledgerText("load")) as Ledger;
       const lines = runsOfLines(past?.lines).map(({ previous: _previous, ...run }) => lineOf(run));
       const contents = JSON.stringify({ ...ledger, past: { ...past, lines } });
       w.api.patch("ledgers", w.keyOf("load"), { spec: { contents } });

@@ -36,10 +36,10 @@ it.each<[string, (w: World) => unknown]>([
   }),
 );
 
-it("a job that gets Queue later keeps what its History has", () =>
+it("a job that gets Queue later keeps its books", () =>
   withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" } }, async (w) => {
     await w.until("12:13:15");
-    expect(w.ledgerText("load")).not.toContain("openTimes");
+
     w.edit("load", { concurrencyPolicy: "Queue" });
     await w.until("12:14:20");
     expect(spansOf(w)).toEqual({ succeeded: [{ from: at("12:00"), to: at("12:14"), runs: 14 }] });

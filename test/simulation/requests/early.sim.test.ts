@@ -127,11 +127,11 @@ describe("the time before the first period", () => {
       expect(await statesOf(w, "load", JANUARY)).toEqual(["Skipped", "Skipped", "Done"]);
     }));
 
-  it("is all that a span closes in a job without open times, and the command says so", () =>
+  it("is closed together with the open times, also in a job with default settings", () =>
     withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" } }, async (w) => {
       await failAt(w, "load", [1], 2);
-      expect(await w.ask(`confirm load ${JANUARY}`)).toContain("with --run");
-      expect(await statesOf(w, "load", JANUARY)).toEqual(["Confirmed", "Failed", "Done"]);
+      await w.ask(`confirm load ${JANUARY}`);
+      expect(await statesOf(w, "load", JANUARY)).toEqual(["Confirmed", "Confirmed", "Done"]);
     }));
 
   it("goes to no run when it is given up", () =>
@@ -174,7 +174,7 @@ describe("the time before the first period", () => {
       w.api.delete("histories", w.keyOf("load"));
       const span = `--from 2027-01 --to ${at(2)}`;
       await w.ask(`skip load ${span}`);
-      expect(await statesOf(w, "load", span)).toEqual(["Skipped", "Unknown", "Unknown"]);
+      expect(await statesOf(w, "load", span)).toEqual(["Skipped", "Done"]);
     }));
 });
 

@@ -64,7 +64,8 @@ export async function losePod(w: World): Promise<void> {
 /** Writes what a restore leaves in the ledger. */
 export async function restore(w: World): Promise<void> {
   const [at, tick] = [w.stage.time.now, Date.parse("2027-01-14T02:00Z")];
-  const left = { restore: { at }, mayHaveRun: [{ first: tick, last: tick, count: 1, at }] };
+  const openTimes = { ranges: [{ first: tick, ms: 86_400_000, count: 1, state: "MayHaveRun" }] };
+  const left = { restore: { at }, heldBack: { at, from: tick }, openTimes };
   const contents = JSON.stringify({ ...JSON.parse(w.ledgerText("backup")), ...left });
   w.api.patch("ledgers", w.keyOf("backup"), { spec: { contents } });
   await w.wait();

@@ -182,10 +182,9 @@ it("the proofs fail for a dropped evening whose hours a failed run of the next m
     await w.wait();
     await skipTo(w, "2027-01-18T23:00Z");
     for (const name of ["load", "mail"]) {
-      expect(await statesOf(w, name, "--from 2027-01-16 --to 2027-01-16")).toEqual([
-        "Done",
-        name === "load" ? "Failed" : "Missed",
-      ]);
+      const day = "--from 2027-01-16 --to 2027-01-16";
+      expect((await statesOf(w, name, day)).slice(0, 2)).toEqual(["Done", "Waiting"]);
+      expect((await w.run(`history ${name} --periods --check ${day}`)).code).toBe(1);
     }
   }));
 

@@ -128,7 +128,7 @@ it("after the review is dismissed, retry recommends a command that closes the ti
   withLoss("the scheduled run has succeeded", async (w) => {
     await w.ask("restored load --dismiss");
     const { error } = await w.run(RETRY);
-    await w.ask(/anyway: lockedcron (.*)/.exec(error)![1]!);
+    await w.ask(/lockedcron (retry .*--unfinished)/.exec(error)![1]!);
     await w.wait(10);
     expect(await stateOf(w)).toBe("Done");
   }));

@@ -79,18 +79,17 @@ describe("an open time", () => {
       ]);
     }));
 
-  it("is none from before the job needed each time", () =>
+  it("is a problem only while the job needs each time", () =>
     withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" } }, async (w) => {
       await failAt(w, "load", [1], 2);
       expect(w.get("load").status!.openTimes).toBeUndefined();
-      expect((await w.run("retry load --all")).error).toContain("has no list of open times");
       w.edit("load", { concurrencyPolicy: "Queue" });
       await failAt(w, "load", [3], 3);
-      expect(openOf(w, "load")).toEqual(["12:03 Failed"]);
-      expect((await w.run(`retry load --run ${at(1)} --run ${at(3)}`)).error).toContain(
-        "is older than the list",
-      );
+      expect(openOf(w, "load")).toEqual(["12:01 Failed", "12:03 Failed"]);
+      w.edit("load", { concurrencyPolicy: "Forbid" });
       await w.ask(`confirm load --run ${at(1)}`);
+      await w.wait(5);
+      expect(w.get("load").status!.openTimes).toBeUndefined();
       expect(await statesOf(w, "load")).toEqual(["Confirmed", "Done", "Failed"]);
     }));
 

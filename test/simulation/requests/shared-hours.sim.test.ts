@@ -157,7 +157,7 @@ describe("a job without open times", () => {
       }),
   );
 
-  it("that backfill does not take the doubt from a failed scheduled run", () =>
+  it("a manual run after a failed night and a failed backfill puts the newer time in doubt", () =>
     withDaily(async (w) => {
       w.pods("load", { fails: true });
       await skipTo(w, day(15, "19"));
@@ -166,7 +166,7 @@ describe("a job without open times", () => {
       await w.wait();
       w.pods("load", {});
       await w.ask("trigger load --wait");
-      expect((await w.run(`retry load --run ${day(15, "02")}`)).error).toContain("a manual run");
+      expect((await w.run(`retry load --run ${day(15, "14")}`)).error).toContain("a manual run");
     }));
 
   it("the proof of a left-out day fails, also if only a later backfill has a row for it", () =>

@@ -3105,6 +3105,13 @@ spec:
             properties:
              from: {description: Where it begins., type: string, format: date-time}
              to: {description: Where it ends., type: string, format: date-time}
+           unknownSpan:
+            description: The oldest span of which no record tells how often it was done, until it is confirmed.
+            type: object
+            required: [from, to]
+            properties:
+             from: {description: Where it begins., type: string, format: date-time}
+             to: {description: Where it ends., type: string, format: date-time}
          skips:
           description: The coming times that lockedcron skip leaves out.
           type: array

@@ -1,11 +1,12 @@
 /** `lockedcron restored`: what a restore from a backup has left for a person to decide. */
+import { randomUUID } from "node:crypto";
 import { keyOf } from "../../../api/names.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { spanIn } from "../../../client/time/local.ts";
 import { pastTimes, runNamed } from "../../../client/periods/named-run.ts";
 import { isTimeOfDay } from "../../../client/time/time-of-day.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
-import { Refusal, type Change } from "../../../domain/requests/change.ts";
+import { Refusal } from "../../../domain/requests/change.ts";
 import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
 import type { Records } from "../../../client/facts/records.ts";
 import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
@@ -18,14 +19,7 @@ import {
   type Named,
 } from "../../cluster/cluster.ts";
 import type { Mistake, Call, CommandSpec, ExitCode, Io } from "../../framework/command.ts";
-import {
-  absenceText,
-  isMissing,
-  presenceFor,
-  warnIfUnheard,
-  workingReplicas,
-} from "../../cluster/presence.ts";
-import { lateStartWarner } from "../../cluster/late-start.ts";
+import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { notATime, rangeProblems, TIME_DETAILS } from "../span-flags.ts";
 import { declareRestore } from "./declare.ts";
 import { entryOf, reportText } from "./report.ts";
@@ -40,12 +34,14 @@ import { carryOut } from "../../cluster/write.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { ownLedger } from "../../../client/cluster/ask.ts";
 import { recordsOf } from "../history.ts";
+import { YES } from "../../cluster/consent.ts";
+import { readForRetry, requestRuns } from "../runs-again.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
   details: `After a restore from a backup, some times may have run without a record. They do not start by themselves. This command lists them, and what the backup lacked.
 
---start starts listed times by a backfill. It leaves out each time that was started since the restore, so you can repeat it. One call requests times in a row, and exits with 1 if it leaves a chosen time that has not started. After the last open time, the alert ends, unless the backup had a problem.
+--start is lockedcron retry --unfinished for listed times, and for no others. It leaves out each time that was started since the restore, so you can repeat it. One call requests times in a row, and exits with 1 if it leaves a chosen time that has not started. When each time has run or is confirmed, the alert ends, unless the backup had a problem.
 
 --declare is for administrators. Use it when the API server is back, and before the operator starts.
 
@@ -77,6 +73,7 @@ ${TIME_DETAILS}`,
       oneOf: ["Forbid", "Allow"],
       fallback: "Forbid",
     },
+    YES,
     { name: "dismiss", help: "Start nothing, and end the condition Restored and its alert." },
     { name: "declare", help: "Tell the operator that the whole cluster was restored." },
     ofOperator("Needed for --declare."),
@@ -93,19 +90,27 @@ ${TIME_DETAILS}`,
 const read = (named: Named): Promise<Records> =>
   recordsOf(named, "restored needs the history, to see which times were started");
 
-const change = <T extends Change>(named: Named, io: Io, changeOf: (records: Records) => T) =>
-  carryOut(named, io, () => read(named), changeOf);
+const dismissOne = (named: Named, io: Io) => carryOut(named, io, () => read(named), dismissed);
 
-async function start(cluster: Cluster, { operands, values }: Call, io: Io): Promise<ExitCode> {
-  const [now, policy] = [io.now(), (values.policy ?? "Forbid") as Choice["policy"]];
+async function start(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
+  const { operands, values } = call;
+  const [now, id, policy] = [
+    io.now(),
+    randomUUID(),
+    (values.policy ?? "Forbid") as Choice["policy"],
+  ];
   const named = { ...cluster, name: operands[0] ?? "" };
-  const { object, body, first, fallsShort } = await change(named, io, (all) => {
-    const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
-    const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
-    return startRequested(all, { ...span, policy }, now);
-  });
-  await lateStartWarner(cluster, io)(object, first);
-  await warnIfUnheard(cluster, body === undefined ? [] : [object], io);
+  const { fallsShort } = await requestRuns(
+    named,
+    call,
+    io,
+    () => readForRetry(named),
+    (all) => {
+      const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
+      const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
+      return startRequested(all, { ...span, id, policy }, now);
+    },
+  );
   return fallsShort ? 1 : 0;
 }
 
@@ -113,7 +118,7 @@ async function start(cluster: Cluster, { operands, values }: Call, io: Io): Prom
 async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const [name] = call.operands;
   if (name !== undefined) {
-    await change({ ...cluster, name }, io, dismissed);
+    await dismissOne({ ...cluster, name }, io);
     return 0;
   }
   const { open } = await search(cluster, call);
@@ -121,7 +126,7 @@ async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> 
   let code: ExitCode = 0;
   for (const { metadata } of open) {
     try {
-      await change({ ...cluster, ...metadata }, io, dismissed);
+      await dismissOne({ ...cluster, ...metadata }, io);
     } catch (error) {
       if (!isKubeError(error) && !(error instanceof Refusal)) throw error;
       io.error(`${keyOf(metadata.namespace, metadata.name)}: ${error.message}\n`);
@@ -204,6 +209,7 @@ const WORKS_WITH: Readonly<Record<string, readonly Mode[]>> = {
   from: ["start"],
   to: ["start"],
   policy: ["start"],
+  yes: ["start"],
   all: ["start", "dismiss"],
   "operator-namespace": ["declare"],
   namespace: ["list", "start", "dismiss"],

@@ -45,11 +45,11 @@ export function entryOf(records: Records): Entry | undefined {
 
 const MEANINGS: Readonly<Record<TimeState, string>> = {
   Open: "may have run before the restore, and does not start by itself",
-  Requested: "a backfill is going to start it",
-  Started: "it has had a run since the restore. lockedcron history shows how that ended",
+  Requested: "a retry or a backfill is going to start it",
+  Started: "its new run is active",
   Dismissed: "a person chose not to start it",
-  Unknown: "may have run. The history is too short to tell whether a backfill has started it",
-  ScheduleChanged: "may have run, and the schedule has other times now. Use lockedcron backfill",
+  Unknown:
+    "may have run, and the list of open times only counts these times. Use lockedcron backfill",
 };
 
 /** @param objects give the times their zones */

@@ -2,7 +2,7 @@
 import { type PastRun, type TimeRange, resultsIn } from "../../formats/past-run.ts";
 import { backlogOf, listTimes, MAX_COUNTED, type Backlog } from "../../ledger/backlog.ts";
 import { isDroppedByEdit } from "../../ledger/lines.ts";
-import { ticksFrom } from "../../ledger/ledger.ts";
+import { ticksFrom, restoredAt } from "../../ledger/ledger.ts";
 import type { Ledger } from "../../formats/ledger.ts";
 import { adjacentPeriods, type RunPeriod } from "../../formats/period-ranges.ts";
 import { skippedPeriod } from "../../ledger/cursor.ts";
@@ -91,9 +91,8 @@ export function withTimesNotInherited(
 ): OpenTimes {
   const { lastTick, runs, turn } = ledger;
   if (!owner || !schedule?.origin) return list;
-  const keepsList = list.since !== undefined;
   const isInFleet = turn !== undefined;
-  if (!keepsList || isInFleet) return list;
+  if (isInFleet) return list;
   const from = ticksFrom(before);
   const tick = schedule.next(from) ?? Infinity;
   // A lost ledger that may have decided the next times may have listed these too, and a person may have retried them.
@@ -118,5 +117,8 @@ export function withTimesNotInherited(
   const unlisted = periods.filter(
     (period) => openAt(list, period.tick) === undefined && lacksWork(spanOf(period)),
   );
-  return withTimesOpen(list, asRanges(unlisted, isHeldBack ? "MayHaveRun" : "Missed"));
+  return withTimesOpen(
+    list,
+    asRanges(unlisted, isHeldBack || end <= restoredAt(ledger) ? "MayHaveRun" : "Missed"),
+  );
 }

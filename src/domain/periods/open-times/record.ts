@@ -25,7 +25,6 @@ import {
   asRanges,
   withTimesClosed,
   withTimesInDoubt,
-  needsEachTime,
   openAt,
   withTimesOpen,
   overlapping,
@@ -43,14 +42,13 @@ import {
 } from "../../history/outcome.ts";
 import { withoutPastSkips, withRestOfSkipped } from "./skipped-period.ts";
 import { withChangeNoted, withClaimsNoted } from "./shared.ts";
-import type { BookFacts } from "../facts.ts";
+import { type BookFacts, hasOwnWork } from "../facts.ts";
+import { shortBooks } from "../short-books.ts";
 
 /** The ledger with its open times and its done spans after this write. In a fleet, the changes are noted for the other clusters. */
 export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
   const { owner, before } = facts;
-  const isNeeded =
-    owner === undefined ? ledger.openTimes?.since !== undefined : needsEachTime(owner);
-  if (!isNeeded && ledger.openTimes === undefined) return ledger;
+
   const now = Math.floor(facts.now);
   const { since = now, ...stored } = ledger.openTimes ?? {};
   const doneBefore = spansBefore(ledger, facts);
@@ -58,7 +56,7 @@ export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
   let list: OpenTimes = {
     ...stored,
     ...present({ done }),
-    ...(isNeeded && { since }),
+    since,
   };
   const fresh = facts.results;
   for (const line of fresh) list = withLine(list, line, ledger, facts);
@@ -77,7 +75,11 @@ export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
       if (byDate !== list) list = withIncomplete(byDate, facts);
     }
   }
-  const next = withoutPastSkips({ ...ledger, openTimes: withRestOfSkipped(list, ledger, facts) });
+  list = withRestOfSkipped(list, ledger, facts);
+  const next = withoutPastSkips({
+    ...ledger,
+    openTimes: hasOwnWork(facts) ? list : shortBooks(list),
+  });
   const isInFleet = ledger.turn !== undefined;
   if (!isInFleet) return next;
   return withChangeNoted(withClaimsNoted(withSpansNoted(next, now), before), before, now);
@@ -121,15 +123,13 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFac
   if (line.reason === Reason.Confirmed && previous !== undefined)
     return withTimesInDoubt(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
-  const told = stateForList(line);
+  const told = stateForList(line, facts);
   if (told === "Done") {
     // A follower's run of Monday was at work while `--downstream` replaced the result that it reads. Its success leaves Monday outdated.
     const hasUsedReplacedResult = listed?.state === "Outdated" && listed.job === job;
     return hasUsedReplacedResult ? list : withSuccess(list, line);
   }
-  // A job that no longer needs each time lists no further times.
-  const mayListTime = list.since !== undefined || listed !== undefined;
-  if (!isOpenState(told) || !mayListTime) return list;
+  if (!isOpenState(told)) return list;
   if (listed === undefined && isDroppedByNone(line, facts)) return withIncomplete(list, facts);
 
   // A request that got no Job changes no result: Monday stays done if its backfill never starts. The exception is a follower's
@@ -154,11 +154,11 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFac
 }
 
 /**
- * The state of a line's time in a job that needs each time. A newer run has taken the place of Saturday's, but has another date. Nobody
- * has looked at the pods of a replaced run, which may have finished.
+ * The state of a result's time. A newer run has taken the place of Saturday's, which leaves Saturday's work undone if each time has its
+ * own. Nobody has looked at the pods of a replaced run, which may have finished.
  */
-function stateForList(line: PastRun): OutcomeState {
-  if (!isPassedOver(line)) return stateOfLine(line);
+function stateForList(line: PastRun, facts: BookFacts): OutcomeState {
+  if (!isPassedOver(line) || !hasOwnWork(facts)) return stateOfLine(line);
   return hasStarted(line) ? "InDoubt" : "Missed";
 }
 
@@ -168,8 +168,10 @@ const isDroppedByNone = ({ reason, job }: PastRun, { owner }: BookFacts): boolea
   (reason === Reason.NotCaughtUp || reason === Reason.Superseded);
 
 /** The list lacks a time that is not done. It is complete only from now on, or readers would take that time for repaired. */
-const withIncomplete = (list: OpenTimes, { now }: BookFacts): OpenTimes =>
-  list.since === undefined ? list : { ...list, since: Math.floor(now) };
+const withIncomplete = (list: OpenTimes, { now }: BookFacts): OpenTimes => ({
+  ...list,
+  since: Math.floor(now),
+});
 
 /** The times that a failure or a miss opens, with their periods. */
 function openedBy(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFacts): NamedTimes {

@@ -23,7 +23,7 @@ export function withRestOfSkipped(
   ledger: Ledger,
   { owner, before }: TimesFacts,
 ): OpenTimes {
-  if (list.since === undefined || owner === undefined) return list;
+  if (owner === undefined) return list;
   const skipped = skippedPeriod(cursorOfPeriods(before));
   if (skipped === undefined) return list;
   const backfills = backfillsOfSkipped(ledger, before).map(spanOf);
