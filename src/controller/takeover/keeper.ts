@@ -161,6 +161,7 @@ function factsOf(
     name,
     cronJob: objects.cronJob,
     takeover: objects.takeover,
+    lastStarted: references.lastStartedOf(key),
     users: references.usersOf(key).map(cached).filter(isAlive),
     lives(by, uid) {
       const owner = cached(keyOf(namespace, by));

@@ -4,9 +4,10 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
-import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
+import { withCursorAt, withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
 import { isMovedBack } from "../../domain/takeover/move.ts";
 import { specText } from "../../domain/schedule/index.ts";
+import { startedDespiteSkip } from "../../domain/takeover/follow.ts";
 import { continuesPredecessor } from "../../domain/takeover/guard.ts";
 import { endOfFinished } from "../../domain/takeover/external-record.ts";
 import type { Step, Writes } from "../context.ts";
@@ -29,7 +30,8 @@ export const follow: Step<"follow", Writes> = async (context, input, { tick, mes
   const created = continuesPredecessor(owner, input.ledger)
     ? 0
     : parseTime(metadata.creationTimestamp);
-  const next = skipTo({ ...input.ledger, schedule }, tick, created);
+  const followed = skipTo({ ...input.ledger, schedule }, tick, created);
+  const next = withCursorAt(followed, startedDespiteSkip(owner, input.ledger));
   const { lost } = await writeLedger(context, input, next);
   if (lost === undefined) recordEvent(context, input, "Normal", EventReason.CronJobHeld, message);
   return lost ?? decideAgain("follows the CronJob");

@@ -41,6 +41,8 @@ export interface References {
   twinOf(owner: Key): Reference | undefined;
   /** undefined while it is not known. */
   objectsOf(cronJob: Key): { cronJob?: CronJob; takeover?: Takeover } | undefined;
+  /** As in a Reference. */
+  lastStartedOf(cronJob: Key): number | undefined;
   usersOf(cronJob: Key): Key[];
   /** Those that are watched. */
   cronJobKeys(): Key[];
@@ -126,6 +128,7 @@ export function createReferences(
     },
     twinOf: (key) => (areaOf(key).cronJobs.store.has(key) ? referenceTo(key) : undefined),
     objectsOf: (key) => objectsIn(areaOf(key), key),
+    lastStartedOf: (key) => areaOf(key).jobsOf(key).lastStarted,
     usersOf: users.of,
     cronJobKeys: () => all.flatMap(({ cronJobs }) => [...cronJobs.store.keys()]),
     uncovered: () => all.flatMap(withoutTakeover).filter(isToCover).length,

@@ -12,6 +12,8 @@ export interface TakeoverFacts {
   name: string;
   cronJob: CronJob | undefined;
   takeover: Takeover | undefined;
+  /** The newest scheduled time for which the CronJob controller has created a Job, ms. */
+  lastStarted?: number | undefined;
   /** The LockedCronJobs that name it or have its name, and are not being deleted. Their references are not resolved. */
   users: readonly LockedCronJob[];
   /** Whether this LockedCronJob lives, whatever it names. */

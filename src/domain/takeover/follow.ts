@@ -3,6 +3,9 @@
  * (docs/design/extensions.md#takeovers).
  */
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Ledger } from "../formats/ledger.ts";
+import { skippedPeriod } from "../ledger/cursor.ts";
 import { notHeldText, whyPassed } from "./gates.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -12,7 +15,7 @@ import { ticksFrom } from "../ledger/ledger.ts";
 import { activeOf } from "../job/active.ts";
 import { isMovedBack } from "./move.ts";
 import { decideKeepUp } from "./moved-back.ts";
-import { referenceOf } from "./reference.ts";
+import { referenceOf, type Resolved } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
@@ -38,7 +41,7 @@ export function decideFollow(known: PolicyInput): Decision | undefined {
   const created = owner.spec.fleet ? 0 : parseTime(cronJob.metadata.creationTimestamp);
   const last = startedByController(owner, ledger);
   const tick = Math.max(hasStoodBy(known, last) ? 0 : last, created);
-  if (tick <= ledger.lastTick) return decideRecord(known);
+  if (tick <= ledger.lastTick) return decideRecord(known) ?? decideUnskip(known);
   const message = `it continues after ${rfc3339(tick)}, the last time of CronJob ${name}`;
   if (!isOurTurn(input, `follow ${tick}`)) return nothing(Reason.StandBy, message);
   const { from, schedule } = backlogOf(ledger, known.schedule);
@@ -112,14 +115,28 @@ function nextOfController(
   return { tick: Math.min(...ticks), isSure };
 }
 
-/** A run of the CronJob controller has ended since the reference was created, and the ledger does not have its result. */
+/**
+ * The times after this one were those of a deleted reference whose ledger goes on, and got no Job from it, ms; Infinity if there are
+ * none. Saturday is skipped, and the controller starts it while a deploy deletes the reference and creates it again. That Job may
+ * end before the creation. The Jobs from before the first reference stay out of the history.
+ */
+function inheritedAfter(owner: LockedCronJob, ledger: Ledger): number {
+  if (!continuesPredecessor(owner, ledger)) return Infinity;
+  const { lastLaunched, cursor, openTimes } = ledger;
+  if (lastLaunched !== undefined) return lastLaunched;
+  return Math.min((cursor?.skipped ?? Infinity) - 1, openTimes?.since ?? Infinity);
+}
+
+/** A run of the CronJob controller has ended since the CronJob was taken over, and the ledger does not have its result. */
 function decideRecord({ input, owner, ledger }: PolicyInput): Decision | undefined {
   // In a fleet, the register has the runs.
   if (owner.spec.fleet !== undefined) return undefined;
   const { lastLaunched = 0, lastSuccess = 0, lastFailure = 0 } = ledger;
+  const created = parseTime(owner.metadata.creationTimestamp);
+  const inherited = inheritedAfter(owner, ledger);
   const isNew = ({ tick = Infinity, finishedAt = 0 }: JobView): boolean =>
     tick <= ledger.lastTick &&
-    finishedAt > parseTime(owner.metadata.creationTimestamp) &&
+    finishedAt > (tick > inherited ? 0 : created) &&
     (tick > lastLaunched || finishedAt > Math.max(lastSuccess, lastFailure));
   const [job] = (referenceOf(owner)?.jobs ?? [])
     .filter(isNew)
@@ -127,6 +144,27 @@ function decideRecord({ input, owner, ledger }: PolicyInput): Decision | undefin
   if (job === undefined || !isOurTurn(input, `record ${job.uid}`)) return undefined;
   const message = `${finishedText(job.name, job.outcome)}. The CronJob controller had started it`;
   return { do: "recordOfCronJob", job, reason: Reason.JobFinished, message };
+}
+
+/**
+ * The skipped time that the CronJob controller has started all the same, while the next run would still get its hours. That Job may
+ * be active when the next time is due, or be gone before it has a line.
+ */
+export function startedDespiteSkip(owner: Resolved, { cursor }: Ledger): number | undefined {
+  const { lastStarted = 0 } = referenceOf(owner) ?? {};
+  const skipped = cursor && skippedPeriod(cursor);
+  if (skipped === undefined || owner.spec.fleet !== undefined) return undefined;
+  return skipped.previous < lastStarted && lastStarted <= skipped.tick ? lastStarted : undefined;
+}
+
+function decideUnskip({ input, owner, ledger }: PolicyInput): Decision | undefined {
+  const tick = startedDespiteSkip(owner, ledger);
+  // ORDER: after the rebase of an edit, which the step `follow` would pass over.
+  if (tick === undefined || ledger.schedule !== specText(owner.spec)) return undefined;
+  const message = `the CronJob controller has started the skipped run of ${rfc3339(tick)}, so the next period begins there`;
+  return isOurTurn(input, `follow ${tick}`)
+    ? { do: "follow", tick, reason: Reason.StartedByCronJob, message }
+    : nothing(Reason.StandBy, message);
 }
 
 /** In a fleet, another cluster may have run the times that the CronJob left out before it was taken over. */

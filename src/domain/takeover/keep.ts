@@ -3,21 +3,12 @@ import type { CronJob } from "../../api/cron-job.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import type { JobView } from "../job/job.ts";
-import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
-import {
-  expiryOf,
-  holdOf,
-  lastTimeOf,
-  LEAD_MS,
-  nextHold,
-  openTimeOf,
-  timeUpTo,
-  type Hold,
-} from "./hold.ts";
+import { expiryOf, holdOf, lastTimeOf, LEAD_MS, nextHold, openTimeOf, type Hold } from "./hold.ts";
 import { leaseFor, leaseIn, mustListFirst, nextLeadOf, nextLease, RENEW_MS } from "./lease.ts";
+import { passedTime } from "./passed.ts";
 import { namesCollide, ownRuleOf } from "./rules.ts";
 import { isListed, statusNews, type StatusNews } from "./true-status.ts";
 
@@ -68,17 +59,9 @@ function isPolicyEnough(
 
 function knownTimes(f: TakeoverFacts, owner: LockedCronJob, cronJob: CronJob): StatusNews {
   const ledger = refers(f, owner) ? f.ledgerOf(owner) : undefined;
-  const { concurrencyPolicy } = cronJob.spec;
-  // For a time that the operator has skipped, the controller would delete the active Job, and only then be refused.
-  const isAtRisk =
-    concurrencyPolicy === "Replace" &&
-    holdOf(owner, cronJob)?.byPolicy === true &&
-    ledger !== undefined &&
-    ledger.runs.length > 0 &&
-    ledger.runs.every(({ jobUID }) => jobUID !== undefined);
-  const skipped = isAtRisk ? timeUpTo(cronJob, handOverAt(ledger)) : 0;
+  const passed = ledger === undefined ? 0 : passedTime(f, owner, cronJob, ledger);
   return {
-    lastScheduleTime: Math.max(ledger?.lastLaunched ?? 0, skipped),
+    lastScheduleTime: Math.max(ledger?.lastLaunched ?? 0, passed),
     lastSuccessfulTime: parseTime(owner.status?.lastSuccessfulTime),
   };
 }

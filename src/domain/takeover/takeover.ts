@@ -1,19 +1,17 @@
 /** What to do next for one CronJob: who has it, and how it is given back (docs/design/extensions.md#takeovers). Pure. */
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
-import { keyOf } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
-import { backlogOf, handOverAt } from "../ledger/backlog.ts";
+import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { parseSpec } from "../schedule/index.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
 import { holdIn, lastTimeOf, openAfter, SETTLE_MS, timeUpTo, type Hold } from "./hold.ts";
 import { fallsBack, keep, statusStep } from "./keep.ts";
 import { nextLease } from "./lease.ts";
 import { doneUntilOf, markIn } from "./move.ts";
-import { specWith } from "./reference.ts";
+import { ownBacklog } from "./passed.ts";
 import { lastingRuleOf } from "./rules.ts";
 import { isListed, statusNews } from "./true-status.ts";
 import { zoneRefusal } from "./zone.ts";
@@ -86,9 +84,7 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob, hold: Hold): TakeoverStep
   if (ledger === undefined || (keeps(f, owner) && needsHold(f, owner))) return undefined;
   const done = Math.max(handOverAt(ledger), hold.after, isIntact ? 0 : last);
   // The CronJob has times that were never to run: excluded ones, and the second 02:30 when the clocks go back.
-  const { namespace, name } = owner.metadata;
-  const own = parseSpec(specWith(owner.spec, cronJob.spec), keyOf(namespace, name), f.calendarOf);
-  const backlog = own.ok ? backlogOf(ledger, own.schedule) : undefined;
+  const backlog = ownBacklog(f, owner, cronJob, ledger);
   const isIdle = done < f.now && backlog?.schedule.lastFire(backlog.from, f.now) === null;
   const until = timeUpTo(cronJob, isIdle ? openAfter(cronJob, f.now, done) : done);
   return { do: "release", by, until };

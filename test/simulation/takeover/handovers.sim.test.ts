@@ -1,54 +1,12 @@
 /** What a takeover and the way back must not lose or repeat, with default settings. */
 import { describe, expect, it } from "vitest";
-import type { CronJob, Takeover } from "../../../src/api/cron-job.ts";
 import { MOVED_BACK_ANNOTATION } from "../../../src/api/names.ts";
-import type { Job } from "../../../src/api/types.ts";
 import { conditionOf } from "../../../src/domain/objects/conditions.ts";
-import { resources } from "../../../src/kube/kinds.ts";
-import { jobTemplate, withJobs, type World } from "../requests/world.ts";
-import { SCHEDULED, startCronController } from "./cron-controller.ts";
-import type { TakeoverPlan } from "./plan.ts";
+import { jobTemplate } from "../requests/world.ts";
+import { withSite, type Site } from "./site.ts";
 
 const containers = [{ name: "main", image: "bill", args: ["$(LOCKEDCRON_SCHEDULED_DATE)"] }];
 const DATED = { spec: { template: { spec: { restartPolicy: "Never", containers } } } };
-
-function siteOf(w: World) {
-  const key = w.keyOf("bill");
-  const runs: string[] = [];
-  w.api.on<Job>("jobs", ({ before, after }) => {
-    if (before !== undefined || after === undefined) return;
-    const { labels = {}, annotations = {} } = after.metadata;
-    const by = labels["lockedcron.io/name"] === undefined ? "cronjob" : "operator";
-    runs.push(`${new Date(annotations[SCHEDULED]!).toISOString().slice(11, 16)} ${by}`);
-  });
-  return {
-    ...w,
-    runs,
-    cronJob: () => w.api.find("cronjobs", key) as CronJob,
-    takeover: () => w.api.find("takeovers", key) as Takeover | undefined,
-    deploy: (spec: object, status = {}) =>
-      w.api.create(resources.cronJobs, {
-        metadata: key,
-        spec: { schedule: "* * * * *", concurrencyPolicy: "Allow", jobTemplate, ...spec },
-        status,
-      } as never),
-    editCronJob: (spec: object) => w.api.patch("cronjobs", key, { spec }),
-    refer: (spec: object = {}, fallback = true) =>
-      w.api.create(resources.lockedCronJobs, {
-        metadata: key,
-        spec: { cronJobRef: { name: "bill", fallback }, ...spec },
-      } as never),
-    says: (type: "CronJobTaken" | "Degraded") => conditionOf(w.get("bill"), type),
-  };
-}
-
-type Site = ReturnType<typeof siteOf>;
-
-const withSite = (play: (site: Site) => Promise<unknown>): Promise<void> =>
-  withJobs({}, (w) => {
-    startCronController(w.stage, { lagMs: 3, hasPolicy: true } as TakeoverPlan);
-    return play(siteOf(w));
-  });
 
 /** 12:01 runs, and no replica does from 12:01:30 to 12:02:35. */
 async function outage(s: Site): Promise<void> {
