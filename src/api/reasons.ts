@@ -190,6 +190,7 @@ export const Reason = {
   Restored: "Restored",
   MayHaveRun: "MayHaveRun",
   BackupIncomplete: "BackupIncomplete",
+  CheckpointRefused: "CheckpointRefused",
   RequestDone: "RequestDone",
   RequestRefused: "RequestRefused",
   JobInherited: "JobInherited",

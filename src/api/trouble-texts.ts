@@ -27,6 +27,10 @@ export const TROUBLE: Rows = {
     "A calendar in `excludes` does not exist or cannot be read, or `only` chooses none of its events. No run starts.",
     "Ask your administrator for the [calendar](../calendars.md#not-on-holidays). The message says what is wrong.",
   ],
+  CheckpointRefused: [
+    "Redis answers, but refuses the job's [checkpoint](../backup-and-restore.md#checkpoints), as when it is full. Runs still start, but a restore of etcd could repeat them.",
+    "Ask your administrator to correct what the message names. The operator tries again each minute.",
+  ],
   ClockSkew: [
     "The clock of this replica is wrong by 30 seconds or more. It starts no runs.",
     "Repair NTP on its node. The other replicas do its work.",

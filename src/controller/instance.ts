@@ -73,6 +73,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     busy: (namespace) => scheduler.busy(namespace) || sweeper.isCatchingUp(),
     burstMs: scheduler.burstMs,
     setbacks: scheduler.setbacks,
+    markRefusals: caches.markRefusals,
     extensions,
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });

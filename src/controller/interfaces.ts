@@ -153,8 +153,16 @@ export interface MarkStore {
   /**
    * Each node takes the text, unless it has a mark of a higher order, other than `replaces`. The key expires after `ttlMs`.
    * Resolves when the command has left for a majority, or for all nodes that are connected. The others get it a moment later.
+   * @param answered is called later. It gets a message for the status if a majority lacks the text because of refusals, and
+   * undefined if a majority has taken it or is away
    */
-  raise(key: string, text: string, ttlMs: number, replaces?: string): Promise<void>;
+  raise(
+    key: string,
+    text: string,
+    ttlMs: number,
+    replaces?: string,
+    answered?: (refusal: string | undefined) => void,
+  ): Promise<void>;
 }
 
 /** A mutex as a replica has read it. */

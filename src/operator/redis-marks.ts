@@ -7,16 +7,20 @@ import type { Logger } from "../telemetry/index.ts";
 
 /** A script blocks the server, and each lock behind it on the connection. */
 const MOST_KEYS = 128;
-/** No operator writes a longer mark. */
-const MOST_BYTES = 65_536;
+/** The same bound for the bytes of a call or a reply. A call has no more unless it has only one mark, and a reply passes it by its last one. */
+export const CHUNK_BYTES = 262_144;
+/** The API server takes no larger request, and a mark is shorter than the request for its ledger. So the mark of each stored ledger fits. */
+export const MOST_BYTES = 3 * 1024 * 1024;
 
-/** The text under each key; '' for none. */
+/** The text under each key; '' for none. It leaves out the keys after CHUNK_BYTES. */
 const READ = `
-local out = {}
+local out, bytes = {}, 0
 for i, key in ipairs(KEYS) do
   local text = redis.pcall('GET', key)
   if type(text) == 'table' and not string.find(text.err, 'WRONGTYPE') then return text.err end
   out[i] = type(text) == 'string' and #text <= ${MOST_BYTES} and text or ''
+  bytes = bytes + #out[i]
+  if bytes >= ${CHUNK_BYTES} then break end
 end
 return out`;
 
@@ -50,34 +54,84 @@ const WAYS_OUT: Readonly<Record<string, string>> = {
   NOREPLICAS: "start the replicas of the node, or set min-replicas-to-write to 0",
 };
 
+const RISK = "Runs still start, but a restore of etcd could repeat them";
+const TOO_LARGE = `its checkpoint is not in Redis, because it is larger than ${MOST_BYTES} bytes. ${RISK}. Retry or confirm its open times, which shortens the checkpoint`;
+
+/** It names no node, so that the status stays the same whichever one has answered first. */
+function refusalText(reason: string): string {
+  const next = WAYS_OUT[reason] ?? "look for that error in the log of Redis";
+  return `no majority of the Redis nodes has its checkpoint, because Redis refuses it with ${reason}. ${RISK}. To fix that, ${next}`;
+}
+
 type Found = Awaited<ReturnType<MarkStore["read"]>>;
 type Nodes = Pick<LockNodes, "nodes" | "contact">;
+
+interface Read {
+  key: string;
+  resolve(found: Found): void;
+}
+
+interface Raise {
+  key: string;
+  args: string[];
+  bytes: number;
+  answered: Parameters<MarkStore["raise"]>[4];
+  resolve(): void;
+}
+
+interface Replies {
+  answers: string[][];
+  /** The reason of each node that has answered with an error. */
+  refusals: string[];
+}
 
 export function createMarkStore(group: Nodes, log: Logger): MarkStore {
   const quorum = quorumOf(group.nodes.length);
   const run = createRunner(group, log);
 
-  const reads = inChunks<{ key: string; resolve(found: Found): void }>(async (calls) => {
-    const keys = calls.map(({ key }) => key);
+  async function read(calls: Read[]): Promise<void> {
     await group.contact();
-    const answers = await run(READ, keys, [], false);
-    for (const [i, call] of calls.entries()) {
-      const texts = answers.map((answer) => answer[i] ?? "").filter((text) => text !== "");
-      call.resolve({ texts, isSure: answers.length >= quorum });
+    for (let open = calls; open.length > 0;) {
+      const { answers } = await run(
+        READ,
+        open.map(({ key }) => key),
+        [],
+        false,
+      );
+      const count = Math.min(open.length, ...answers.map(({ length }) => length || Infinity));
+      for (const [i, call] of open.slice(0, count).entries()) {
+        const texts = answers.map((answer) => answer[i] ?? "").filter((text) => text !== "");
+        call.resolve({ texts, isSure: answers.length >= quorum });
+      }
+      open = open.slice(count);
     }
-  });
-  const raises = inChunks<{ key: string; args: string[]; resolve(): void }>((calls) => {
+  }
+
+  async function raise(calls: Raise[]): Promise<void> {
     const keys = calls.map(({ key }) => key);
     const args = calls.flatMap((call) => call.args);
-    const answered = run(RAISE, keys, args, true);
+    const running = run(RAISE, keys, args, true);
     for (const call of calls) call.resolve();
-    return answered;
-  });
+    const { answers, refusals } = await running;
+    // If a majority is away, the lock reports that.
+    const isRefused = answers.length < quorum && answers.length + refusals.length >= quorum;
+    const [reason = ""] = refusals.toSorted();
+    for (const call of calls) call.answered?.(isRefused ? refusalText(reason) : undefined);
+  }
+
+  const reads = inChunks(read, () => 0);
+  const raises = inChunks(raise, ({ bytes }) => bytes);
 
   return {
     read: (key) => new Promise((resolve) => reads({ key, resolve })),
-    raise: (key, text, ttlMs, replaces = "") =>
-      new Promise((resolve) => raises({ key, args: [text, String(ttlMs), replaces], resolve })),
+    async raise(key, text, ttlMs, replaces = "", answered?) {
+      const bytes = Buffer.byteLength(text);
+      if (bytes > MOST_BYTES) return answered?.(TOO_LARGE);
+      const call = { key, args: [text, String(ttlMs), replaces], answered };
+      await new Promise<void>((resolve) =>
+        raises({ ...call, bytes: bytes + Buffer.byteLength(replaces), resolve }),
+      );
+    },
   };
 }
 
@@ -85,14 +139,28 @@ export function createMarkStore(group: Nodes, log: Logger): MarkStore {
  * Joins the calls of one turn of the event loop. What has no room in a chunk waits for the answers to that chunk, so a lock is
  * never behind many.
  */
-function inChunks<Call>(send: (calls: Call[]) => Promise<unknown>): (call: Call) => void {
+function inChunks<Call>(
+  send: (calls: Call[]) => Promise<unknown>,
+  bytesOf: (call: Call) => number,
+): (call: Call) => void {
   const waiting: Call[] = [];
   let isDue = false;
 
+  /** Takes at least one call, however large that is. */
+  function nextChunk(): Call[] {
+    let bytes = 0;
+    const end = waiting.findIndex((call, i) => {
+      bytes += bytesOf(call);
+      return i === MOST_KEYS || (i > 0 && bytes > CHUNK_BYTES);
+    });
+    return waiting.splice(0, end < 0 ? waiting.length : end);
+  }
+
   async function flush(): Promise<void> {
-    while (waiting.length > MOST_KEYS) await send(waiting.splice(0, MOST_KEYS));
+    let chunk = nextChunk();
+    for (; waiting.length > 0; chunk = nextChunk()) await send(chunk);
     isDue = false;
-    await send(waiting.splice(0));
+    await send(chunk);
   }
 
   return (call) => {
@@ -113,8 +181,7 @@ function createRunner({ nodes }: Nodes, log: Logger) {
   const quorum = quorumOf(nodes.length);
   const told = new Set<string>();
 
-  /** The lock reports nodes that are away. */
-  function refused(node: string, reason: string): void {
+  function warn(node: string, reason: string): void {
     const next = WAYS_OUT[reason];
     if (next === undefined || told.has(`${node} ${reason}`)) return;
     told.add(`${node} ${reason}`);
@@ -122,11 +189,11 @@ function createRunner({ nodes }: Nodes, log: Logger) {
     log.warn(text, { event: "MarksRefused", node, reason, next });
   }
 
-  return (script: string, keys: string[], args: string[], isForAll: boolean): Promise<string[][]> =>
+  return (script: string, keys: string[], args: string[], isForAll: boolean): Promise<Replies> =>
     new Promise((resolve) => {
       // Not EVALSHA: a server without the script would need a second command, and the POST would not wait for it.
       const words = ["eval", script, String(keys.length), ...keys, ...args];
-      const answers: string[][] = [];
+      const { answers, refusals }: Replies = { answers: [], refusals: [] };
       const unasked = [...nodes];
       let open = nodes.length;
       const spares = setTimeout(() => unasked.splice(0).forEach(ask), SPARE_MS);
@@ -136,7 +203,12 @@ function createRunner({ nodes }: Nodes, log: Logger) {
         if (hasFailed) unasked.splice(0, 1).forEach(ask);
         if (open > 0 && answers.length < quorum) return;
         if (!isForAll || open === 0) clearTimeout(spares);
-        resolve([...answers]);
+        resolve({ answers: [...answers], refusals: [...refusals] });
+      }
+
+      function refuse(node: string, reason: string): void {
+        refusals.push(reason);
+        warn(node, reason);
       }
 
       function ask(node: Nodes["nodes"][number]): void {
@@ -144,15 +216,20 @@ function createRunner({ nodes }: Nodes, log: Logger) {
           // The scripts return an error as a text: some errors would end the connection of the lock.
           answered(reply) {
             if (Array.isArray(reply)) answers.push(reply as string[]);
-            else refused(node.name, replyReason(String(reply)));
+            else refuse(node.name, replyReason(String(reply)));
             over(!Array.isArray(reply));
           },
           failed({ reason }) {
-            refused(node.name, reason);
+            // The lock reports nodes that are away.
+            if (reason in WAYS_OUT) refuse(node.name, reason);
             over(true);
           },
         });
-        if (!isSent) over(true);
+        if (isSent) return;
+        // The lock drops a node that has answered with READONLY, for example. That node is not away.
+        const { reason = "" } = node.health();
+        if (reason in WAYS_OUT) refuse(node.name, reason);
+        over(true);
       }
 
       unasked.splice(0, quorum).forEach(ask);

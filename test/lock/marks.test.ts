@@ -1,12 +1,17 @@
 /** The operator's high-water marks, on real servers with the user that the chart makes. */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
+import type { MarkStore } from "../../src/controller/interfaces.ts";
+import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
+import { markText, parseMark } from "../../src/domain/formats/mark-json.ts";
+import { markOf } from "../../src/domain/restore/mark.ts";
 import type { QuorumLockOptions } from "../../src/lock/index.ts";
 import { createLockAndNodes } from "../../src/lock/quorum-lock.ts";
-import { createMarkStore } from "../../src/operator/redis-marks.ts";
+import { CHUNK_BYTES, createMarkStore, MOST_BYTES } from "../../src/operator/redis-marks.ts";
 import type { LogFields } from "../../src/telemetry/logger.ts";
 import { until } from "../../tools/until.ts";
 import { allUp, freshKey, LockTime, passUntil, redisBed } from "./fixture.ts";
+import { largestLedger } from "./largest-ledger.ts";
 import { LEASE_MS, LIST, PATIENT, TIMEOUT_MS } from "./options.ts";
 
 const bed = redisBed(3);
@@ -84,7 +89,7 @@ test("a value of another type, and a huge one, are not read, and are replaced", 
   const { store } = await opened();
   const keys = [freshKey(), freshKey()] as const;
   await bed.all("LPUSH", keys[0], "x");
-  await bed.all("SET", keys[1], `9 9 ${"x".repeat(100_000)}`);
+  await bed.all("SET", keys[1], `9 9 ${"x".repeat(MOST_BYTES)}`);
   for (const key of keys) {
     expect(await store.read(key)).toEqual({ texts: [], isSure: true });
     await store.raise(key, "1 1 {}", TTL_MS);
@@ -190,4 +195,82 @@ test.each([
   }
   expect(warnings).toMatchObject([{ reason, next: expect.stringContaining(way) as string }]);
   expect(lock.health().nodes[0]?.state).toBe("up");
+});
+
+const refusalOf = (store: MarkStore, key: string, text = "1 1 {}"): Promise<string | undefined> =>
+  new Promise((resolve) => void store.raise(key, text, TTL_MS, undefined, resolve));
+
+test("the checkpoint of the largest ledger is stored and read, and is shorter than the request for that ledger", async () => {
+  const { store } = await opened();
+  const [key, ledger] = [freshKey(), largestLedger()];
+  const [text, stored] = [markText(markOf(ledger, 1)), serializeLedger(ledger)];
+  expect(parseLedger(stored)).toMatchObject({ ledger: { token: ledger.token } });
+  expect(Buffer.byteLength(text)).toBeLessThan(Buffer.byteLength(JSON.stringify(stored)));
+
+  expect(await refusalOf(store, key, text)).toBeUndefined();
+  const { texts, isSure } = await store.read(key);
+  expect([new Set(texts).size, texts[0] === text, isSure]).toEqual([1, true, true]);
+  expect(parseMark(text)?.openTimes).toEqual(ledger.openTimes);
+});
+
+test("a mark as large as a request to the API server fits, and one more byte is refused", async () => {
+  const { store } = await opened();
+  const [key, text] = [freshKey(), "2 1 é".padEnd(MOST_BYTES - 1, "x")];
+  expect(await refusalOf(store, key, text)).toBeUndefined();
+  expect(await refusalOf(store, key, `${text}x`)).toContain("larger than");
+  await store.raise(key, "1 1 {}", TTL_MS);
+  expect((await store.read(key)).texts.map((one) => one === text)).toEqual([true, true]);
+});
+
+test("large marks do not share a command or a reply, and each read gets its own", async () => {
+  const { store } = await opened();
+  const prefix = freshKey();
+  const marks = [CHUNK_BYTES, 10, CHUNK_BYTES, CHUNK_BYTES, 10].map((bytes, i) => ({
+    key: `${prefix}:${i}`,
+    text: `${i} 1 `.padEnd(bytes, "x"),
+  }));
+  const before = (await evalCalls()) || 0;
+  await Promise.all(marks.map(({ key, text }) => refusalOf(store, key, text)));
+  await until("the first node has had five calls", async () => (await evalCalls()) >= before + 5);
+  // The nodes end their replies at different keys.
+  await bed.servers[1]!.command("DEL", marks[0]!.key);
+
+  const written = await evalCalls();
+  const found = await Promise.all(marks.map(({ key }) => store.read(key)));
+  expect(found.map(({ texts }, i) => texts[0] === marks[i]?.text)).not.toContain(false);
+  await until("it has had four more", async () => (await evalCalls()) >= written + 4);
+});
+
+test("a refusal counts if it keeps a mark from a majority, and ends with its cause", async () => {
+  const { store } = await opened({ factsMs: LEASE_MS });
+  const limit = (node: number, bytes: number) =>
+    bed.servers[node]!.command("CONFIG", "SET", "maxmemory", bytes);
+  closers.push(() => Promise.all([limit(0, 0), limit(1, 0)]));
+  await limit(0, 1);
+  expect(await refusalOf(store, freshKey())).toBeUndefined();
+  await limit(1, 1);
+  expect(await refusalOf(store, freshKey())).toMatch(/OOM.*Runs still start.*raise maxmemory/);
+  await limit(1, 0);
+  expect(await refusalOf(store, freshKey())).toBeUndefined();
+  expect(await refusalOf(store, "other:1")).toMatch(/NOPERM.*ACL user/);
+});
+
+test("a replica still counts as a refusal after the lock has dropped it", async () => {
+  const [server, master] = [bed.servers[0]!, await bed.proxy(1)];
+  master.faults.refuse = true;
+  await server.command("REPLICAOF", "127.0.0.1", master.port);
+  closers.push(() => server.command("REPLICAOF", "NO", "ONE"));
+  const { store, lock } = open({}, [server.port]);
+  await until("the lock has dropped it", () => lock.health().nodes[0]?.reason === "READONLY");
+  expect(await refusalOf(store, freshKey())).toMatch(/READONLY.*address of the master/);
+});
+
+test("a majority that is away is no refusal, whatever the last node says", async () => {
+  const proxies = await Promise.all([0, 1, 2].map((i) => bed.proxy(i)));
+  const { store } = await opened(
+    {},
+    proxies.map(({ port }) => port),
+  );
+  await Promise.all(proxies.slice(1).map((proxy) => proxy.close()));
+  expect(await refusalOf(store, "other:1")).toBeUndefined();
 });

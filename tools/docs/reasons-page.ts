@@ -96,7 +96,9 @@ const CONDITIONS = {
 };
 
 const ONLY_TRUE = {
-  Degraded: ["Runs do not start as they should, whatever the cause. A failed run does not count."],
+  Degraded: [
+    "Runs do not start as they should, or Redis refuses their checkpoint. A failed run does not count.",
+  ],
   FallingBehind: [
     "Run after run needs more time than the schedule leaves it. `Ready` does not depend on it.",
   ],

@@ -11,7 +11,7 @@ import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isManual } from "../../domain/schedule/index.ts";
-import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
+import { checkpointRefusalOf, conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { isCountedEnd, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
@@ -92,6 +92,7 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
     ];
   const { block, now } = facts;
   const held = holding(object, ready, block);
+  const refusal = checkpointRefusalOf(object);
   const ofRuns = [
     ...held,
     ...others(object, ready, now),
@@ -100,6 +101,8 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   const all = [
     ...(ofRuns.length > 0 ? ofRuns : [...lastTimeNotDone(object), ...stopped(object, now)]),
     ...unproven(object),
+    ...(refusal ? [toldBy(object, refusal)] : []),
+
     ...reminders(object, now),
   ];
   // Ready repeats the reason of another condition.

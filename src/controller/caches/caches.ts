@@ -12,6 +12,7 @@ import type { MutexBook } from "../context.ts";
 import type { JobState } from "../job-state.ts";
 import { createLedgerStore, type LedgerStore } from "../ledger/store.ts";
 import { createMarkBook, recordMarkIgnored, type MarkBook } from "../marks/book.ts";
+import { createMarkRefusals, type MarkRefusals } from "../marks/refusals.ts";
 import { createMarkSweep, type MarkSweep } from "../marks/sweep.ts";
 import { replicaOf } from "../membership/lease.ts";
 import { createMembership, type Membership } from "../membership/membership.ts";
@@ -33,6 +34,7 @@ export interface Caches {
   mutexes: MutexBook;
   mutexSweep: MutexSweep;
   marks: MarkBook;
+  markRefusals: MarkRefusals;
   markSweep: MarkSweep;
   calendars: Calendars;
   watches: Watches;
@@ -68,7 +70,7 @@ export function createCaches(
     timers,
     on.changed,
   );
-  const { marks, ledgers } = ledgersOf(o, own, on, owners, (key) => {
+  const { marks, markRefusals, ledgers } = ledgersOf(o, own, on, { owners, jobState }, (key) => {
     on.changed(key);
     [waiters, relations, takeovers].forEach((part) => part.ledgerChanged(key));
   });
@@ -116,7 +118,7 @@ export function createCaches(
   const known = { ledgers, jobs, members, calendars, clusterPause };
   const takeovers: Takeovers = createTakeovers(o, unresolved, known, ownerChanged);
   const { watches } = takeovers;
-  const kept = { jobState, mutexes, marks, takeovers, relations };
+  const kept = { jobState, mutexes, marks, markRefusals, takeovers, relations };
   return { ...known, ...kept, mutexSweep, markSweep, watches, declaredAt: orders.declaredAt };
 }
 
@@ -137,9 +139,18 @@ function ledgersOf(
   o: SharedOptions,
   own: InstanceOptions,
   on: CacheHooks,
-  owners: () => Watches["owners"],
+  { owners, jobState }: { owners: () => Watches["owners"]; jobState: JobState },
   onChange: (key: Key) => void,
-): Pick<Caches, "marks" | "ledgers"> {
+): Pick<Caches, "marks" | "markRefusals" | "ledgers"> {
+  const markRefusals = createMarkRefusals({
+    jobState,
+    clock: o.correctedClock,
+    changed: on.changed,
+    writeAgain(key) {
+      const record = ledgers.cached(key);
+      if (record !== undefined) void marks.raise(key, record);
+    },
+  });
   const marks = createMarkBook({
     markStore: o.markStore,
     memory: own.memory,
@@ -148,6 +159,7 @@ function ledgersOf(
     mayHaveTwin: o.mayHaveTwin === true,
     last: (key) => ledgers.last(key),
     onIgnored: (key, time) => recordMarkIgnored(o, owners().cached(key), time),
+    onAnswer: markRefusals.note,
   });
   const ledgers: LedgerStore = createLedgerStore({
     client: o.client,
@@ -157,7 +169,7 @@ function ledgersOf(
     onDeleted: on.ledgerDeleted,
     onRewound: own.onRewound,
   });
-  return { marks, ledgers };
+  return { marks, markRefusals, ledgers };
 }
 
 function mutexPartsOf(

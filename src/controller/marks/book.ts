@@ -49,6 +49,8 @@ export interface MarkBookOptions {
   last(key: Key): Version | undefined;
   /** A mark has this time, which lies in the future. */
   onIgnored(key: Key, time: number): void;
+  /** See `answered` of MarkStore. */
+  onAnswer?(key: Key, refusal: string | undefined): void;
 }
 
 /** After a restore, Redis may start as late as the operator. What is late already waits so long for it, ms. */
@@ -74,6 +76,7 @@ function beforeRestore(last: Version): Mark {
 export function createMarkBook(o: MarkBookOptions): MarkBook {
   const { markStore: store, memory, correctedClock } = o;
   const nameOf = (key: Key): string => `${o.lockPrefix}:mark:${key}`;
+  const answerTo = (key: Key) => (refusal?: string) => o.onAnswer?.(key, refusal);
   /** Texts in Redis that count for nothing here. They would keep our marks out. */
   const ignored = new Map<Key, string>();
 
@@ -98,7 +101,8 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
 
   async function renew(key: Key, mark: Mark): Promise<void> {
     const ttlMs = MARK_TTL_MS - Math.max(0, correctedClock.now() - (mark.endedAt ?? Infinity));
-    if (ttlMs >= 1) await store?.raise(nameOf(key), markText(mark), Math.floor(ttlMs));
+    if (ttlMs < 1) return;
+    await store?.raise(nameOf(key), markText(mark), Math.floor(ttlMs), undefined, answerTo(key));
   }
 
   return {
@@ -106,11 +110,13 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     of: memory.get,
     recall,
     async raise(key, { contents, generation }) {
-      if (store === undefined || contents.state !== "present") return;
+      // The status may still have a refusal from before Redis was turned off.
+      if (store === undefined) return o.onAnswer?.(key, undefined);
+      if (contents.state !== "present") return;
       const replaces = ignored.get(key);
       ignored.delete(key);
       const text = markText(markOf(contents.ledger, generation));
-      await store.raise(nameOf(key), text, MARK_TTL_MS, replaces);
+      await store.raise(nameOf(key), text, MARK_TTL_MS, replaces, answerTo(key));
     },
     awaitsRedis(dueAt) {
       if (store === undefined || memory.isInformed) return false;

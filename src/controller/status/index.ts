@@ -7,6 +7,7 @@ import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Setbacks } from "../health/setbacks.ts";
+import type { MarkRefusals } from "../marks/refusals.ts";
 import { createLingeringPods } from "./lingering.ts";
 import { createTemplateCheck } from "./template-check.ts";
 import { RUN_MS } from "./timing.ts";
@@ -40,6 +41,7 @@ export function createStatusReports(
     jobState: JobState;
     schedules: ScheduleCache;
     setbacks: Pick<Setbacks, "of" | "electionWait">;
+    markRefusals?: Pick<MarkRefusals, "look">;
     extensions?: StatusExtensions;
     /** Runs are due and have to start first, or a status would be made from old caches. */
     busy(namespace?: string): boolean;
@@ -57,6 +59,7 @@ export function createStatusReports(
     pods,
     schedules: more.schedules,
     setbacks: more.setbacks,
+    markRefusals: more.markRefusals,
     extensions: more.extensions,
     burstMs: more.burstMs,
     jobState,

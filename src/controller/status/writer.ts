@@ -11,7 +11,7 @@ import { ledgerTroubleOf } from "../../domain/decide/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { rankOf, backlogMs } from "../../domain/replicas/election.ts";
 import { calendarHealth } from "../../domain/status/calendar-health.ts";
-import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
+import { checkpointRefusalOf, conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { standsStillAt, type LockBackend } from "../../domain/status/conditions.ts";
 import { jobOf, type JobView } from "../../domain/job/job.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
@@ -30,6 +30,7 @@ import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Agenda } from "../queue/agenda.ts";
 import type { Setbacks } from "../health/setbacks.ts";
+import type { MarkRefusals } from "../marks/refusals.ts";
 import { createConflictCheck } from "./conflicts.ts";
 import { tellOfWaits, warnOfDoubts } from "./events.ts";
 import type { LingeringPods } from "./lingering.ts";
@@ -66,6 +67,7 @@ export interface StatusWriterOptions {
   lockBackend(): LockBackend;
   templates: TemplateCheck;
   setbacks: Pick<Setbacks, "of" | "electionWait">;
+  markRefusals?: Pick<MarkRefusals, "look"> | undefined;
   pods: LingeringPods;
   extensions?: StatusExtensions | undefined;
   /** When to look at a key even if nothing else asks for it: a run that does not start changes no object. */
@@ -145,8 +147,10 @@ export function createStatusWriter(
     const facts = withRequestAge(key, factsOf(context, options, key, known, rank));
     const stillAt = standsStillAt(facts);
     if (stillAt > now && isNewsNear?.(owner, ledger, now)) return again(now + STARTING_MS);
-    options.alarms.set(key, Math.min(stillAt > now ? stillAt : now + STILL_MS, changesAt(facts)));
-    const status = buildStatus({ ...facts, conflict: conflictOf(key, owner, now) });
+    const { message: markRefusal, lookAt: retryAt } = markRefusalOf(options, key, owner, rank);
+    const alarmAt = Math.min(stillAt > now ? stillAt : now + STILL_MS, changesAt(facts), retryAt);
+    options.alarms.set(key, alarmAt);
+    const status = buildStatus({ ...facts, markRefusal, conflict: conflictOf(key, owner, now) });
     // ORDER: before the write, which may be what fails.
     const reportAt = (await reportHealth?.(key, whyDegraded(status))) ?? Infinity;
     const patch = difference(owner.status ?? {}, status);
@@ -280,6 +284,18 @@ async function write(
 function lockInStatus(owner: LockedCronJob): LockBackend | undefined {
   const told = conditionOf(owner, ConditionType.LockBackendAvailable);
   return told === undefined ? undefined : { quorum: told.status === "True", message: told.message };
+}
+
+/** As lockInStatus, for the answer to a checkpoint. */
+function markRefusalOf(
+  { markRefusals }: StatusWriterOptions,
+  key: Key,
+  owner: LockedCronJob,
+  rank: number,
+): { message?: string | undefined; lookAt: number } {
+  const told = checkpointRefusalOf(owner)?.message;
+  if (rank > 0) return { message: told, lookAt: Infinity };
+  return markRefusals?.look(key, told) ?? { lookAt: Infinity };
 }
 
 /** As lockInStatus, for the answer to an election. */

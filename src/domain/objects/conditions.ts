@@ -1,5 +1,5 @@
 /** These functions read the conditions in the status of an object. */
-import { ConditionType } from "../../api/reasons.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 
 /** The condition of this type in the status of an object. */
@@ -10,13 +10,20 @@ export function conditionOf<C extends { type: string }>(
   return status?.conditions?.find((condition) => condition.type === type);
 }
 
-/** Whether runs start as they should, and why not: the condition Ready, but false during any trouble. */
-export function healthOf(
-  object: { status?: { conditions?: readonly Condition[] } } = {},
-): Condition | undefined {
+type WithConditions = { status?: { conditions?: readonly Condition[] } };
+
+/** The condition Degraded, if it says that Redis refuses the checkpoint. That holds up no run, so Ready does not repeat it. */
+export function checkpointRefusalOf(object: WithConditions): Condition | undefined {
+  const degraded = conditionOf(object, ConditionType.Degraded);
+  return degraded?.reason === Reason.CheckpointRefused ? degraded : undefined;
+}
+
+/** Whether runs start as they should, and why not: the condition Ready, but false during any trouble of the runs. */
+export function healthOf(object: WithConditions = {}): Condition | undefined {
   const ready = conditionOf(object, ConditionType.Ready);
   const degraded = conditionOf(object, ConditionType.Degraded);
-  return degraded !== undefined && ready !== undefined
+  const isInTrouble = degraded !== undefined && checkpointRefusalOf(object) === undefined;
+  return isInTrouble && ready !== undefined
     ? { ...ready, status: "False", lastTransitionTime: degraded.lastTransitionTime }
     : ready;
 }

@@ -70,6 +70,8 @@ export interface StatusFacts extends WaitFacts {
   /** Which of its fields defeat each other. */
   conflict?: string | undefined;
   lostPods?: readonly LostPod[];
+  /** Why no majority of the Redis nodes has its checkpoint, although they answer. */
+  markRefusal?: string | undefined;
   /** Another replica ranks first, and its words for the same trouble stay. */
   follows?: boolean;
 }
@@ -112,6 +114,8 @@ export function conditions(
   const health =
     troubles.find((one) => one?.ok === false) ??
     withSuspendedJob(asScheduled(facts, runs, waits, schedule), runs, facts.jobs);
+  // Runs still start, so Ready keeps its news, such as a suspension.
+  const degraded = health.ok ? refusedMark(facts) : health;
   const mistake = mistakeAmong(facts, troubles);
   const review = reviewOf(facts.owner, restoreStatus(facts.owner, facts.ledger));
   const conflict =
@@ -138,10 +142,13 @@ export function conditions(
   ];
   return [
     ...all.flatMap(([type, verdict]) => (verdict ? toCondition(facts, type, verdict) : [])),
-    ...(health.ok ? [] : [toCondition(facts, ConditionType.Degraded, { ...health, ok: true })]),
+    ...(degraded ? [toCondition(facts, ConditionType.Degraded, { ...degraded, ok: true })] : []),
     ...(mistake ? [toCondition(facts, kstatusOf(mistake), { ...mistake, ok: true })] : []),
   ];
 }
+
+const refusedMark = ({ markRefusal }: StatusFacts): Verdict | undefined =>
+  markRefusal === undefined ? undefined : no(Reason.CheckpointRefused, markRefusal);
 
 const kstatusOf = ({ isFinal }: Mistake): ConditionType =>
   isFinal ? ConditionType.Stalled : ConditionType.Reconciling;

@@ -5,7 +5,7 @@ import { isTemplate } from "../ledger/scheduled-runs.ts";
 import { openCount } from "../requests/open-times-status.ts";
 import { isCountedActive, startOfActive } from "./active-start.ts";
 import { firstToEnd } from "./calendar-health.ts";
-import { healthOf, statusSince } from "../objects/conditions.ts";
+import { checkpointRefusalOf, healthOf, statusSince } from "../objects/conditions.ts";
 import {
   countedRunsOf,
   DEFAULT_RUN_SECONDS,
@@ -138,9 +138,10 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     help: "Since when the condition `Degraded` is `True`. Absent while the job is suspended.",
     of({ owner, ledger, now }) {
       const health = healthOf(owner);
-      return health?.status !== "False" || isStopped(owner, ledger, now)
+      const trouble = health?.status === "False" ? health : checkpointRefusalOf(owner);
+      return trouble === undefined || isStopped(owner, ledger, now)
         ? undefined
-        : seconds(Date.parse(health.lastTransitionTime));
+        : seconds(Date.parse(trouble.lastTransitionTime));
     },
   },
   {

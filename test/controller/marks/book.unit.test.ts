@@ -26,7 +26,7 @@ function aBook(texts: string[], isSure = true, mayHaveTwin = false, skewMs = 0) 
   const book = createMarkBook({
     markStore: {
       read: async () => ({ texts, isSure }),
-      raise: async (...args) => void raised.push(args),
+      raise: async (key, text, ttlMs, replaces) => void raised.push([key, text, ttlMs, replaces]),
     },
     memory,
     ...createClocks(clock, () => skewMs),

@@ -18,6 +18,8 @@ export function createRedis(time: Time, isAway: () => boolean) {
   }
 
   const marks = new Map<string, string>();
+  /** A test replaces it, so that Redis refuses the marks of the replica in a slot. */
+  const answers = { refusalFor: (_slot: number): string | undefined => undefined };
   const isLater = (a: string, b: string): boolean => {
     const [x, y] = [a, b].map((text) => text.split(" ", 2).map(Number));
     return (x![0]! - y![0]! || x![1]! - y![1]!) > 0;
@@ -32,11 +34,14 @@ export function createRedis(time: Time, isAway: () => boolean) {
           host.after(isAway() ? GIVE_UP_MS : ANSWER_MS, () => resolve(answer));
         }),
       ),
-    raise: (key, text, _, replaces) =>
+    raise: (key, text, _, replaces, answered) =>
       new Promise((resolve) =>
         host.whenAwake(() => {
           const old = marks.get(key) ?? text;
-          if (!isAway() && (old === replaces || !isLater(old, text))) marks.set(key, text);
+          const refusal = isAway() ? undefined : answers.refusalFor(host.slot);
+          const isTaken = !isAway() && refusal === undefined;
+          if (isTaken && (old === replaces || !isLater(old, text))) marks.set(key, text);
+          queueMicrotask(() => answered?.(refusal));
           resolve();
         }),
       ),
@@ -82,6 +87,7 @@ export function createRedis(time: Time, isAway: () => boolean) {
   return {
     locksOf,
     marksOf,
+    answers,
     comeBack(isEmpty: boolean): void {
       if (isEmpty) [keys, marks].forEach((all) => all.clear());
       for (const release of missedReleases) release();

@@ -278,6 +278,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
       for (const one of slots) if ((slot ?? one.host.slot) === one.host.slot) one.breakWatches();
     },
     redisChanged,
+    markAnswers: redis.answers,
     wipeRedis(): void {
       redis.comeBack(true);
       redisChanged(false);
