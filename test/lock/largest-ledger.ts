@@ -58,7 +58,7 @@ function past(): Past {
     stoppedBy: PERSON,
   } as const;
   let lines: Past = { count: 0, lines: [] };
-  for (const tick of times(20)) lines = addPast(lines, { ...run, tick }, PERSON);
+  for (const tick of times(20)) lines = addPast(lines, { ...run, tick, requested: PERSON });
   return lines;
 }
 

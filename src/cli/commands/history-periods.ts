@@ -13,7 +13,7 @@ import {
 } from "../../client/advice/actions.ts";
 import type { Records } from "../../client/facts/records.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
-import { unknownTimesText } from "../../client/advice/open-times.ts";
+import { unknownTimesText, giveUpActions } from "../../client/advice/open-times.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../../client/periods/rows.ts";
 import {
   periodEntry,
@@ -29,6 +29,7 @@ import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
+import type { Entry } from "../../domain/formats/ledger.ts";
 
 /** Its times are in the job's zone, as the days of `--from` and `--to` are. */
 function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string {
@@ -148,6 +149,9 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   }
   if (left.some(isRetried))
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
+  const { openTimes, decisions } = records.ledger;
+  const isLeft = ({ tick }: Entry): boolean => left.some((row) => row.tick === tick);
+  all.push(...giveUpActions(records.object, openTimes, decisions.filter(isLeft)));
   const oldest = left.find((row) => !isRetried(row));
   if (oldest === undefined) return all;
   const { tick, state, manualJob } = oldest;

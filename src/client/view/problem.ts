@@ -5,7 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { ago, parseTime } from "../../base/text.ts";
 import { kindOfMiss } from "../../domain/ledger/misses.ts";
-import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt, asRanges } from "../../domain/ledger/open-times.ts";
 import { isOpenState, outcomesOf, type TimeOutcome } from "../../domain/history/outcome.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { namedBackfill } from "../../domain/requests/open.ts";
@@ -30,7 +30,7 @@ import {
 } from "../advice/actions.ts";
 import { disagreement, here } from "../advice/fleet.ts";
 import { unfinishedMove } from "../advice/move.ts";
-import { choicesAt, openText, openTimesActions } from "../advice/open-times.ts";
+import { choicesAt, openText, openTimesActions, giveUpActions } from "../advice/open-times.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { ProblemReason } from "./problem-reasons.ts";
 import { recentRuns } from "../facts/recent.ts";
@@ -338,7 +338,11 @@ function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decide
   // A further trigger would close no open time, and those have their own advice.
   const isDetour = hasNoTime && job !== undefined && Boolean(object.status?.openTimes?.count);
   const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : isDetour ? [] : [again];
+  // A job that shows its open times has this advice there.
+  const list = { ranges: asRanges([{ tick }], "Missed") };
+  const giveUp = object.status?.openTimes ? [] : giveUpActions(object, list, [{ ...run, tick }]);
   // That problem has its own choices.
-  const actions = run.reason === Reason.MayHaveFinished ? log : [...log, ...first, ...repairs];
+  const actions =
+    run.reason === Reason.MayHaveFinished ? log : [...log, ...first, ...repairs, ...giveUp];
   return { reason, text, job, tick, actions };
 }

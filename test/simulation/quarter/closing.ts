@@ -48,8 +48,7 @@ function decisionOn(scene: Scene, job: BookedJob, row: Row, round: number): stri
   if (row.state === "Unknown" && row.isSpan)
     return `confirm ${job.name} --from ${stamp(span.from + 1000)} --to ${stamp(span.to)}`;
   if (row.state === "Repeated" || row.state === "Unknown") return `confirm ${target}`;
-  // Only `restored --start` would run such a time of a job without a list, so the team does its work by hand.
-  if (row.state === "MayHaveRun" && job.hasDefaults) return `confirm ${target}`;
+
   if (row.state === "LeftOut") return `${pick("confirm", "skip")} ${target}`;
   if (!OPEN.has(row.state)) return undefined;
   if (!REPEATABLE.has(row.state))
@@ -73,7 +72,7 @@ async function repair(scene: Scene, job: BookedJob, rows: Row[], round: number):
     else if (REPEATABLE.has(row.state)) failed.push(row);
   }
   if (failed.length === 0) return;
-  if (round === 0 && !job.hasDefaults) {
+  if (round === 0) {
     // The second call must repeat nothing.
     await type(`retry ${job.name} --all`);
     await type(`retry ${job.name} --all`);

@@ -183,7 +183,7 @@ async function onCall(scene: Scene): Promise<void> {
   }
 }
 
-async function retryAll(scene: Scene): Promise<void> {
+export async function retryAll(scene: Scene): Promise<void> {
   const line = `retry ${anyJob(scene).name} --all${maybeDownstream(scene)}`;
   await scene.operator.rest();
   maybeOutage(scene);
@@ -207,7 +207,7 @@ async function skipNext(scene: Scene): Promise<void> {
 }
 
 /** The team comes back some minutes or hours after the job's next scheduled time. */
-function afterNextTime(scene: Scene, job: BookedJob, act: () => Promise<void>): void {
+export function afterNextTime(scene: Scene, job: BookedJob, act: () => Promise<void>): void {
   const table = originOf(scene.books, job).timetables.at(-1)!;
   scene.later(timeAfter(table, scene.stage.time.now) + scene.pick(0, 1, 9) * HOUR + HOUR / 12, act);
 }

@@ -1,8 +1,11 @@
 /** The single things that a person does, chosen by what the books show. */
+import type { Simulated } from "../world/command-line.ts";
 import type { Dice } from "../plan.ts";
 import type { Stage } from "../world/stage.ts";
 import { stamp } from "../world/time.ts";
 import {
+  isLostInRestore,
+  timeOf,
   hasOpenRequest,
   originOf,
   runsOf,
@@ -22,6 +25,7 @@ import { dateOf, DAY, HOURS, startOfDay, timeBefore, ZONES, type Cadence } from 
 
 export interface Scene extends Dice {
   stage: Stage;
+  cluster: Pick<Simulated, "nodes" | "replicas">;
   books: Books;
   /** Those of one pipeline. */
   jobs: BookedJob[];
@@ -114,6 +118,18 @@ export function editFrequency({ books, stage, pick }: Scene, job: BookedJob): vo
   editJob(stage, origin, { cadence: pick(...others) });
 }
 
+function isBookedBeforeRestore({ books }: Scene, line: string): boolean {
+  const argv = line.split(" ");
+  const time = timeOf(books, { argv, output: "" });
+  return entriesOf(books.entries, argv[1]!).some(
+    (entry) =>
+      entry.from < time &&
+      time <= entry.to &&
+      entry.kind !== "giveUp" &&
+      isLostInRestore(books, entry.at),
+  );
+}
+
 /** Pastes one of the commands that the output recommends, and goes on with what that one says. */
 export async function followAdvice(scene: Scene, advisedBy: Command, most = 3): Promise<void> {
   const advice = adviceIn(advisedBy);
@@ -122,6 +138,8 @@ export async function followAdvice(scene: Scene, advisedBy: Command, most = 3): 
   // A confirmation books work by hand. Beside an active repair, that would be a double of two people, which no product can prevent.
   const isBeingRepaired = scene.books.runs.some((run) => isRepair(run) && run.endedAt === Infinity);
   if (line.startsWith("confirm ") && isBeingRepaired) return;
+  // A restore may have lost a success. The advice is for work that is not done, and the person looks that up.
+  if (line.includes(" --unfinished") && isBookedBeforeRestore(scene, line)) return;
   let command = await scene.type(line, { advisedBy });
   if (line.includes(" --dry-run"))
     command = await scene.type(line.replace(" --dry-run", ""), { advisedBy });

@@ -1,4 +1,5 @@
 /** A team's pipelines, and the incidents of its quarter. An incident draws its details when it happens, from what people see then. */
+import { RESTORES } from "./restores.ts";
 import { diceOf, type Dice } from "../plan.ts";
 import { BEGIN } from "../world/time.ts";
 import { BY_HAND } from "./by-hand.ts";
@@ -19,7 +20,13 @@ import { OF_DATES } from "./dates/incidents.ts";
 import { POLICIES, type Policy } from "./dates/policies.ts";
 import { LOSSES } from "./losses.ts";
 
-export const ALL_INCIDENTS = { ...INCIDENTS, ...OF_DATES, ...BY_HAND, ...DATES_BY_HAND };
+export const ALL_INCIDENTS = {
+  ...INCIDENTS,
+  ...OF_DATES,
+  ...BY_HAND,
+  ...DATES_BY_HAND,
+  ...RESTORES,
+};
 
 export interface TeamJob {
   name: string;
@@ -194,6 +201,9 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   const { retryAndWait } = BY_HAND;
   if (pipelines[0]!.jobs.length > 1 && dice.chance(0.4))
     steps.push(stepsOf(dice, pipelines[0]!, 1, { retryAndWait })[0]!);
+  steps.push(stepsOf(dice, dice.pick(pipelines[0]!, ...pipelines), 1, RESTORES)[0]!);
+  for (const job of pipelines[0]!.jobs.slice(1))
+    if (!job.namesPeriod && dice.chance(0.2)) job.hasDefaults = true;
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

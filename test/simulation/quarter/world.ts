@@ -75,6 +75,7 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
     const scene = {
       ...diceOf(seed),
       stage,
+      cluster,
       books,
       jobs: booked(pipeline),
       operator,

@@ -98,8 +98,8 @@ function createSimulated({
   const stage = createStage(seed, tell, createTime(mostTimers));
   const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
   const person = personAt(stage, namespace);
-  startNodes(stage, workOf);
-  return { ...person, stage, seen, replicas: createReplicas(stage, seen) };
+  const nodes = startNodes(stage, workOf);
+  return { ...person, stage, seen, nodes, replicas: createReplicas(stage, seen) };
 }
 
 export async function runUntilSettled(

@@ -1,5 +1,6 @@
 /** Whether a follower cannot start because of a job before it. */
 import {
+  isLostInRestore,
   isOrFollows,
   jobOf,
   runsOf,
@@ -29,16 +30,19 @@ export const followsFailure = (books: Books, name: string, time: number, at: num
       .some((latest) => hasFailed(books, one.name, latest, at)),
   );
 
-/** The command asks a job for a time, and a job before it, which is not asked, has failed at a time behind that one or has not booked it. */
+/** The command asks a job for a time, and a job before it, which is not asked, has failed at a time behind that one or has no booking of it that a restore has left. */
 export function meetsBlockedJob(books: Books, command: Command): boolean {
   const { parts } = requestOf(books, command);
   const at = command.startedAt;
   const lacks = (job: BookedJob, time: number): boolean =>
     hasFailed(books, job.name, time, at) ||
-    !piecesOf(entriesOf(books.entries, job.name, at), {
-      from: Math.min(time - 1, earliestStart(books, job, time, at)),
-      to: time,
-    }).every(isBooked);
+    !piecesOf(
+      entriesOf(books.entries, job.name, at).filter((one) => !isLostInRestore(books, one.at, at)),
+      {
+        from: Math.min(time - 1, earliestStart(books, job, time, at)),
+        to: time,
+      },
+    ).every(isBooked);
   return [...parts].some(([name, { may }]) =>
     jobsBefore(books, name)
       .filter((one) => !parts.has(one.name))

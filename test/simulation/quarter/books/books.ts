@@ -14,6 +14,8 @@ export interface Books {
   reviews: Review[];
   proofs: Proof[];
   probes: Probe[];
+  /** `since` is the time of the backup. Only with `etcd` the checkpoints have survived. */
+  restores: { way: "etcd" | "declared" | "velero"; since: number; at: number }[];
   /** When no replica ran. */
   outages: { from: number; to: number }[];
   /** How many of them began right at the end of a run. */
@@ -172,6 +174,7 @@ export const emptyBooks = (): Books => ({
   reviews: [],
   proofs: [],
   probes: [],
+  restores: [],
   outages: [],
   crashes: 0,
   end: 0,
@@ -247,6 +250,24 @@ export function succeededAt(books: Books, run: Run): number {
 export const mayBeDone = ({ outcome }: Run): boolean =>
   outcome === "succeeded" || outcome === "inDoubt";
 
-/** Its Ledger was deleted between these moments while no replica ran. Only the checkpoint is left of it, and nothing shows that it is the newest one. */
-export const hasLostLedger = ({ recreations }: BookedJob, from: number, to: number): boolean =>
-  recreations.some(({ at, isUnseen }) => isUnseen && from <= at && at <= to);
+/**
+ * When the job has lost its Ledger, and nothing shows that its checkpoint is the newest one: it was deleted while no replica ran, or
+ * restored without Redis. The product can know what was booked before `since`.
+ */
+export const lossesOf = ({ restores }: Books, job: BookedJob): { since: number; at: number }[] => [
+  ...job.recreations.flatMap(({ at, isUnseen }) => (isUnseen ? { since: at, at } : [])),
+  ...restores.filter(({ way }) => way !== "etcd"),
+];
+
+export const hasLostLedger = (books: Books, job: BookedJob, from: number, to: number): boolean =>
+  lossesOf(books, job).some(({ at }) => from <= at && at <= to);
+
+/** From the end of a program to the write of its result. */
+const RECORDED_MS = 1_000;
+
+/** Whether a restore without Redis has destroyed the record of what happened at this instant.  */
+export const isLostInRestore = ({ restores }: Books, instant: number, by = Infinity): boolean =>
+  restores.some(
+    ({ way, since, at }) =>
+      way !== "etcd" && since - RECORDED_MS < instant && instant < at && at <= by,
+  );

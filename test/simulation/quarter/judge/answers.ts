@@ -3,6 +3,7 @@ import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import { adviceIn } from "../books/advice.ts";
 import {
+  isLostInRestore,
   closingsOf,
   flagOf,
   hasLostLedger,
@@ -31,7 +32,7 @@ function mayBeRepaired(books: Books, runs: Run[], by: number): boolean {
     );
   const other = runs.findLast((run) => run.cause !== "try" && !isOfBackfill(run));
   const since = other?.createdAt ?? last.time;
-  return hasManualWork(books, last, by) || hasLostLedger(jobOf(books, last.name), since, by);
+  return hasManualWork(books, last, by) || hasLostLedger(books, jobOf(books, last.name), since, by);
 }
 
 /** All Jobs of this time have failed, and nothing else may have done its work. */
@@ -99,6 +100,7 @@ function faultOf(books: Books, command: Command): string | undefined {
     const isAskedAgain = books.commands.some(
       (one) =>
         one.startedAt > knownBy(books, endedAt) + RECORD_MS &&
+        !isLostInRestore(books, endedAt, one.startedAt) &&
         !runsOf(books, argv[1]!, Date.parse(flagOf(command, "--run")!)).some(
           ({ createdAt }) => createdAt > endedAt,
         ) &&

@@ -56,6 +56,8 @@ export function countsOfQuarter(all: Books): Record<string, number> {
     "checks that fail": proofs.filter(({ passes }) => !passes).length,
     "checks that had to pass": proofsOfRightBooks(books, requestsIn(books), true).length,
     "kills at the end of a run": crashes,
+    ...tally(all.restores.map(({ way }) => `restores: ${way}`)),
+    "jobs with default settings": jobs.filter(({ hasDefaults }) => hasDefaults).length,
     "re-creations": jobs.flatMap(({ recreations }) => recreations).length,
     ...tally(all.runs.filter(({ cause }) => cause === "trigger").map(kindOfManualRun)),
     ...tally(all.commands.filter(isQuestion).map(({ argv }) => `questions of ${argv[0]}`)),

@@ -1,6 +1,14 @@
 /** Rule 4: if the books are right and no data was destroyed, `--check` passes. */
 import type { Violation } from "../../judge/seen.ts";
-import { jobOf, runsOf, type Books, type Proof, type Run } from "../books/books.ts";
+import {
+  isLostInRestore,
+  jobOf,
+  lossesOf,
+  runsOf,
+  type Books,
+  type Proof,
+  type Run,
+} from "../books/books.ts";
 import { entriesOf, isDouble, isGap, piecesOf, type Piece, type Span } from "../books/entries.ts";
 import { toldRuns } from "../books/manual-runs.ts";
 import { claimedFrom, knownBy, RECORD_MS, recordedBy } from "../books/order.ts";
@@ -16,13 +24,13 @@ interface Scene {
 
 const overlaps = (one: Span, other: Span): boolean => one.from < other.to && other.from < one.to;
 
-/** When a person last confirmed these instants, or gave them up while they lacked work. */
+/** When a person last confirmed these instants, or gave them up while they lacked work. A word that a restore has destroyed does not count. */
 function lastWord({ books, proof }: Scene, piece: Piece): number {
   const kinds = piece.bookings.length === 0 ? ["confirmation", "giveUp"] : ["confirmation"];
   const words = entriesOf(books.entries, proof.name, proof.at).filter(
     (entry) => kinds.includes(entry.kind) && !entry.isInherited && overlaps(entry, piece),
   );
-  return words.at(-1)?.at ?? 0;
+  return words.findLast(({ at }) => !isLostInRestore(books, at, proof.at))?.at ?? 0;
 }
 
 /** Its node has lost the exit code, or its pod was deleted while no replica ran. */
@@ -47,13 +55,15 @@ const isSaidUnfinished = (
 /**
  * Rule 4 holds only if no data was destroyed. A job that is deleted while no replica runs loses its Ledger, and nothing shows whether its
  * checkpoint lacks a run. So instants that were due and not booked then need a person's word: with a Redis outage in that gap, the same
- * records would stand for a double, which rule 1 forbids to pass. What was booked before the deletion has to pass without a word.
+ * records would stand for a double, which rule 1 forbids to pass. What was booked before the deletion, or before the backup of a restore without Redis, has to pass without a word.
  */
 function awaitsWordOnLoss(scene: Scene, piece: Piece, runs: Run[], word: number): boolean {
   const { books, proof, requests } = scene;
   const job = jobOf(books, proof.name);
-  return job.recreations.some(({ at, isUnseen }) => {
-    if (!isUnseen || word > at || runs.at(-1)!.createdAt < at) return false;
+  return lossesOf(books, job).some(({ since, at }) => {
+    const last = runs.at(-1)!;
+    const isInBackup = since === at ? last.createdAt < at : recordedBy(books, last.endedAt) < since;
+    if (word > at || isInBackup || proof.at < at) return false;
     const earlier = runs.filter(({ createdAt }) => createdAt < at);
     const due = spanOfTimes(books, job, {}, knownBy(books, at));
     const isRequested = runs.some(({ cause }) => cause === "request");

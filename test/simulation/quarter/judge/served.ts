@@ -219,7 +219,7 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
     const isSkipped = lines.some(({ reason }) => reason === "SkipRequested");
     if (isSkipped && isSecondOfDate(books, job, time)) continue;
     const isHeld = lines.some(({ reason }) => reason === "MayHaveRun");
-    if (isHeld && hasLostLedger(job, time - 10_000, books.end)) continue;
+    if (isHeld && hasLostLedger(books, job, time - 10_000, books.end)) continue;
     if (originOf(books, job).hasDefaults && lines.some(({ job: started }) => started === undefined))
       continue;
     yield {
