@@ -19,11 +19,11 @@ const MAY_NAME_A_RELEASE = {
 const MAY_IMPORT_MIGRATIONS = {
   "src/calendars/files.ts": "a calendar in a ConfigMap",
   "src/controller/history/book.ts": "the periods of old lines",
+  "src/controller/ledger/cas.ts": "held times whose later results only the History has",
   "src/domain/after/progress.ts": "a request that names the times of another job by a range",
   "src/domain/formats/history.ts": "a History",
   "src/domain/formats/ledger-json.ts": "a ledger",
   "src/domain/formats/mark-json.ts": "a checkpoint",
-  "src/domain/periods/books.ts": "held times whose later results only the History has",
   "src/domain/requests/annotations.ts": "an annotation that a command has left on a job",
   "src/domain/requests/deploys.ts": "the defaults that a CRD has stored in a spec",
   "src/domain/restore/first.ts": "a status, for a rebuild",

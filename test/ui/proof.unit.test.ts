@@ -11,7 +11,7 @@ import { asRanges } from "../../src/domain/ledger/open-times.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { specText } from "../../src/domain/schedule/spec.ts";
 import { batchFlags } from "../../src/ui/actions/batches.ts";
-import { voidSkipTimes } from "../../src/ui/periods/coming.ts";
+import { voidSkipTimes } from "../../src/ui/periods/void-skips.ts";
 import { offersBackfill, offersRetry } from "../../src/ui/periods/offered.ts";
 import { notablePeriods, periodsAt, periodsOfSheet } from "../../src/ui/periods/periods.ts";
 import { sheetNamed } from "../../src/ui/periods/sheet.ts";

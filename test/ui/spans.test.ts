@@ -1,7 +1,7 @@
 /** The calendar of a job whose History has long forgotten the span that a person looks at. */
 import { beforeAll, expect, inject, it } from "vitest";
 import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
-import { hashOfNewest } from "../../src/domain/history/uncounted.ts";
+import { hashOfNewest } from "../../src/domain/periods/uncounted.ts";
 import { asRanges } from "../../src/domain/ledger/open-times.ts";
 import { hasReason } from "../../src/kube/errors.ts";
 import { resources } from "../../src/kube/kinds.ts";

@@ -53,7 +53,7 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
 // oxfmt-ignore
 export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
   domain: [
-    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "migrations", "periods", "requests",
+    "schedule", "formats", "objects", "replicas", "ledger", "suspend", "job", "history", "periods", "migrations", "requests",
     "after", "runs", "restore", "gates", "decide", "status", "conflicts", "fleet", "takeover", "wiring",
   ],
   client: ["yaml", "text", "facts", "time", "advice", "periods", "forecast", "view", "requests", "cluster"],

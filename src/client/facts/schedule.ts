@@ -13,6 +13,7 @@ import { hasTime } from "../../domain/ledger/backlog.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { keyOf } from "../../api/names.ts";
 import type { Seen } from "./records.ts";
+import { periodBySchedule } from "../../domain/periods/period.ts";
 
 /** More are not counted. */
 export const MANY_TIMES = 10_000;
@@ -67,7 +68,8 @@ export function writtenTimes(object: LockedCronJob): Schedule | undefined {
 /** Whether the written schedule has this time, and gives it this period. */
 export function isWrittenPeriod(object: LockedCronJob, { tick, previous }: RunPeriod): boolean {
   const schedule = writtenTimes(object);
-  return schedule !== undefined && hasTime(schedule, tick) && schedule.previous(tick) === previous;
+  if (schedule === undefined || !hasTime(schedule, tick)) return false;
+  return periodBySchedule(schedule, tick).previous === previous;
 }
 
 /** undefined unless the operator has still to see an edit of the schedule. */

@@ -21,6 +21,7 @@ import type { OpenBackfill } from "../facts/requests.ts";
 import { hasCalendar } from "../facts/schedule.ts";
 import { openRuns } from "../facts/runs.ts";
 import { latest, type KnownJob, type Prospect, type Start } from "./job.ts";
+import { periodBySchedule } from "../../domain/periods/period.ts";
 
 type After = NonNullable<LockedCronJobSpec["after"]>[number];
 
@@ -76,7 +77,7 @@ export function scheduledProspect(job: KnownJob, tick: number): Prospect {
 /** A calendar or a skip may make a period longer, and then its run needs more times of another job. */
 const mayNeedMore = (job: KnownJob, tick: number): boolean =>
   needsPeriods(job.object, undefined) &&
-  (hasCalendar(job.object) || isWaived(job, job.written.previous(tick) ?? 0));
+  (hasCalendar(job.object) || isWaived(job, periodBySchedule(job.written, tick).previous ?? 0));
 
 /** When the schedule comes to a time. In a queue, that is after the oldest ones have started or are given up. */
 function turnOf(job: KnownJob, tick: number): Start {
@@ -317,7 +318,7 @@ function neededOf(
   const oldest = other.schedule.next(other.from) ?? Infinity;
   // If a calendar excludes the other job's open times, this run needs none of them.
   if (oldest <= upTo && !other.isSure(oldest)) return undefined;
-  const after = neededUpTo(pair, job.written.previous(tick) ?? tick);
+  const after = neededUpTo(pair, periodBySchedule(job.written, tick).previous ?? tick);
   const whole = pair.needsAll ? periodProspect(other, after, upTo) : undefined;
   if (whole !== undefined) return whole;
   const scheduled = other.schedule.lastFire(other.from, upTo) ?? lastDecided(other, upTo);

@@ -5,7 +5,7 @@
 import { parseTime } from "../../base/text.ts";
 import { merged, spanOf, within, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { isScheduled } from "../../domain/ledger/lines.ts";
-import { spannedLines } from "../../domain/history/line-periods.ts";
+import { spannedLines } from "../../domain/periods/line-periods.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { writtenTimes } from "../facts/schedule.ts";

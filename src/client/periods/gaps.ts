@@ -14,6 +14,7 @@ import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { partIn, rowOfSpan, timesWithin } from "./spans.ts";
 import { cursorOfPeriods } from "../../domain/periods/cursor-record.ts";
 import { newestTime } from "../../domain/ledger/cursor.ts";
+import { periodBySchedule } from "../../domain/periods/period.ts";
 
 /**
  * @param known oldest first
@@ -103,9 +104,8 @@ function isOfOldSchedule({ line }: Piece, schedule: Schedule): boolean {
 }
 
 function rowOfGap(piece: Piece, schedule: Schedule, tick: number): PeriodRow {
-  const written = isOfOldSchedule(piece, schedule) ? null : schedule.previous(tick);
-  const begin = Math.max(piece.from, written ?? -Infinity);
-  const row = { tick, previous: begin > -Infinity ? begin : undefined, successes: 0 };
+  const times = isOfOldSchedule(piece, schedule) ? NO_TIMES : schedule;
+  const row = { ...periodBySchedule(times, tick, piece), successes: 0 };
   const { is, line } = piece;
   if (line === undefined || (is === "unknown" && stateOfLine(line) !== "Unknown"))
     return { ...row, state: "Unknown" };
@@ -117,7 +117,7 @@ function joined(rows: readonly PeriodRow[], { ledger }: Records, schedule: Sched
   return rows.map((row, index) => {
     const before = rows[index - 1];
     if (row.previous !== undefined) return row;
-    const written = schedule.previous(row.tick) ?? undefined;
+    const { previous: written } = periodBySchedule(schedule, row.tick);
     // Of the times that wait, only those of the span have rows.
     const followsWaitingTime = written !== undefined && written > ticksFrom(ledger);
     if (row.state === "Waiting")

@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import { isOfTrigger, manualOfTry, runsAtWork } from "../../domain/ledger/retries.ts";
-import { spannedLines, type SpannedLine } from "../../domain/history/line-periods.ts";
+import { spannedLines, type SpannedLine } from "../../domain/periods/line-periods.ts";
 import { lastOf, openAt, overlapping } from "../../domain/ledger/open-times.ts";
 import { endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 import { outcomesOf } from "../../domain/history/outcome.ts";
@@ -20,6 +20,7 @@ import type { Records, Span } from "../facts/records.ts";
 import { dueUpTo, toldTime } from "../facts/moved.ts";
 import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../facts/schedule.ts";
 import { MOST_ROWS, periodRecordsOf, type PeriodRow } from "./row.ts";
+import { periodBySchedule } from "../../domain/periods/period.ts";
 
 /** Oldest first, and also those outside of the span. Each has the state of its own runs. */
 export function knownRows(records: Records, span: Span, now: number): PeriodRow[] {
@@ -91,8 +92,7 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
 /** Of a line with several times, the row has the last period. If an edit has removed those times, it stands for all of them. */
 function beginOfLast({ line, begin }: SpannedLine, schedule = NO_TIMES): number | undefined {
   if (line.count === undefined || !hasTime(schedule, line.tick)) return begin;
-  const written = schedule.previous(line.tick);
-  return written === null ? begin : Math.max(written, begin ?? written);
+  return periodBySchedule(schedule, line.tick, { from: begin ?? -Infinity }).previous;
 }
 
 /** After an outage from Friday to Monday, the status of a job that starts only its latest time names Monday. The weekend was no holiday. */

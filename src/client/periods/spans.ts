@@ -7,6 +7,7 @@ import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { hasHiddenTimes, timesBeforeEdit, writtenTimes } from "../facts/schedule.ts";
 import type { PeriodRow } from "./row.ts";
+import { periodBySchedule } from "../../domain/periods/period.ts";
 
 /** undefined if the piece has the line of a time, or no stored span has it. Its state follows in `withCoverage`. */
 export function rowOfSpan(piece: Piece, done: DoneSpans): PeriodRow | undefined {
@@ -76,6 +77,5 @@ export function partIn(records: Records, row: PeriodRow, span: Span): PeriodRow 
 
 /** For a person who names one time of a span. It gets the period that the present schedule gives it. */
 export function rowOfTime({ object }: Records, row: PeriodRow, tick: number): PeriodRow {
-  const written = (writtenTimes(object) ?? NO_TIMES).previous(tick) ?? -Infinity;
-  return { ...row, tick, previous: Math.max(spanOf(row).from, written) };
+  return { ...row, ...periodBySchedule(writtenTimes(object) ?? NO_TIMES, tick, spanOf(row)) };
 }

@@ -18,7 +18,7 @@ import { coverageOf, type PeriodRow } from "../periods/row.ts";
 import { spansText } from "../periods/proof.ts";
 import { refuseSharedHours, requestsSharingHours } from "../periods/shared-hours.ts";
 import { hasHiddenTimes, scheduleOf } from "../facts/schedule.ts";
-import { hasLostPeriod } from "../../domain/history/line-periods.ts";
+import { hasLostPeriod } from "../../domain/periods/line-periods.ts";
 import { shownJobTime } from "../time/local.ts";
 
 /** With the list as the operator will have it when it accepts the retry. */

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { hasStarted, isResolution, isSkippedByPerson } from "../../domain/ledger/lines.ts";
-import { hasAllLines } from "../../domain/history/uncounted.ts";
+import { hasAllLines } from "../../domain/periods/uncounted.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { isDone, isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { openCount } from "../../domain/requests/open-times-status.ts";

@@ -20,6 +20,7 @@ import { writeNeedsHistory, type Booked, book } from "../../domain/periods/books
 import { Reason } from "../../api/reasons.ts";
 import { lineOf } from "../../domain/formats/past-run.ts";
 import { present } from "../../base/present.ts";
+import { withoutTimesRunSince } from "../../domain/migrations/held-back.ts";
 
 /** The input with its new ledger, or how the step ends because the write was not confirmed. */
 export type Written<S extends StepInput> =
@@ -50,7 +51,7 @@ export async function writeLedger<S extends StepInput>(
     : undefined;
 
   const facts = { owner, before, schedule, past, now: context.correctedClock.now() };
-  const booked = book(named, facts);
+  const booked = book(past ? withoutTimesRunSince(named, past) : named, facts);
   const { ledger } = booked;
   try {
     const record = await context.ledgers.write(input.record, ledger);

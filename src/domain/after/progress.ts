@@ -9,7 +9,13 @@ import { backlogOf, hasTime, isOnlyRequested } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { isOfTrigger, manualOfTry } from "../ledger/retries.ts";
 import type { Rerun } from "../formats/request.ts";
-import { isCompleteAt, needsEachTime, openAt, overlapping } from "../ledger/open-times.ts";
+import {
+  periodsOf,
+  isCompleteAt,
+  needsEachTime,
+  openAt,
+  overlapping,
+} from "../ledger/open-times.ts";
 import { isLeftOut, isOpenState, stateOfLine } from "../history/outcome.ts";
 import { cursorOfPeriods, endOfLastPeriod } from "../periods/cursor-record.ts";
 import { isClosed, mayBeDone } from "../periods/coverage.ts";
@@ -98,7 +104,8 @@ function pendingText(upstream: Upstream, time: number, now: number): string | un
     return "has times from a schedule that is not valid, or not known yet";
   if (schedule === undefined) {
     // Only the calendar tells where a first period begins.
-    const lacksPeriod = owner.spec.excludes !== undefined && upstream.times.previous(time) === null;
+    const lacksPeriod =
+      owner.spec.excludes !== undefined && periodOf(upstream, time).previous === undefined;
     return hasSameTimes && upstream.lines.has(time) && !lacksPeriod
       ? undefined
       : "has a schedule that is not valid";
@@ -127,7 +134,7 @@ function needsScheduleOfOrigin({ hasSameTimes, times, follower }: Upstream, time
   const { owner, ledger } = follower();
   if (ledger === undefined || !needsEachTime(owner) || time <= ticksFrom(ledger)) return false;
   const end = endOfLastPeriod(ledger);
-  const begin = times.previous(time) ?? end;
+  const { previous: begin = end } = periodBySchedule(times, time);
   // After a skip of its own, its period begins earlier than that of the origin in any case.
   return end !== undefined && begin !== end && begin !== cursorOfPeriods(ledger).skipped;
 }
@@ -223,17 +230,18 @@ const periodOf = ({ times }: Results, tick: number): RunPeriod => periodBySchedu
  * schedule have done its hours.
  */
 function isClosedAt(upstream: Upstream, time: number): boolean {
-  const { previous = time } = periodOf(upstream, time);
   // The job has left Monday 22:00 out, and is moved to 18:00. Its schedule then gives that time four hours, and the follower has all 24 open.
   const open = upstream.hasSameTimes
     ? openAt(upstream.follower().ledger?.openTimes, time)
     : undefined;
-  const period = { tick: time, previous: Math.min(previous, time - (open?.ms || 1)) };
-  if (overlapping(upstream.ledger?.openTimes?.ranges, spanOf(period)).length > 0) return false;
-  // A job with the same times must not start for a time that was given up.
-  return upstream
-    .coverageOf(period)
-    .every((piece) => isClosed(piece) && !(upstream.hasSameTimes && piece.is === "givenUp"));
+  return [periodOf(upstream, time), ...periodsOf(open ? [open] : [])].every(
+    (period) =>
+      overlapping(upstream.ledger?.openTimes?.ranges, spanOf(period)).length === 0 &&
+      // A job with the same times must not start for a time that was given up.
+      upstream
+        .coverageOf(period)
+        .every((piece) => isClosed(piece) && !(upstream.hasSameTimes && piece.is === "givenUp")),
+  );
 }
 
 /** Whether a run of this time, which has no success, would repeat hours that other times have done. A doubt may be that of its own Job. */

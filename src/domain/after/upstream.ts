@@ -7,7 +7,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isSkippedByPerson } from "../ledger/lines.ts";
 import { isOnlyRequested, type Due } from "../ledger/backlog.ts";
-import { periodAt, periodsIn } from "../formats/period-ranges.ts";
+import { periodsIn } from "../formats/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
 import { upstreamNames, originOf, type GraphTrouble, type SpecOf } from "./graph.ts";
 import { timesFrom } from "../schedule/spec.ts";
@@ -25,7 +25,7 @@ import {
   type Upstream,
 } from "./progress.ts";
 import { lastTimeNotNeeding, neededUpTo, timesBetween, type Pair } from "./needs.ts";
-import { previousTime } from "../periods/period.ts";
+import { periodStart } from "../periods/period.ts";
 import type { Rerun } from "../formats/request.ts";
 
 export type Upstreams = { ok: true; jobs: readonly Upstream[] } | ({ ok: false } & GraphTrouble);
@@ -126,17 +126,18 @@ export const pairOf = ({ follower, times, needsAll }: Upstream): Pair => ({
   needsAll,
 });
 
-/**
- * Where the follower's period of this time begins. What a request has stored goes first, because the ledger may have no line of an old
- * time.
- */
-function periodBegin(follower: JobRecords, tick: number): number | undefined {
-  const { owner, ledger, schedule } = follower;
-  const fixed = backfillsWith(follower, tick).flatMap(
-    ({ request }) => periodAt(request?.periods ?? [], tick)?.previous ?? [],
+/** Where the longest period begins with which the follower has still to run this time. */
+function earliestBegin(follower: JobRecords, tick: number): number | undefined {
+  const { owner, ledger, schedule = NO_TIMES } = follower;
+  if (ledger === undefined) return undefined;
+  const runs = backfillsWith(follower, tick).map(({ id }) => ({
+    tick,
+    manual: { id, kind: "backfill" as const },
+  }));
+  const begins = (runs.length > 0 ? runs : [{ tick }]).flatMap(
+    (run) => periodStart({ owner, ledger, schedule }, run) ?? [],
   );
-  if (fixed.length > 0) return Math.min(...fixed);
-  return ledger && schedule && previousTime({ owner, ledger, schedule }, tick);
+  return begins.length > 0 ? Math.min(...begins) : undefined;
 }
 
 /**
@@ -150,7 +151,7 @@ function timesOfPeriod(
   reruns: readonly Rerun[],
 ): number[] {
   const isNeeded = upstream.needsAll || reruns.length > 0;
-  const previous = isNeeded ? periodBegin(upstream.follower(), tick) : undefined;
+  const previous = isNeeded ? earliestBegin(upstream.follower(), tick) : undefined;
   if (previous === undefined) return [];
   const pair = pairOf(upstream);
   const from = neededUpTo(pair, previous);

@@ -38,7 +38,7 @@ export interface DoubtfulSpan extends TimeSpan {
   toldAt?: number;
 }
 
-/** Which lines of this ledger the spans have. A rebuild, or a write that cannot read the History, leaves some out: see history/uncounted.ts. */
+/** Which lines of this ledger the spans have. A rebuild, or a write that cannot read the History, leaves some out: see periods/uncounted.ts. */
 export interface Counted {
   /** A hash of the newest line. Absent if lines may be lost. */
   line?: number;

@@ -28,7 +28,7 @@ export interface PastRun {
   count?: number;
   /** The interval of `@every` when they were missed. */
   intervalSeconds?: number;
-  /** Where its period began, ms. history/line-periods.ts infers it for a line that lacks it. */
+  /** Where its period began, ms. periods/line-periods.ts infers it for a line that lacks it. */
   previous?: number;
   /** Of a manual run, a confirmation or a skip. */
   requested?: Requested;

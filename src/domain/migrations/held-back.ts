@@ -20,6 +20,7 @@ import { isAccepted } from "../ledger/request-queue.ts";
 import { number, openObject } from "../formats/schema.ts";
 import { present } from "../../base/present.ts";
 import { spanOfEqual, type TimeSpan, spanOf, without } from "../formats/span.ts";
+import { periodBySchedule } from "../periods/period.ts";
 
 interface OldRange extends TimeRange {
   /** When they were recorded, ms. */
@@ -93,7 +94,7 @@ function periodsOfRange({ first, last, count }: OldRange, ledger: Ledger): RunPe
   const times = count === 1 ? [last] : listTimes(schedule, first, { to: last, most: count + 1 });
   if (times.length !== count || times.at(-1) !== last) return undefined;
   const recorded = resultsIn(ledger.past).find(({ tick }) => tick === first)?.previous;
-  return adjacentPeriods(times, () => recorded ?? schedule.previous(first) ?? undefined);
+  return adjacentPeriods(times, () => recorded ?? periodBySchedule(schedule, first).previous);
 }
 
 /**

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import { hasPeriodCell, runOfLine, withPeriodCell } from "../formats/past-run.ts";
 import type { PastRun } from "../formats/past-run.ts";
-import { certainBegin, spannedLines } from "../history/line-periods.ts";
+import { certainBegin, spannedLines } from "../periods/line-periods.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import { hasStarted, isDroppedByEdit, isResolution } from "../ledger/lines.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";

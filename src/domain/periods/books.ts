@@ -14,7 +14,6 @@ import { spansNeedHistory } from "./done-record.ts";
 import { withCursor } from "./cursor-record.ts";
 import { withMissedPeriods } from "./missed-periods.ts";
 import { withOpenTimes } from "./open-times/record.ts";
-import { withoutTimesRunSince } from "../migrations/held-back.ts";
 
 export interface Booked {
   ledger: Ledger;
@@ -24,9 +23,7 @@ export interface Booked {
 
 /** @param decided the new version, with the results that its step has handed in */
 export function book(decided: Ledger, write: WriteFacts): Booked {
-  const { unbooked = [], ...ledger } = write.past
-    ? withoutTimesRunSince(decided, write.past)
-    : decided;
+  const { unbooked = [], ...ledger } = decided;
   const results = withMissedPeriods(unbooked.map(inWholeSeconds), decided, write);
   const facts = { ...write, results };
   const past = results.reduce(addPast, ledger.past);

@@ -9,13 +9,8 @@ import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
-import {
-  hasAllLines,
-  hashOfNewest,
-  needsNoHistory,
-  withUncountedLines,
-} from "../history/uncounted.ts";
-import { spannedLines } from "../history/line-periods.ts";
+import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "./uncounted.ts";
+import { spannedLines } from "./line-periods.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import { openAt, overlapping, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
@@ -110,7 +105,7 @@ function completeFrom({ past, schedule }: PeriodRecords, ledger: Ledger, created
   return (schedule?.next(created) ?? 0) > since ? Math.min(created, since) : since;
 }
 
-/** Notes in the spans that they have each result of this version of the ledger. history/uncounted.ts reads that note. */
+/** Notes in the spans that they have each result of this version of the ledger. periods/uncounted.ts reads that note. */
 const withAllCounted = (done: DoneSpans, { past, token, runs }: Ledger): DoneSpans =>
   withCounted(done, {
     line: hashOfNewest(past),

@@ -14,7 +14,7 @@ import { merged, spanOf, within, type TimeSpan } from "../formats/span.ts";
 import { isDoubtful } from "../history/done-lines.ts";
 import { doneParts } from "../ledger/done-spans.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { inferredBegin } from "../history/line-periods.ts";
+import { inferredBegin } from "./line-periods.ts";
 import { isRepeatable, openAt } from "../ledger/open-times.ts";
 import { findRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
@@ -28,11 +28,18 @@ type FactsWithoutOwner = Omit<PeriodFacts, "owner">;
 const linesOf = ({ ledger, past }: FactsWithoutOwner): readonly PastRun[] =>
   past ?? resultsIn(ledger.past);
 
-/** The period of a time by this schedule alone. It knows nothing of skips and edits, so a stored period goes first. */
-export const periodBySchedule = (schedule: Schedule, tick: number): RunPeriod => ({
-  tick,
-  previous: schedule.previous(tick) ?? undefined,
-});
+/**
+ * The period of a time by this schedule. That knows nothing of skips and edits, so a stored period goes first.
+ * @param within a stored span that has the time. The period does not begin before it
+ */
+export function periodBySchedule(
+  schedule: Schedule,
+  tick: number,
+  within?: Pick<TimeSpan, "from">,
+): RunPeriod {
+  const begin = Math.max(schedule.previous(tick) ?? -Infinity, within?.from ?? -Infinity);
+  return { tick, previous: begin > -Infinity ? begin : undefined };
+}
 
 /**
  * Where the period of `tick` begins; undefined when there is no time before it.

@@ -33,7 +33,7 @@ import {
 import type { RunRequest } from "../formats/request.ts";
 import type { Run } from "../formats/run.ts";
 import { whyServed } from "./served.ts";
-import { hasLostPeriod } from "../history/line-periods.ts";
+import { hasLostPeriod } from "../periods/line-periods.ts";
 import { periodsOfTimes, periodToRetry } from "../periods/requested.ts";
 
 export interface AcceptFacts extends PeriodFacts {

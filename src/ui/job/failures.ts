@@ -7,6 +7,7 @@ import { countsForFollowers } from "../../domain/after/results.ts";
 import { endOf, isLostInRestore } from "../../domain/ledger/lines.ts";
 import { isBroken, isResultOfTime, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
+import { beginAmong } from "../../client/periods/begins.ts";
 
 export interface JobRuns {
   readonly object: LockedCronJob;
@@ -98,9 +99,8 @@ function upstreamFailures(
   seen: Map<string, Failure[]>,
 ): Failure[] {
   if (!lacksUpstream(run)) return [];
-  const previous =
-    runs.findLast(({ tick, manual }) => tick < run.tick && manual !== "trigger")?.tick ??
-    writtenSchedule(object)?.previous(run.tick);
+  const times = runs.filter(({ manual }) => manual !== "trigger").map(({ tick }) => tick);
+  const previous = beginAmong(times, writtenSchedule(object), run.tick);
   const all = (object.spec.after ?? []).flatMap(({ name, require }) => {
     const known = seen.get(name);
     if (known !== undefined) return known;

@@ -21,7 +21,7 @@ import { Mark } from "../parts/mark.tsx";
 import { namedIn } from "../runs/surroundings.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import type { SheetProps } from "./cells.tsx";
-import { voidSkipTimes } from "./coming.ts";
+import { voidSkipTimes } from "./void-skips.ts";
 import { dailyCounts } from "./daily-counts.ts";
 import { PeriodList } from "./list.tsx";
 import { offersBackfill, offersRetry, rangeOf } from "./offered.ts";

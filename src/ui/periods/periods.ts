@@ -21,7 +21,8 @@ import { isUndecided } from "../../domain/requests/resolve.ts";
 import { SPAN_LISTS } from "../../domain/formats/done-spans.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
-import { comingBegin, voidSkipTimes } from "./coming.ts";
+import { comingBegin } from "../../client/periods/begins.ts";
+import { voidSkipTimes } from "./void-skips.ts";
 import { isWithin } from "./sheet.ts";
 
 /** A cell shows the first of these that one of its periods has. */

@@ -18,8 +18,8 @@ import type { PastRun } from "../formats/past-run.ts";
 import { spanOfEqual } from "../formats/span.ts";
 import { hasTime } from "../ledger/backlog.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import { linesOfTimes } from "./outcome.ts";
-import type { PeriodRecords } from "./records.ts";
+import { linesOfTimes } from "../history/outcome.ts";
+import type { PeriodRecords } from "../history/records.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 
 export interface SpannedLine {

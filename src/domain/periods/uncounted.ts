@@ -5,7 +5,7 @@
 import { hash32 } from "../../base/hash.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
 import type { Past, PastRun } from "../formats/past-run.ts";
-import { isDoubtful, withResult } from "./done-lines.ts";
+import { isDoubtful, withResult } from "../history/done-lines.ts";
 import { linesOfCopies } from "../ledger/lines.ts";
 import { isUncounted } from "../ledger/done-spans.ts";
 import type { DoneSpans } from "../formats/done-spans.ts";

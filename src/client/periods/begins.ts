@@ -1,10 +1,10 @@
-/** The periods and the skips of times that the schedule has still to decide. Pure. */
-import type { KnownTimes } from "../../client/facts/coming-times.ts";
-import type { Records } from "../../client/facts/records.ts";
-import { hasHiddenTimes, writtenTimes } from "../../client/facts/schedule.ts";
+/** Where a period begins for a view that has no record of it. Pure. */
+import type { KnownTimes } from "../facts/coming-times.ts";
+import type { Records } from "../facts/records.ts";
+import { hasHiddenTimes } from "../facts/schedule.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
-import { previousTime } from "../../domain/periods/period.ts";
-import { voidSkips } from "../../domain/periods/open-times/skips.ts";
+import { periodBySchedule, previousTime } from "../../domain/periods/period.ts";
+import type { Schedule } from "../../domain/schedule/schedule.ts";
 
 /** Where the period will begin if nobody acts. undefined where a calendar, which only the operator reads, may change that. */
 export function comingBegin(records: Records, known: KnownTimes, tick: number): number | undefined {
@@ -18,6 +18,13 @@ export function comingBegin(records: Records, known: KnownTimes, tick: number): 
   return mayBeExcluded ? undefined : begin;
 }
 
-/** The times of the skips that an edit has made void. */
-export const voidSkipTimes = ({ object, ledger }: Records): number[] =>
-  voidSkips(ledger, writtenTimes(object)).map(({ tick }) => tick);
+/**
+ * For a view that knows only the times of a job's runs. These go before the written schedule, which also has the holidays.
+ * @param times oldest first
+ */
+export const beginAmong = (
+  times: readonly number[],
+  written: Schedule | undefined,
+  tick: number,
+): number | undefined =>
+  times.findLast((time) => time < tick) ?? (written && periodBySchedule(written, tick).previous);
