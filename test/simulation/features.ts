@@ -200,7 +200,7 @@ export const COMMANDS: Record<string, Generator | Reason> = {
   cancel: { testedIn: "test/simulation/requests/queue.sim.test.ts" },
   confirm: { testedIn: "test/run-locks/doubts.ts" },
   skip: { testedIn: "test/simulation/requests/skip.sim.test.ts" },
-  restored: { playedBy: "backfill, which it asks for" },
+  restored: { testedIn: "test/simulation/requests/restores.sim.test.ts" },
   suspend(f) {
     const steps = forAWhile(f, { do: "suspend" }, { do: "resume" });
     // A person catches up on the times of the pause, before it ends.

@@ -23,6 +23,10 @@ export const PROBLEMS: Rows = {
     "Work was done twice, although nobody had asked for that.",
     "Correct your data, and [confirm the span](../periods.md#unknown-and-repeated-spans).",
   ],
+  UnknownSpan: [
+    "No record shows that the work of a span was done once, so the proof fails for it.",
+    "Check your data, do what it lacks, and [confirm the span](../periods.md#unknown-and-repeated-spans).",
+  ],
   Slow: [
     "A run [takes much longer than usual](../on-call.md#lockedcronjobslow).",
     "Read its log, and [stop it](../on-call.md#a-run-hangs) if it makes no progress.",
