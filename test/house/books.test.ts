@@ -5,7 +5,9 @@ import { committedFiles } from "./files.ts";
 const sources = committedFiles().filter(({ path }) => /^src\/.*\.tsx?$/.test(path));
 
 const filesWith = (call: RegExp, outside: RegExp): string[] =>
-  sources.filter(({ path, text }) => !outside.test(path) && call.test(text)).map(({ path }) => path);
+  sources
+    .filter(({ path, text }) => !outside.test(path) && call.test(text))
+    .map(({ path }) => path);
 
 it("no rule reads the text of a history line", () => {
   const formatsAndDisplay = /^src\/(domain\/(formats|migrations)|cli|ui)\//;

@@ -124,7 +124,10 @@ function withoutTime(
   const missed = addMissedJob(skipped, entry, entry.job, { previous: period?.previous });
   // An outdated time has a result, which only a person can accept or give up.
   const listed = openAt(before.openTimes, entry.tick);
-  if (entry.reason === Reason.UpstreamSkipped && listed?.state === "Missed")
+  // With `--unfinished`, a person has found that a time which a restore has held back was missed too.
+  const isMissed =
+    listed?.state === "Missed" || (listed?.state === "MayHaveRun" && request?.unfinished === true);
+  if (entry.reason === Reason.UpstreamSkipped && isMissed)
     return withInheritedGiveUp(missed, entry, periodsOf([listed])[0]?.previous, upstream);
   const isLost = request && period && entry.reason !== Reason.UpstreamSkipped;
   return isLost ? withOutdated(missed, request, [period], upstream) : missed;
