@@ -50,6 +50,7 @@ export function createJob(
     timetables,
     recreations: [],
     history: [],
+    formerLines: [],
     shown: new Map(),
   });
   if (timetable?.holidays)

@@ -25,7 +25,7 @@ import { dateOf, DAY, HOURS, startOfDay, timeBefore, ZONES, type Cadence } from 
 
 export interface Scene extends Dice {
   stage: Stage;
-  cluster: Pick<Simulated, "nodes" | "replicas">;
+  cluster: Simulated;
   books: Books;
   /** Those of one pipeline. */
   jobs: BookedJob[];

@@ -1,15 +1,24 @@
 /** The cluster is restored from a backup that lacks the last night. That changes nothing in the books. */
 import type { Job } from "../../../src/api/types.ts";
-import { replaceCluster, restoreByVelero, restoreDeclared, restoreEtcd, type Backup } from "../world/restores.ts";
+import {
+  replaceCluster,
+  restoreByVelero,
+  restoreDeclared,
+  restoreEtcd,
+  type Backup,
+} from "../world/restores.ts";
 import { hasOpenRequest } from "./books/books.ts";
 import { afterNextTime, retryAll } from "./incidents.ts";
 import { TEAM } from "./manifests.ts";
 import { anyJob, type Scene } from "./people.ts";
+import { repairOpenDates } from "./dates/incidents.ts";
+import { readHistory } from "./witness.ts";
 
 const DOWN_MS = 60_000;
 
 /** Velero fills a new cluster, in which the operator runs already. The objects of one kind come in any order. */
-async function velero({ cluster, operator, between, pick }: Scene, backup: Backup): Promise<void> {
+async function velero(scene: Scene, backup: Backup): Promise<void> {
+  const { cluster, operator, between, pick } = scene;
   replaceCluster(cluster, TEAM);
   await operator.rest();
   await restoreByVelero(cluster, backup, {
@@ -20,8 +29,8 @@ async function velero({ cluster, operator, between, pick }: Scene, backup: Backu
 }
 
 const WAYS = {
-  etcd: ({ cluster }: Scene, backup: Backup) => restoreEtcd(cluster, backup),
-  declared: ({ cluster }: Scene, backup: Backup) => restoreDeclared(cluster, backup),
+  etcd: (scene: Scene, backup: Backup) => restoreEtcd(scene.cluster, backup),
+  declared: (scene: Scene, backup: Backup) => restoreDeclared(scene.cluster, backup),
   velero,
 };
 
@@ -45,9 +54,10 @@ function restore(scene: Scene): Promise<void> {
     const [since, backup] = [stage.time.now, stage.api.backUp()];
     stage.say?.("BACKUP");
     await operator.rest();
-    if (chance(0.5)) await retryAll(scene);
+    if (chance(0.5)) await (scene.jobs[0]!.dates ? repairOpenDates(scene) : retryAll(scene));
     await operator.rest();
     if (books.jobs.some(hasOpenRequest)) return;
+    for (const job of books.jobs) await readHistory(scene.cluster, job);
     operator.kill();
     await operator.wait(DOWN_MS);
     stage.say?.(`RESTORE ${way}`);

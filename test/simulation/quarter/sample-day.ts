@@ -20,6 +20,7 @@ export function repairedDay() {
       timetables: [],
       recreations: [],
       history: [],
+      formerLines: [],
       shown: new Map(),
       ...more,
     });

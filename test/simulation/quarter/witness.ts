@@ -116,10 +116,15 @@ export async function readHistory({ command, stage }: Simulated, job: BookedJob)
     if (outcome === "Missed" || outcome === "Skipped")
       stage.say?.(`HISTORY ${job.name}: ${count} up to ${scheduled} ${outcome} ${reason}`);
   }
+  const isSame = (one: HistoryLine, other: (typeof lines)[number] | undefined): boolean =>
+    other !== undefined && one.time === Date.parse(other.scheduled) && one.job === other.job;
+  // A restore takes the newest lines back.
+  const kept = job.history.filter((line, index) => isSame(line, lines[index]));
+  job.formerLines.push(...job.history.filter((line) => !kept.includes(line)));
   job.history = lines.map((line, index) => ({
     ...line,
     time: Date.parse(line.scheduled),
-    seenAt: job.history[index]?.seenAt ?? stage.time.now,
+    seenAt: kept.includes(job.history[index]!) ? job.history[index]!.seenAt : stage.time.now,
   }));
 }
 

@@ -34,6 +34,8 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
   /** When it was deleted, to be created again some seconds later. `isUnseen`: no replica ran. */
   recreations: { at: number; isUnseen: boolean }[];
   history: HistoryLine[];
+  /** People have seen these, and a restore has destroyed them since. */
+  formerLines: HistoryLine[];
   /** The last that `status.requests` has said of each id. */
   shown: Map<string, ShownRequest>;
 }

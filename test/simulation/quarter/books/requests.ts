@@ -102,7 +102,9 @@ export function firstPart(books: Books, command: Command): Part {
   const isConfirmed =
     from === to &&
     closingsOf(books, job.name, to, ["confirm"]).some((one) => one.wroteAt < wroteAt);
-  const may = isConfirmed ? [to] : sorted(lists.flat());
+  // So does one of a single time that was due, and has got no Job.
+  const wasDue = from === to && dueTimes(books, job, startedAt).includes(to);
+  const may = isConfirmed || wasDue ? [to] : sorted(lists.flat());
   return { must: may.filter((time) => lists.every((list) => list.includes(time))), may };
 }
 

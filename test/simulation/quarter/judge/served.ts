@@ -2,6 +2,7 @@
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import {
+  isLostInRestore,
   closingsOf,
   hasLostLedger,
   jobOf,
@@ -44,7 +45,7 @@ const covers = (line: HistoryLine, time: number): boolean =>
   line.time === time || (line.count !== undefined && line.time > time);
 
 const linesOf = ({ job, time, request }: Wanted, ...reasons: string[]): HistoryLine[] =>
-  job.history.filter(
+  [...job.formerLines, ...job.history].filter(
     (line) => covers(line, time) && line.seenAt > request.at && reasons.includes(line.reason ?? ""),
   );
 
@@ -62,7 +63,7 @@ const hasRunOtherwise = ({ books, request, job, time }: Wanted): boolean =>
     (run) =>
       run.createdAt >= request.command.startedAt &&
       (mayBeDone(run) || run.cause === "schedule") &&
-      job.history.some((line) => line.job === run.job),
+      [...job.formerLines, ...job.history].some((line) => line.job === run.job),
   );
 
 function isCancelled({ books, requests, request: own, job }: Wanted): boolean {
@@ -106,6 +107,14 @@ function lacksSuccess(wanted: Wanted, by: number): boolean {
   const old = results.findLast(({ createdAt }) => createdAt < request.at);
   const fresh = results.filter(({ createdAt }) => createdAt >= request.at);
   if (fresh.some(({ outcome }) => outcome !== "succeeded")) return true;
+  const isRecordLost =
+    old !== undefined &&
+    isLostInRestore(books, old.endedAt, by) &&
+    !closingsOf(books, job.name, time, ["confirm"]).some(
+      ({ wroteAt }) =>
+        old.endedAt < wroteAt && wroteAt < request.at && !isLostInRestore(books, wroteAt, by),
+    );
+  if (isRecordLost && fresh.length === 0) return true;
   if (request.parts.get(job.name)?.may.includes(time) !== true) return old?.outcome !== "succeeded";
   const isMissed = linesOf(wanted, "UpstreamFailed", "StopRequested").length > 0;
   return fresh.length === 0 || (isMissed && fresh.every(({ id }) => id !== request.id));
