@@ -21,9 +21,12 @@ import { refusalOfRetry } from "./retry-advice.ts";
 /** The times that a call is about. Unlike a selection, it does not end with the newest open time. */
 export type Asked = Pick<Selection, "from" | "to" | "times">;
 
+export const isAsked = ({ from, to, times }: Asked, tick: number): boolean =>
+  times?.includes(tick) ?? (from <= tick && tick <= to);
+
 /** The asked times that wait for the schedule's run. No retry has them, because they are not open. */
-export const waitingIn = (seen: Seen, { from, to, times }: Asked, now: number): number[] =>
-  waitingTimes(seen, now).filter((tick) => times?.includes(tick) ?? (from <= tick && tick <= to));
+export const waitingIn = (seen: Seen, asked: Asked, now: number): number[] =>
+  waitingTimes(seen, now).filter((tick) => isAsked(asked, tick));
 
 export async function readBlockers(
   { client }: Named,

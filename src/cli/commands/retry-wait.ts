@@ -17,7 +17,7 @@ import { workUnderWay } from "../../domain/ledger/retries.ts";
 import { countOf, openAt } from "../../domain/ledger/open-times.ts";
 import { isOpenState, outcomesOf } from "../../domain/history/outcome.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
-import { firstTimesOf } from "../../client/facts/blockers.ts";
+import { dueTimes, firstTimesOf } from "../../client/facts/blockers.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { selectedIn, type Selection } from "../../domain/requests/open-times.ts";
@@ -33,7 +33,7 @@ import { readFollowers } from "../cluster/followers.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
 import { recordsOf } from "./history.ts";
-import { blockedText, readBlockers, waitingIn, type Asked } from "./retry-blockers.ts";
+import { isAsked, blockedText, readBlockers, waitingIn, type Asked } from "./retry-blockers.ts";
 
 const LOOK_MS = 1_000;
 /** After so many looks, it checks again whether an operator works. */
@@ -122,7 +122,7 @@ async function tellResult(
     ledger: { openTimes, decisions },
   } = records;
   const { name } = named;
-  const ticks = [...open, ...waitingIn(records, asked, io.now())];
+  const ticks = [...open, ...dueTimes(records, io.now()).filter((tick) => isAsked(asked, tick))];
   const blocked = await blockedText(named, records, ticks, io.now());
   if (blocked !== undefined) io.error(`${blocked}\n`);
   if (count > 0)

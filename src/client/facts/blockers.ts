@@ -179,15 +179,21 @@ export const firstTimesOf = (ranges: readonly OpenRange[] = []): number[] =>
     .map(({ tick }) => tick);
 
 /** The times that are due in a follower, and that it has neither started nor missed. They are not open. Oldest first. */
-export function waitingTimes({ object, ledger }: Seen, now: number): number[] {
-  if (object.spec.after === undefined || isStopped(object, ledger ?? object.status, now)) return [];
+export const waitingTimes = (seen: Seen, now: number): number[] =>
+  isStopped(seen.object, seen.ledger ?? seen.object.status, now) ? [] : dueTimes(seen, now);
+
+/** The same also during a suspension, unless the job is going to drop them when it resumes. */
+export function dueTimes({ object, ledger }: Seen, now: number): number[] {
+  const isSuspended = isStopped(object, ledger ?? object.status, now);
+  if (object.spec.after === undefined || (isSuspended && object.spec.onResume === "FromNow"))
+    return [];
   const told = (object.status?.waiting ?? [])
     .filter((wait) => wait.source === "Schedule" && isForUpstream(wait))
     .map(({ scheduledTime }) => parseTime(scheduledTime))
     .filter((tick) => ledger === undefined || tick > ticksFrom(ledger));
-  // A time of its own that a calendar excludes would pass for one that waits.
-  const times =
-    told.length > 0 || hasInheritedTimes(object.spec) ? writtenTimes(object) : undefined;
+  // A time of its own that a calendar excludes would pass for one that waits. The status of a suspended job names none.
+  const mayWait = told.length > 0 || isSuspended || hasInheritedTimes(object.spec);
+  const times = mayWait ? writtenTimes(object) : undefined;
   const due = ledger && times && dueIn(ledger, times, now);
   const written = due
     ? listTimes(due.schedule, due.schedule.next(due.from), { to: due.latest, most: MOST_TRACED })

@@ -17,6 +17,8 @@ import { contains, merged, spanOf, within, type TimeSpan } from "../../domain/fo
 import type { Records } from "../facts/records.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { isLeftToLaterRun, type PeriodRow, type PeriodState } from "./row.ts";
+import { skippedPeriod } from "../../domain/ledger/cursor.ts";
+import { cursorOfPeriods } from "../../domain/periods/cursor-record.ts";
 
 /** @param pieces the coverage of all time */
 export function withCoverage(
@@ -105,9 +107,18 @@ export function withCoverage(
 const isDoubtOfOther = ({ tick }: PeriodRow, { is, line, timesDone }: Piece): boolean =>
   is === "inDoubt" && timesDone === 0 && line !== undefined && line.tick !== tick;
 
-/** A month has failed. After an edit, a person gives up its first hours, and other runs do the rest. */
-const isClosedSince = ({ token = Infinity }: PastRun, parts: readonly Piece[]): boolean =>
-  parts.every((piece) => isClosed(piece) && (piece.line?.token ?? 0) > token);
+/**
+ * A month has failed. After an edit, a person gives up its first hours, and other runs do the rest. A restore may have lost the line
+ * of a repair, but no run comes before the scheduled one.
+ */
+const isClosedSince = (own: PastRun, parts: readonly Piece[]): boolean =>
+  parts.every(
+    (piece) =>
+      isClosed(piece) &&
+      (piece.line === undefined
+        ? isScheduled(own)
+        : (piece.line.token ?? 0) > (own.token ?? Infinity)),
+  );
 
 const wordOnSpan = (parts: readonly Piece[]): PastRun | undefined =>
   parts.find(({ is, line }) => is === "confirmed" && line?.spanFrom !== undefined)?.line;
@@ -122,7 +133,8 @@ const hasHadRun = (piece: Piece): boolean =>
 function ofNextRun({ object, ledger, past }: Records): TimeSpan[] {
   if (writtenTimes(object)?.next(ticksFrom(ledger)) === null) return [];
   const kept = past.filter((line) => isScheduled(line) && !isLeftToLaterRun({ line }));
-  return [
-    { from: Math.max(ledger.lastLaunched ?? 0, ...kept.map(({ tick }) => tick)), to: Infinity },
-  ];
+  const from = Math.max(ledger.lastLaunched ?? 0, ...kept.map(({ tick }) => tick));
+  // After a restore, only the cursor knows that a time was skipped.
+  const { previous = from } = skippedPeriod(cursorOfPeriods(ledger)) ?? {};
+  return [{ from: Math.min(from, previous), to: Infinity }];
 }

@@ -116,7 +116,8 @@ function beginsByNeighbors(
    */
   function beginOfOldest(line: PastRun): number | undefined {
     const { tick, previous = tick, count = 1 } = line;
-    const isUnedited = tick > editedAt;
+    // The anchor of a follower does not show an edit of its origin, so its own period goes first.
+    const isUnedited = tick > editedAt && !(hasInheritedTimes(owner.spec) && previous < tick);
     const written = isUnedited ? writtenBegin(schedule, line) : undefined;
     if (hasStarted(line)) return written;
     const created = parseTime(owner.metadata.creationTimestamp);
@@ -124,6 +125,11 @@ function beginsByNeighbors(
     const next = endsPeriod(line) ? undefined : claimed.find((one) => one.tick > tick);
     if (next?.previous !== undefined && next.previous < Math.min(created, tick))
       return next.previous;
+    // A restore has lost the results of the first two times, and the job is then created again. The first must not drop out of the proof.
+    if (written === undefined && line.reason === Reason.Restored && count > 1)
+      return (
+        writtenBegin(schedule, line) ?? Math.min(tick - 1, ledger?.openTimes?.since ?? created)
+      );
     const begin = written ?? spanOfEqual({ tick, previous, count }).from;
     const hasAllLines = (ledger?.past?.count ?? Infinity) <= past.length;
     if (!hasAllLines || begin <= created) return begin < tick ? begin : undefined;

@@ -114,12 +114,13 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
   if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
   if (unknownUntil === undefined) return ledger;
   const { spec } = scene.owner;
+  // The job that this one has its times from may be restored later, or may not be read yet. So moved.ts holds all of them back.
+  if (hasInheritedTimes(spec)) return { ...ledger, unknownUntil };
   const mayLackTimes =
-    hasInheritedTimes(spec) ||
     spec.businessDays !== undefined ||
     ledger.moved !== undefined ||
     scene.schedule?.isMoved === true;
-  // A calendar, or the job that this one has its times from, may be restored later. So moved.ts holds back the rest.
+  // A calendar may be restored later too, and then moved.ts holds back the rest.
   return { ...holdDue(ledger, unknownUntil, scene), ...(mayLackTimes && { unknownUntil }) };
 }
 
