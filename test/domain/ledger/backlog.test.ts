@@ -248,7 +248,10 @@ describe("a carried time", () => {
       NOW,
       (tick) => tick !== minute(20),
     );
-    expect([ledger.carried, dropped]).toEqual([[minute(30)], { last: minute(20), count: 1 }]);
+    expect([ledger.carried, dropped]).toEqual([
+      [minute(30)],
+      { last: minute(20), count: 1, newest: [minute(20)] },
+    ]);
   });
 
   it("stays when @every is edited to a schedule that has it", () => {

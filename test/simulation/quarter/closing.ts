@@ -56,6 +56,16 @@ function decisionOn(scene: Scene, job: BookedJob, row: Row, round: number): stri
   return round > 0 && pieces.every(isBooked) ? `confirm ${target}` : undefined;
 }
 
+/** The status of a job with default settings has no open times, so this advice stands under its proof. */
+async function giveUpAsAdvised({ type }: Scene, job: BookedJob): Promise<void> {
+  const check = await type(`history ${job.name} --periods --check`);
+  const output = check.output
+    .split("\n")
+    .filter((line) => /jobs? before/.test(line))
+    .join("\n");
+  for (const line of adviceIn({ ...check, output })) await type(line, { advisedBy: check });
+}
+
 async function repair(scene: Scene, job: BookedJob, rows: Row[], round: number): Promise<void> {
   const { type, operator } = scene;
   const failed: Row[] = [];
@@ -83,6 +93,7 @@ async function repair(scene: Scene, job: BookedJob, rows: Row[], round: number):
   if (round === 1) return;
   for (const { time } of failed)
     await pasteAdvice(scene, `retry ${job.name} --run ${stamp(time)}`, typed);
+  if (job.hasDefaults) await giveUpAsAdvised(scene, job);
 }
 
 /** Repairs the job until its check passes, or the rounds are used up. */

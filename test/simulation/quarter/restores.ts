@@ -57,7 +57,9 @@ function restore(scene: Scene): Promise<void> {
     if (chance(0.5)) await (scene.jobs[0]!.dates ? repairOpenDates(scene) : retryAll(scene));
     await operator.rest();
     if (books.jobs.some(hasOpenRequest)) return;
-    for (const job of books.jobs) await readHistory(scene.cluster, job);
+    for (const job of books.jobs)
+      if (stage.api.find("lockedcronjobs", { namespace: TEAM, name: job.name }))
+        await readHistory(scene.cluster, job);
     operator.kill();
     await operator.wait(DOWN_MS);
     stage.say?.(`RESTORE ${way}`);

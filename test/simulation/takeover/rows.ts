@@ -188,15 +188,15 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { ...FALLS_BACK, cronJob: { schedule: "* * * * *", successfulJobsHistoryLimit: 1 } },
   ),
   "stored-waits": plan(5, [REFER, outage(2, 30)], { runs: runs("1c 2o 4o 5o"), missed: 1 }, TRUE),
-  // The edit skips 12:05, which the policy then refuses for seven minutes.
-  "ref-wakes-the-controller": plan(
+  // The edit skips 12:05, and the CronJob controller must not start it once the policy has ended.
+  "ref-deleted-after-a-skip": plan(
     13,
     [
       REFER,
       { do: "editSchedule", ...at(6), schedule: "5,30 * * * *" },
       { do: "delete", ...at(13) },
     ],
-    { runs: runs("5c") },
+    { runs: [] },
     { ...TRUE, ...YEARLY },
   ),
   "ref-back-beside-a-run": plan(

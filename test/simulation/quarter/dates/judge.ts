@@ -82,7 +82,9 @@ function* losses(books: Books, job: BookedJob): Iterable<Violation> {
 /** A date that its rows show as done, that a run which was told it has doubled, and that no person has put right since. */
 function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string | undefined {
   const dates = new Set(
-    rows.filter(({ state }) => state !== "Skipped").map(({ time }) => dateOfTime(books, job, time)),
+    rows
+      .filter(({ state }) => state !== "Skipped" && state !== "PassedOn")
+      .map(({ time }) => dateOfTime(books, job, time)),
   );
   const isConfirmed = ({ date, finishedAt }: Run): boolean =>
     writesOf(books, "confirm", job.name).some(

@@ -16,6 +16,7 @@ import { entriesOf, isGap, piecesOf } from "../books/entries.ts";
 import { namesTime } from "../books/requests.ts";
 import { shownSpan, skippedTimes } from "../books/times.ts";
 import { ofCommand } from "./violations.ts";
+import { bookedRuns, dateOfTime } from "../dates/books.ts";
 
 export const isRetryOfAll = ({ argv }: Command): boolean =>
   argv[0] === "retry" && argv.includes("--all") && !argv.includes("--dry-run");
@@ -23,7 +24,13 @@ export const isRetryOfAll = ({ argv }: Command): boolean =>
 /** `served.ts` asks for the runs of the failed and missed times. A colleague may have dealt with a time since the person saw it. */
 function leftOut(books: Books, { argv, rows = [], startedAt, endedAt }: Command): number[] {
   const name = argv[1]!;
+  const job = jobOf(books, name);
+  // A team that books dates lacks nothing if another run has booked that date.
+  const hasDate = (time: number): boolean =>
+    job.dates !== undefined &&
+    bookedRuns(books, job, endedAt).some(({ date }) => date === dateOfTime(books, job, time));
   return rows
+    .filter(({ time }) => !hasDate(time))
     .filter(({ time }) => !argv.includes("--run") || namesTime(argv, time))
     .filter(({ state }) => IN_DOUBT.has(state))
     .map(({ time }) => time)

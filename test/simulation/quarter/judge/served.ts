@@ -229,7 +229,13 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
     if (isSkipped && isSecondOfDate(books, job, time)) continue;
     const isHeld = lines.some(({ reason }) => reason === "MayHaveRun");
     if (isHeld && hasLostLedger(books, job, time - 10_000, books.end)) continue;
-    if (originOf(books, job).hasDefaults && lines.some(({ job: started }) => started === undefined))
+    // Of the times that are left out together, a follower with default settings has a line only for the last.
+    const origin = originOf(books, job);
+    const reasons = job.hasDefaults ? origin.history.filter((line) => covers(line, time)) : [];
+    if (
+      origin.hasDefaults &&
+      [...lines, ...reasons].some(({ job: started }) => started === undefined)
+    )
       continue;
     yield {
       kind: "a scheduled time has no Job and no reason",
