@@ -233,7 +233,9 @@ export function refuseDoubt(
 }
 
 /** @param run the newest one of its time. If a person has started the time since the restore, that run can be retried. */
-function refuseLost({ object, ledger }: Records, { tick, reason, token = tick }: Run): void {
+function refuseLost({ object, ledger }: Records, run: Run): void {
+  const { tick, reason, job } = run;
+  const { token = tick } = ledger.runs.find(({ jobName }) => jobName === job) ?? run;
   const command = backfillOfTime(object, tick);
   if (isLostInRestore(reason)) throw new Refusal(lostText(object, tick, command));
   // After a restore, tokens go on from the clock.

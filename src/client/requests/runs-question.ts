@@ -23,6 +23,8 @@ import {
   type RepeatWarning,
 } from "./repeat-warnings.ts";
 import { nameOf, repeatsIn } from "./stage.ts";
+import { listOfStatus } from "../../domain/requests/open-times-status.ts";
+import { isRepeatable } from "../../domain/ledger/open-times.ts";
 
 /** @param later the jobs after the first one, with `--downstream` */
 export function questionOfRuns(
@@ -105,7 +107,7 @@ function backfillQuestion(
     ...later.map((stage) => `Then ${nameOf(stage)} runs ${stage.periods.length} of its times.`),
     ...cautions,
   ];
-  const instead = object.status?.openTimes?.count
+  const instead = listOfStatus(object.status).ranges?.some(isRepeatable)
     ? [`To retry only what is not done: ${commandFor(object.metadata, "retry", "--all")}`]
     : [];
   return { about, repeats, instead };

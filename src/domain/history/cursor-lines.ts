@@ -3,9 +3,8 @@ import { Reason } from "../../api/reasons.ts";
 import { endsPeriod, hasStarted, passesPeriodOn, isScheduled } from "../ledger/lines.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { type PastRun, resultsIn } from "../formats/past-run.ts";
-import type { RunPeriod } from "../formats/period-ranges.ts";
-import { spanOf, spanOfEqual } from "../formats/span.ts";
-import { knownUpTo, movedTo, newestTime, skippedPeriod, withSkip } from "../ledger/cursor.ts";
+import { spanOfEqual } from "../formats/span.ts";
+import { knownUpTo, movedTo, newestTime, withSkip } from "../ledger/cursor.ts";
 import type { PeriodCursor } from "../formats/cursor.ts";
 
 /**
@@ -14,7 +13,7 @@ import type { PeriodCursor } from "../formats/cursor.ts";
  * requests and tries do not move the cursor, and a person's word only past skipped hours.
  */
 export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
-  if (confirmsSkippedPeriod(line, skippedPeriod(cursor))) return movedTo(cursor, line.tick);
+  if (confirmsPassedOn(line, cursor)) return movedTo(cursor, line.tick);
   // A restore knows only that Friday was decided. Whether it was skipped is in the cursor of the checkpoint.
   const isLost = line.reason === Reason.Restored && !hasStarted(line);
   if (isLost || !isScheduled(line)) return cursor;
@@ -25,12 +24,12 @@ export function afterLine(cursor: PeriodCursor, line: PastRun): PeriodCursor {
 /**
  * Whether a person has done the first hours that the next run was to get. A follower has skipped Monday, and its origin becomes weekly.
  * A backfill with `--downstream` then leaves the week up to Monday open. Once that is confirmed, no run may do Monday again.
+ * The same holds for a time that an edit has dropped, which the proof of a follower with default settings shows as left out.
  */
-const confirmsSkippedPeriod = (line: PastRun, skipped: RunPeriod | undefined): boolean =>
+const confirmsPassedOn = (line: PastRun, cursor: PeriodCursor): boolean =>
   line.reason === Reason.Confirmed &&
-  skipped !== undefined &&
-  spanOfEqual(line).from <= spanOf(skipped).from &&
-  line.tick <= skipped.tick;
+  spanOfEqual(line).from <= (cursor.at ?? -Infinity) &&
+  line.tick <= Math.max(cursor.lastTick, cursor.skipped ?? 0);
 
 /**
  * The stored cursor, with what the ledger has got without it. A ledger is rebuilt from the status, whose last run is Wednesday, and

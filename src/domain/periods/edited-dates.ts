@@ -71,10 +71,13 @@ const WRITTEN_DROPS: readonly string[] = [
   Reason.NotCaughtUp,
 ];
 
-/** If a person or a written policy has left today's 02:00 out, a run at 22:00 is the first one of this date. */
+/** If a person or a written policy has left today's 02:00 out, a run at 22:00 is the first one of this date, unless a trigger has had it. */
 export function lastRunOf(edit: ScheduleEdit): number {
   const { before, old } = edit;
   const last = lastDecided(edit);
+  const { inDoubt = [] } = before.openTimes?.done ?? {};
+  if (inDoubt.some(({ from, to, toldAt }) => toldAt !== undefined && from < last && last <= to))
+    return last;
   const skipped = skippedPeriod(cursorOfPeriods(before, old));
   if (skipped?.tick === last) return skipped.previous;
   const line = resultsIn(before.past).findLast(({ tick }) => tick === last);
@@ -126,7 +129,7 @@ function droppedTimes(
   names: Names,
   { last, served, next }: { last: number; served: string; next: number },
 ): number[] {
-  const { before, old, edited } = edit;
+  const { before, after, old, edited } = edit;
   const promised = new Set(
     promisedTimes(edit, old.next(next) ?? next).map((tick) => names.old(tick)),
   );
@@ -135,7 +138,11 @@ function droppedTimes(
   const earlier = standingWarning(before);
   if (earlier?.reason === Reason.DateDropped && earlier.tick > last)
     promised.add(names.old(earlier.tick));
-  promised.delete(names.edited(next));
+  // Today's 04:00 waits, and the job is moved to 06:00 and 18:00 at noon. A second edit may take 18:00 away, so 06:00 runs too.
+  const isDue = promisedTimes(edit, after.anchor).some(
+    (tick) => names.old(tick) === names.edited(next),
+  );
+  if (!isDue) promised.delete(names.edited(next));
   const [oldest] = [...promised].toSorted();
   if (oldest === undefined) return [];
   const times: number[] = [];

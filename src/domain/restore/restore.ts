@@ -61,12 +61,14 @@ import type { Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { withListOfMark } from "./open-times.ts";
 import { cursorAfterOldMark } from "../migrations/periods.ts";
-import { mergedCursor } from "../ledger/cursor.ts";
+import { skippedPeriod, mergedCursor } from "../ledger/cursor.ts";
 import { missedRun, withNewResult } from "../ledger/results.ts";
 import { MAX_LISTED_TIMES } from "../formats/open-times.ts";
 import { asRanges, countOf, heldRanges, lastOf, withTimesOpen } from "../ledger/open-times.ts";
 import { periodBySchedule } from "../periods/period.ts";
 import { withSuccessesOfMark } from "./second-end.ts";
+import { resultsIn } from "../formats/past-run.ts";
+import { passesPeriodOn } from "../ledger/lines.ts";
 
 /** What is known of the job at the moment when its ledger is made or moved forward. */
 export interface RestoreFacts {
@@ -136,6 +138,7 @@ function upToMark(before: Ledger, mark: Mark, scene: RestoreFacts): Ledger {
   const decidedUntil = isEdited ? Math.min(settled, launched) : settled;
   // If the POST for 14:00 was on its way at the checkpoint, nothing shows whether it has created the Job.
   const triedUntil = Math.max(settled, tried);
+  ledger = withSkipOfMark(ledger, mark, scene);
   ledger = passOver(ledger, (s, from) => s.lastFire(from, decidedUntil), Reason.Restored, scene);
   ledger = passOver(ledger, (s, from) => s.lastFire(from, triedUntil), Reason.MayHaveRun, scene);
   // The POST was for a time that only the lost schedule has. The next period must not cover that time again.
@@ -148,6 +151,26 @@ function upToMark(before: Ledger, mark: Mark, scene: RestoreFacts): Ledger {
   if (mark.backfill !== undefined)
     ledger = withEndIfExhausted(scene.owner, ledger, scene.scheduleOf(mark.schedule));
   return withRhythm(passOverGaps(ledger, mark, scene), mark, scene);
+}
+
+/** Friday was skipped after the backup, and Saturday is to get its hours. Recorded as lost, Friday would ask for a person's check. */
+function withSkipOfMark(
+  before: Ledger,
+  { cursor, settled, past }: Mark,
+  scene: RestoreFacts,
+): Ledger {
+  const { tick = Infinity, previous } = (cursor && skippedPeriod(cursor)) ?? {};
+  const backlog = scene.schedule && backlogOf(before, scene.schedule);
+  if (tick > settled || backlog?.schedule.lastFire(backlog.from, tick) !== tick) return before;
+  const ledger = passOver(before, (s, from) => s.lastFire(from, tick - 1), Reason.Restored, scene);
+  // A checkpoint lacks each line with a verified name.
+  const result =
+    resultsIn(past).findLast((one) => one.tick === tick && passesPeriodOn(one)) ??
+    missedRun(
+      { tick, reason: Reason.SkipRequested, replica: scene.replica },
+      { previous, skip: {} },
+    );
+  return withNewResult({ ...ledger, lastTick: Math.max(ledger.lastTick, tick) }, result);
 }
 
 /** The ledger in which each undecided time that was due by the instant `until` is held back, because it may have run. */
