@@ -117,7 +117,10 @@ export async function readHistory({ command, stage }: Simulated, job: BookedJob)
       stage.say?.(`HISTORY ${job.name}: ${count} up to ${scheduled} ${outcome} ${reason}`);
   }
   const isSame = (one: HistoryLine, other: (typeof lines)[number] | undefined): boolean =>
-    other !== undefined && one.time === Date.parse(other.scheduled) && one.job === other.job;
+    other !== undefined &&
+    one.time === Date.parse(other.scheduled) &&
+    one.job === other.job &&
+    one.reason === other.reason;
   // A restore takes the newest lines back.
   const kept = job.history.filter((line, index) => isSame(line, lines[index]));
   job.formerLines.push(...job.history.filter((line) => !kept.includes(line)));

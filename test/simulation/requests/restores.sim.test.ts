@@ -111,6 +111,24 @@ describe.each(POLICIES)("with %s", (concurrencyPolicy) => {
       IN_DAYS,
     ));
 
+  it("a skip since the backup stays a skip, and the next run gets its period", () =>
+    withJobs(
+      { backup: { ...NIGHTLY, concurrencyPolicy } },
+      async (w) => {
+        await nights(w, 15);
+        const backup = w.api.backUp();
+        await w.ask("skip backup --next");
+        await nights(w, 16);
+        await w.withoutOperator(() => restoreEtcd(w, backup));
+        await w.wait(120);
+        expect(await statesOf(w, "backup")).toEqual(["Done", "Waiting"]);
+        await nights(w, 17);
+        expect(w.periods("backup").at(-1)).toBe(days(15, 17).join(" "));
+        expect(await statesOf(w, "backup", "--check")).toEqual(["Done", "Skipped", "Done"]);
+      },
+      IN_DAYS,
+    ));
+
   it("a success of a retry since the backup stays", () =>
     withJobs(
       { backup: { ...NIGHTLY, concurrencyPolicy } },

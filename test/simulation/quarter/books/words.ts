@@ -37,10 +37,13 @@ export function entriesOfWord(books: Books, command: Command): Entry[] {
   if (code !== 0 || at === undefined || !(isConfirmation || isGiveUp)) return [];
   const job = jobOf(books, argv[1]!);
   const row = rows.find(({ time }) => time === timeOf(books, command));
+  // `--run` closes one time of a row that stands for several, and says which hours those are.
+  const [, from = "", to = ""] = /Its period is from (\S+) to (\S+)\./.exec(output) ?? [];
+  const printed = row?.isSpan && from ? { from: Date.parse(from), to: Date.parse(to) } : undefined;
   const spans = argv.includes("--from")
     ? [...openSpansOf(books, command), ...printedSpans(output)]
     : row
-      ? [shownSpan(books, job, row, at)]
+      ? [printed ?? shownSpan(books, job, row, at)]
       : [];
   if (isConfirmation)
     return spans.map((span) => ({ name: job.name, kind: "confirmation", at, ...span }));

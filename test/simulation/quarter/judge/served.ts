@@ -2,7 +2,6 @@
 import type { Violation } from "../../judge/seen.ts";
 import { stamp } from "../../world/time.ts";
 import {
-  isLostInRestore,
   closingsOf,
   hasLostLedger,
   jobOf,
@@ -97,7 +96,9 @@ function lacksSuccess(wanted: Wanted, by: number): boolean {
       !all.slice(i + 1).some((one) => one.name === name && one.at < request.at),
   );
   if (
-    around.some(({ rows }) => timesWith(rows, new Set(["Outdated", "InDoubt"])).includes(time)) &&
+    around.some(({ rows }) =>
+      timesWith(rows, new Set(["Outdated", "InDoubt", "MayHaveRun"])).includes(time),
+    ) &&
     runsOf(books, job.name, time).findLast(({ createdAt }) => createdAt < by)?.id !== request.id
   )
     return true;
@@ -107,14 +108,10 @@ function lacksSuccess(wanted: Wanted, by: number): boolean {
   const old = results.findLast(({ createdAt }) => createdAt < request.at);
   const fresh = results.filter(({ createdAt }) => createdAt >= request.at);
   if (fresh.some(({ outcome }) => outcome !== "succeeded")) return true;
-  const isRecordLost =
-    old !== undefined &&
-    isLostInRestore(books, old.endedAt, by) &&
-    !closingsOf(books, job.name, time, ["confirm"]).some(
-      ({ wroteAt }) =>
-        old.endedAt < wroteAt && wroteAt < request.at && !isLostInRestore(books, wroteAt, by),
-    );
-  if (isRecordLost && fresh.length === 0) return true;
+  const isGivenUp = closingsOf(books, job.name, time, ["skip"]).some(
+    ({ wroteAt }) => (old?.endedAt ?? 0) < wroteAt && wroteAt < by,
+  );
+  if (isGivenUp && fresh.length === 0) return true;
   if (request.parts.get(job.name)?.may.includes(time) !== true) return old?.outcome !== "succeeded";
   const isMissed = linesOf(wanted, "UpstreamFailed", "StopRequested").length > 0;
   return fresh.length === 0 || (isMissed && fresh.every(({ id }) => id !== request.id));
@@ -223,7 +220,7 @@ function* lostOfSchedule(books: Books, job: BookedJob): Iterable<Violation> {
     if (runsOf(books, job.name, time).length + closingsOf(books, job.name, time).length > 0)
       continue;
     if (isRemovedByEdit(books, job, time)) continue;
-    const lines = job.history.filter((line) => covers(line, time));
+    const lines = [...job.formerLines, ...job.history].filter((line) => covers(line, time));
     if (lines.some(({ reason = "" }) => MISSES.has(reason))) continue;
     const isSkipped = lines.some(({ reason }) => reason === "SkipRequested");
     if (isSkipped && isSecondOfDate(books, job, time)) continue;
