@@ -13,7 +13,7 @@ import {
 } from "../../client/advice/actions.ts";
 import type { Records } from "../../client/facts/records.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
-import { unknownTimesText, giveUpActions } from "../../client/advice/open-times.ts";
+import { choicesAt, unknownTimesText, giveUpActions } from "../../client/advice/open-times.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../../client/periods/rows.ts";
 import {
   periodEntry,
@@ -169,6 +169,9 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a time", verb: "retry", tick }] : []),
+    ...(state === "MayHaveRun" && openAt(openTimes, tick)
+      ? choicesAt({ first: tick }).filter(({ verb }) => verb === "retry")
+      : []),
     { purpose: "confirm a time, if your data has its period once", verb: "confirm", tick },
     ...giveUp,
     ...spans,

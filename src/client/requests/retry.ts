@@ -391,9 +391,11 @@ function named(
   throw new Refusal([none, otherRuns(object), other].filter(Boolean).join(". "));
 }
 
-function notesOn(object: LockedCronJob, { count = 1 }: Run, now: number): string[] {
+function notesOn(object: LockedCronJob, { count = 1, reason }: Run, now: number): string[] {
   return [
-    count > 1 && `${count} runs up to this one were missed. For the others, use --all.`,
+    count > 1 &&
+      reason !== Reason.MayHaveRun &&
+      `${count} runs up to this one were missed. For the others, use --all.`,
     suspensionOf(object, now) && `The scheduled runs stay suspended${here(object)}.`,
     isPaused(object.spec, object.status) && "If it succeeds, the scheduled runs start again.",
     waitsForTurn(object),

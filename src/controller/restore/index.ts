@@ -123,12 +123,12 @@ export const restore: Step<
 export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (
   context,
   input,
-  { anchor },
+  { anchor, heldUntil },
 ) => {
   const { key, owner, calendar } = input;
   if (owner === undefined || calendar?.ok !== true) return decideAgain("the schedule has changed");
   const scene = { ...sceneOf(context, key, owner, []), schedule: calendar.schedule };
-  const ledger = withMoves(input.ledger, scene, anchor);
+  const ledger = withMoves(input.ledger, scene, anchor, heldUntil);
   return ledger.heldBack === input.ledger.heldBack
     ? commit(context, input, ledger, "noted")
     : recordRestore(context, input, ledger, scene);

@@ -7,8 +7,9 @@ import { isClockWrong } from "../replicas/clock.ts";
 import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./types.ts";
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
-import { lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
+import { heldBy, lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
+import { jobsBefore } from "../after/upstream.ts";
 
 /** A restored ledger stays as it is for so long while its LockedCronJob is missing. Its runs keep their mutexes until then, ms. */
 const AWAIT_OWNER_MS = 600_000;
@@ -64,5 +65,6 @@ export function decideMoves({ input, owner, ledger, schedule }: PolicyInput): De
   if (anchor === undefined) return undefined;
   const message =
     "the ledger has to show which moved times were due at the creation or the restore";
-  return { do: "noteMoves", anchor, reason: Reason.LedgerVersion, message };
+  const heldUntil = heldBy(jobsBefore(input.upstream));
+  return { do: "noteMoves", anchor, heldUntil, reason: Reason.LedgerVersion, message };
 }

@@ -41,7 +41,7 @@ export type Action =
   /** Stores a ledger that was migrated on read. `schedule`: the one that the ledger has. */
   | { do: "migrate"; schedule: Schedule | undefined }
   /** Applies spec.businessDays to the creation of the job, or to a restore. */
-  | { do: "noteMoves"; anchor: number }
+  | { do: "noteMoves"; anchor: number; heldUntil: number }
   /** The next run of the backfill, or this try, never starts. Later ones may. `upstream`: as in `miss`. */
   | { do: "skipRun"; request: Manual; tick: number; upstream?: string | undefined }
   /** Deletes a Job that is no run of this ledger. */

@@ -14,6 +14,7 @@ import { type Schedule, NO_TIMES } from "../schedule/index.ts";
 import { holdDue, type RestoreFacts } from "./restore.ts";
 import type { Results } from "../after/results.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
+import { heldRanges, lastOf } from "../ledger/open-times.ts";
 
 /** Whether the ledger needs the step `noteMoves`, and the schedule is known well enough for it. */
 export function lacksMoves(ledger: Ledger, schedule: Schedule): boolean {
@@ -67,14 +68,34 @@ export function reopenedAnchor(ledger: Ledger, source: Results, now: number): nu
   return (times.next(least) ?? Infinity) <= anchor ? least : undefined;
 }
 
-/** The ledger with this unmoved anchor. If a restore has left `unknownUntil`, the times that were due by then are held back. */
-export function withMoves(before: Ledger, scene: RestoreFacts, anchor: number): Ledger {
+/**
+ * When the newest time was due that these jobs hold back; 0 if they hold none. A follower is restored at 01:59, and the job before it
+ * at 02:01. What is unknown of 02:00 there is unknown in the follower too.
+ */
+export const heldBy = (jobs: readonly Results[]): number =>
+  Math.max(
+    0,
+    ...jobs.flatMap(({ ledger, times }) =>
+      (ledger ? heldRanges(ledger) : []).map((range) => times.dueAt(lastOf(range))),
+    ),
+  );
+
+/**
+ * The ledger with this unmoved anchor. If a restore has left `unknownUntil`, the times that were due by then are held back.
+ * @param heldUntil the result of `heldBy` for the jobs before this one
+ */
+export function withMoves(
+  before: Ledger,
+  scene: RestoreFacts,
+  anchor: number,
+  heldUntil = 0,
+): Ledger {
   const { unknownUntil, ...rest } = before;
   const { schedule = NO_TIMES } = scene;
   const isMoved = schedule.isMoved || !hasInheritedTimes(scene.owner.spec);
   const ledger: Ledger = { ...rest, anchor, ...(isMoved && { moved: true }) };
   if (unknownUntil === undefined) return ledger;
-  const held = holdDue(ledger, unknownUntil, scene);
+  const held = holdDue(ledger, Math.max(unknownUntil, heldUntil), scene);
   if (!hasAllTimes(ledger, schedule)) return { ...held, unknownUntil };
   // The restored calendar is the nearest to the one that the lost runs have had.
   return schedule.isMoved ? withMovedTimesStored(held, schedule, scene.now) : held;

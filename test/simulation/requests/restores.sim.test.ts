@@ -75,6 +75,39 @@ describe.each(POLICIES)("with %s", (concurrencyPolicy) => {
     },
   );
 
+  it("a dependent job holds back a time that comes between its restore and that of its first job", () =>
+    withJobs(
+      {
+        load: { ...NIGHTLY, concurrencyPolicy },
+        sum: { after: [{ name: "load" }], concurrencyPolicy },
+      },
+      async (w) => {
+        await nights(w, 15);
+        const backup = w.api.backUp();
+        await w.withoutOperator(() => replaceCluster(w, "team"));
+        await skipTo(w, "2027-01-16T01:58:00Z");
+        let left = 6;
+        await restoreByVelero(w, backup, {
+          namespace: "team",
+          choose: (count) => count - 1,
+          pause: () => w.wait(--left === 1 ? 120 : 0.02),
+        });
+        await w.wait(120);
+        for (const name of ["load", "sum"])
+          expect(heldOf(w, name)).toEqual([{ first: at(16), last: at(16), count: 1 }]);
+
+        const early = await w.run("restored sum --start --all");
+        expect(early).toMatchObject({
+          code: 1,
+          error: expect.stringContaining("because load has not succeeded"),
+        });
+        await w.ask("confirm load --run 2027-01-16");
+        await w.wait();
+        expect(w.times("sum")).toEqual(days(15));
+      },
+      IN_DAYS,
+    ));
+
   it("a held time of a dependent job is given up with that of its first job, once a person has found it undone", () =>
     withJobs(
       { load: NIGHTLY, sum: { after: [{ name: "load", waitSeconds: 0 }], concurrencyPolicy } },

@@ -36,6 +36,7 @@ import { ownLedger } from "../../../client/cluster/ask.ts";
 import { recordsOf } from "../history.ts";
 import { YES } from "../../cluster/consent.ts";
 import { readForRetry, requestRuns } from "../runs-again.ts";
+import { tellBlocked } from "../retry-blockers.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
@@ -100,7 +101,7 @@ async function start(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
     (values.policy ?? "Forbid") as Choice["policy"],
   ];
   const named = { ...cluster, name: operands[0] ?? "" };
-  const { fallsShort } = await requestRuns(
+  const { fallsShort, asked } = await requestRuns(
     named,
     call,
     io,
@@ -111,7 +112,9 @@ async function start(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
       return startRequested(all, { ...span, id, policy }, now);
     },
   );
-  return fallsShort ? 1 : 0;
+  const blocked =
+    asked && (await tellBlocked(named, { asked, open: [asked.from, asked.to], id }, io));
+  return fallsShort ? 1 : (blocked ?? 0);
 }
 
 /** A failure of one does not stop the others. */

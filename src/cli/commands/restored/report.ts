@@ -95,6 +95,7 @@ function nextSteps(entries: readonly Entry[]): string {
     return `No time is left to start. To end the alert: ${command} --dismiss\n`;
   }
   const starts = [
+    ["To confirm one that has run:", commandFor(which, "confirm", "--run", "TIME")],
     ["To start one time:", `${command} --start --run TIME`],
     ["To start all open times:", `${command} --start --all`],
   ];
