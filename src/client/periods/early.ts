@@ -12,6 +12,13 @@ import { writtenTimes } from "../facts/schedule.ts";
 import { coverageOf, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { timesWithin } from "./spans.ts";
 import { waitingPeriods } from "./waiting-requests.ts";
+import { Reason } from "../../api/reasons.ts";
+
+/** The first job has left out Friday to Sunday together. Its follower has one line, for Sunday, which shows no number and no period. */
+function beginsWithLeftOut({ past }: Records): boolean {
+  const first = past.find(isScheduled);
+  return first?.reason === Reason.UpstreamSkipped && first.previous === undefined;
+}
 
 /** The instant from which the records speak of the job's own times. */
 export function recordsFrom(records: Records, oldest: number | undefined): number {
@@ -22,6 +29,7 @@ export function recordsFrom(records: Records, oldest: number | undefined): numbe
     spannedLines(periodRecordsOf(records)).find((one) => isScheduled(one.line)) ?? {};
   const together = line?.count === undefined ? undefined : begin;
   const { since = created, done } = ledger.openTimes ?? {};
+  if (beginsWithLeftOut(records)) return Math.min(created, since, line?.tick ?? Infinity);
   return Math.min(
     Math.max(created, oldest ?? created),
     Math.max(Math.min(created, since), (done?.succeeded?.[0]?.from ?? Infinity) + 1),
@@ -76,7 +84,7 @@ function hasLostNoRun(records: Records, { to }: TimeSpan): boolean {
   const { object, ledger, past } = records;
   const followsNotBefore = ledger.anchor <= to && to < notBeforeOf(records);
   if (ledger.lastTick === 0 || followsNotBefore) return true;
-  if (object.spec.fleet !== undefined) return false;
+  if (object.spec.fleet !== undefined || beginsWithLeftOut(records)) return false;
   const { done, since = Infinity } = ledger.openTimes ?? {};
   if (done === undefined) return (ledger.past?.count ?? Infinity) <= past.length;
   const first = writtenTimes(object)?.next(parseTime(object.metadata.creationTimestamp));

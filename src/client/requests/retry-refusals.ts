@@ -238,8 +238,8 @@ function refuseLost({ object, ledger }: Records, run: Run): void {
   const { token = tick } = ledger.runs.find(({ jobName }) => jobName === job) ?? run;
   const command = backfillOfTime(object, tick);
   if (isLostInRestore(reason)) throw new Refusal(lostText(object, tick, command));
-  // After a restore, tokens go on from the clock.
-  if (token < restoredAt(ledger)) {
+  // After a restore, tokens go on from the clock. To give a time up does not show that no lost retry has done it.
+  if ((reason === Reason.GivenUp ? tick : token) < restoredAt(ledger)) {
     throw new Refusal(
       `the run of ${shownJobTime(object, tick)} is older than a restore, and a retry since the backup would not show. To run it anyway: ${command}`,
     );

@@ -25,6 +25,7 @@ import type { PeriodRecords } from "../history/records.ts";
 import { type TimesFacts, type BookFacts, hasOwnWork } from "./facts.ts";
 import { merged, spanOf, spanOfEqual, within, type TimeSpan } from "../formats/span.ts";
 import { present } from "../../base/present.ts";
+import { givenUpBeforeRestore } from "./given-up.ts";
 
 /**
  * Whether this write has to read the History, because the spans may lack lines that have left the ledger. Only a write that adds
@@ -134,6 +135,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts)
       ? [
           ...untoldSpans(done, line, span, facts),
           ...within(merged(uncheckedLostTimes(run, before).map(spanOfRange)), span),
+          ...(run?.manual ? within(givenUpBeforeRestore(before), span) : []),
         ]
       : [];
     const hasOtherDate = ({ tick }: DoubtfulSpan): boolean => isOfLaterDate(facts, line.tick, tick);

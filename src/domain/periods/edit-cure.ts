@@ -76,7 +76,11 @@ function withDroppedRuns(
   const [reason, span] = [Reason.DateDropped, names.edited(tick)];
   const warned = { ...ledger, editWarning: { reason, tick, span } };
   // A job is created at noon for 22:00, and corrected to 02:00. Whatever ran the program before may have done today.
-  const since = last > 0 ? 0 : parseTime(metadata.creationTimestamp);
+  const created = Math.min(
+    parseTime(metadata.creationTimestamp),
+    ledger.openTimes?.since ?? Infinity,
+  );
+  const since = last > 0 ? 0 : created;
   const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
   // The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it.
   const isWanted =

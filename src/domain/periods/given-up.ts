@@ -8,6 +8,8 @@ import type { PastRun } from "../formats/past-run.ts";
 import { asRanges, withTimesClosed, withTimesOpen } from "../ledger/open-times.ts";
 import { withCursorAt } from "./cursor-record.ts";
 import { withNewResult } from "../ledger/results.ts";
+import { within, type TimeSpan } from "../formats/span.ts";
+import { restoredAt } from "../ledger/ledger.ts";
 
 /**
  * The follower's ledger with the copied line, which closes only the hours that the person has given up. After a skip of Friday in
@@ -32,3 +34,10 @@ export function withGiveUpOfOther(
   const rest = asRanges([{ tick: previous, previous: begin }], "Missed");
   return { ...next, openTimes: withTimesOpen(withTimesClosed(openTimes, tick), rest) };
 }
+
+/**
+ * The given-up hours from before the last restore. A retry has done Saturday after the backup, and a person then gives that time up. A
+ * backfill of it may be its second run.
+ */
+export const givenUpBeforeRestore = (ledger: Ledger): TimeSpan[] =>
+  within(ledger.openTimes?.done?.givenUp ?? [], { from: -Infinity, to: restoredAt(ledger) });

@@ -11,6 +11,7 @@ import { coverage, mayBeDone, type Piece } from "./coverage.ts";
 import { openManualRuns } from "./manual-runs.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import { ALL_TIME, merged, overlaps, spanOf, within } from "../formats/span.ts";
+import { givenUpBeforeRestore } from "./given-up.ts";
 
 /** Returns a function that gives the pieces of a period. The records are read once for all its calls. */
 export function piecesByPeriod(records: PeriodRecords): (period: RunPeriod) => Piece[] {
@@ -47,13 +48,20 @@ export const countRepeats = (
   records: PeriodRecords,
   periods: readonly RunPeriod[],
 ): RepeatCounts => ({
-  ...countDone(coverage(withoutHarmlessTries(records, periods), ALL_TIME), periods),
+  ...countDone(coverageForRequest(withoutHarmlessTries(records, periods)), periods),
   cutsOpen: countCutOpenTimes(records, periods),
   overlapEachOther: periods.filter(
     ({ previous = Infinity }, index) => previous < (periods[index - 1]?.tick ?? -Infinity),
   ).length,
   manualJobs: openManualRuns(records, periods.map(spanOf)).map(({ job }) => job),
 });
+
+function coverageForRequest(records: PeriodRecords): Piece[] {
+  const lost = records.ledger ? givenUpBeforeRestore(records.ledger) : [];
+  return coverage(records, ALL_TIME).map((piece) =>
+    piece.is === "givenUp" && within(lost, piece).length > 0 ? { ...piece, is: "unknown" } : piece,
+  );
+}
 
 /**
  * The counts that need only the coverage.

@@ -118,7 +118,7 @@ export function editFrequency({ books, stage, pick }: Scene, job: BookedJob): vo
   editJob(stage, origin, { cadence: pick(...others) });
 }
 
-function isBookedBeforeRestore({ books }: Scene, line: string): boolean {
+function isBookedUnseen({ books }: Scene, line: string): boolean {
   const argv = line.split(" ");
   const time = timeOf(books, { argv, output: "" });
   return entriesOf(books.entries, argv[1]!).some(
@@ -126,7 +126,10 @@ function isBookedBeforeRestore({ books }: Scene, line: string): boolean {
       entry.from < time &&
       time <= entry.to &&
       entry.kind !== "giveUp" &&
-      isLostInRestore(books, entry.at),
+      (isLostInRestore(books, entry.at) ||
+        runsOf(books, argv[1]!, time).some(
+          ({ job, outcome }) => job === entry.job && outcome === "stopped",
+        )),
   );
 }
 
@@ -138,8 +141,8 @@ export async function followAdvice(scene: Scene, advisedBy: Command, most = 3): 
   // A confirmation books work by hand. Beside an active repair, that would be a double of two people, which no product can prevent.
   const isBeingRepaired = scene.books.runs.some((run) => isRepair(run) && run.endedAt === Infinity);
   if (line.startsWith("confirm ") && isBeingRepaired) return;
-  // A restore may have lost a success. The advice is for work that is not done, and the person looks that up.
-  if (line.includes(" --unfinished") && isBookedBeforeRestore(scene, line)) return;
+  // A restore may have lost a success, and a stopped program may have finished. The advice is for work that is not done, and the person looks that up.
+  if (line.includes(" --unfinished") && isBookedUnseen(scene, line)) return;
   let command = await scene.type(line, { advisedBy });
   if (line.includes(" --dry-run"))
     command = await scene.type(line.replace(" --dry-run", ""), { advisedBy });

@@ -102,8 +102,10 @@ export function firstPart(books: Books, command: Command): Part {
   const isConfirmed =
     from === to &&
     closingsOf(books, job.name, to, ["confirm"]).some((one) => one.wroteAt < wroteAt);
-  // So does one of a single time that was due, and has got no Job.
-  const wasDue = from === to && dueTimes(books, job, startedAt).includes(to);
+  // So does one of a single time that was due or requested, and has got no Job.
+  const wasDue =
+    from === to &&
+    (dueTimes(books, job, startedAt).includes(to) || job.history.some(({ time }) => time === to));
   const may = isConfirmed || wasDue ? [to] : sorted(lists.flat());
   return { must: may.filter((time) => lists.every((list) => list.includes(time))), may };
 }
