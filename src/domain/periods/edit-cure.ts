@@ -27,6 +27,8 @@ import {
   type EditedDates,
   type ScheduleEdit,
 } from "./edited-dates.ts";
+import { resultsIn } from "../formats/past-run.ts";
+import { isDroppedByEdit } from "../ledger/lines.ts";
 
 export interface Cure {
   ledger: Ledger;
@@ -149,6 +151,8 @@ export function lastTimeWithoutDate(
  * A time for a date that the edited schedule has only before the last run; undefined if there is no such date. Friday 22:00 has run in
  * New York, and the job is moved to 04:00 in Sydney, where that run was on Saturday at 14:00. Periods must not go back, so Saturday's
  * open time is the second after that run.
+ *
+ * The same for a date whose waiting run an earlier edit has moved from 04:00 to 22:00, if this edit takes 22:00 away before it comes.
  */
 export function timeBehindLastRun(
   owner: LockedCronJob,
@@ -164,10 +168,15 @@ export function timeBehindLastRun(
   const names = namesOf(edit, unit);
   const name = names.edited(tick);
   const passed = edited.previous(edited.next(tick - 1_000) ?? tick);
+  const isBehind = passed !== null && hasTime(edited, passed) && names.edited(passed) === name;
+  const dropped = resultsIn(before.past).findLast(isDroppedByEdit);
+  const hasWaited =
+    dropped !== undefined && dropped.tick > last && names.old(dropped.tick) === name;
+  const getsRun = [...carriedTimes(after), edited.next(ticksFrom(after)) ?? []]
+    .flat()
+    .some((time) => names.edited(time) === name);
   const isLost =
-    passed !== null &&
-    hasTime(edited, passed) &&
-    names.edited(passed) === name &&
+    (isBehind || (hasWaited && !getsRun)) &&
     names.old(lastRunOf(edit)) < name &&
     promisedTimes(edit, old.next(tick) ?? tick).some((time) => names.old(time) === name);
   return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;
