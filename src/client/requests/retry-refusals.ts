@@ -10,7 +10,7 @@ import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isResolution, isLostInRestore } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
-import { isRepeatable } from "../../domain/ledger/open-times.ts";
+import { openAt, isRepeatable } from "../../domain/ledger/open-times.ts";
 import type { OpenRange } from "../../domain/formats/open-times.ts";
 import {
   isDone,
@@ -134,7 +134,6 @@ export function refuseInDoubt(
   row: PeriodRow | undefined,
 ): never {
   const { object } = records;
-
   if (row) refuseSharedHours(records, [spanOf(row)]);
   const next = (row && missingText(object, row)) ?? "Check its results.";
   const manualJob = row?.manualJob ?? manualRepairs(records.past).get(open.first)?.job;
@@ -184,7 +183,6 @@ export function refuseUnlisted(
   { isRemoved, isChecked }: { isRemoved: boolean; isChecked: boolean },
 ): void {
   const [{ object }, { tick }] = [records, newestRun];
-
   // With `--unfinished`, a person has looked at the data, which also shows what a lost retry has done.
   // No retry or backfill can have run a time that an edit has dropped.
   if (!isChecked && !(isRemoved && isPassedOn(same))) refuseLost(records, newestRun);
@@ -237,7 +235,9 @@ function refuseLost({ object, ledger }: Records, run: Run): void {
   const { tick, reason, job } = run;
   const { token = tick } = ledger.runs.find(({ jobName }) => jobName === job) ?? run;
   const command = backfillOfTime(object, tick);
-  if (isLostInRestore(reason)) throw new Refusal(lostText(object, tick, command));
+  // A backfill of a held time is being stopped, and the doubt stays.
+  const isHeld = openAt(ledger.openTimes, tick)?.state === "MayHaveRun";
+  if (isLostInRestore(reason) || isHeld) throw new Refusal(lostText(object, tick, command));
   // After a restore, tokens go on from the clock. To give a time up does not show that no lost retry has done it.
   if ((reason === Reason.GivenUp ? tick : token) < restoredAt(ledger)) {
     throw new Refusal(

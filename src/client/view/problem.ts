@@ -102,7 +102,6 @@ export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
     ...(ofRuns.length > 0 ? ofRuns : [...lastTimeNotDone(object), ...stopped(object, now)]),
     ...unproven(object),
     ...(refusal ? [toldBy(object, refusal)] : []),
-
     ...reminders(object, now),
   ];
   // Ready repeats the reason of another condition.

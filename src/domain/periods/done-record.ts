@@ -135,7 +135,9 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts)
       ? [
           ...untoldSpans(done, line, span, facts),
           ...within(merged(uncheckedLostTimes(run, before).map(spanOfRange)), span),
-          ...(run?.manual ? within(givenUpBeforeRestore(before), span) : []),
+          ...(run?.manual && !intentOf(run, before).isChecked
+            ? within(givenUpBeforeRestore(before), span)
+            : []),
         ]
       : [];
     const hasOtherDate = ({ tick }: DoubtfulSpan): boolean => isOfLaterDate(facts, line.tick, tick);

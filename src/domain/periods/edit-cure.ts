@@ -163,12 +163,15 @@ export function timeBehindLastRun(
   const unit = unitOf([old, edited], ticksFrom(after));
   const last = lastDecided(edit);
   const tick = Math.max(last, after.lastTick) + 1_000;
-  if (unit === undefined || last === 0 || tick > now || !opensDroppedTimes(owner, before))
-    return undefined;
-  const names = namesOf(edit, unit);
+  if (last === 0 || tick > now || !opensDroppedTimes(owner, before)) return undefined;
+  const names = namesOf(edit, unit ?? DATE);
   const name = names.edited(tick);
   const passed = edited.previous(edited.next(tick - 1_000) ?? tick);
-  const isBehind = passed !== null && hasTime(edited, passed) && names.edited(passed) === name;
+  const isBehind =
+    unit !== undefined &&
+    passed !== null &&
+    hasTime(edited, passed) &&
+    names.edited(passed) === name;
   const dropped = resultsIn(before.past).findLast(isDroppedByEdit);
   const hasWaited =
     dropped !== undefined && dropped.tick > last && names.old(dropped.tick) === name;

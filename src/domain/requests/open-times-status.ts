@@ -72,7 +72,6 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
   const ranges = shownRanges(ledger);
   const count = openCount(ledger, ranges);
   if (since === undefined && count === 0) return undefined;
-
   return present({
     since: since === undefined ? undefined : rfc3339(since),
     count,

@@ -16,7 +16,6 @@ import { listOfStatus } from "../requests/open-times-status.ts";
 export function listForMark(ledger: Ledger): OpenTimes | undefined {
   const { openTimes: list, runs } = ledger;
   if (list === undefined) return undefined;
-
   const mayHaveJob = (run: Run): boolean =>
     run.jobUID !== undefined || (run.manual !== undefined && hasUnsettled(run));
   const active = runs.filter((run) => !run.ended && !isOfTrigger(run.manual) && mayHaveJob(run));

@@ -7,7 +7,7 @@ import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { nameTaken } from "../runs/end.ts";
 import { backlogOf, withListed, withUndecided, listTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
@@ -66,7 +66,7 @@ import { missedRun, withNewResult } from "../ledger/results.ts";
 import { MAX_LISTED_TIMES } from "../formats/open-times.ts";
 import { asRanges, countOf, heldRanges, lastOf, withTimesOpen } from "../ledger/open-times.ts";
 import { periodBySchedule } from "../periods/period.ts";
-import { withSuccessesOfMark } from "./second-end.ts";
+import { isDoneInBooks, withSuccessesOfMark } from "./second-end.ts";
 import { resultsIn } from "../formats/past-run.ts";
 import { passesPeriodOn } from "../ledger/lines.ts";
 
@@ -111,7 +111,15 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
   }
   for (const retry of ledger.retries ?? []) {
     const why = whyNot({ ...retry, manual: manualOfTry(retry) }, loss);
-    if (why !== undefined) ledger = holdRetry(ledger, retry, scene);
+    if (why === undefined) continue;
+    // The try has succeeded after the backup, and the checkpoint has its span.
+    ledger =
+      mark !== undefined && isDoneInBooks(ledger, retry)
+        ? present({
+            ...ledger,
+            retries: orNone((ledger.retries ?? []).filter(({ id }) => id !== retry.id)),
+          })
+        : holdRetry(ledger, retry, scene);
   }
   if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
   if (unknownUntil === undefined) return ledger;

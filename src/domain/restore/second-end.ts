@@ -11,20 +11,25 @@ import { doneParts, isUncounted } from "../ledger/done-spans.ts";
 import { openAt } from "../ledger/open-times.ts";
 import { spanOf, without } from "../formats/span.ts";
 import { withNewResult } from "../ledger/results.ts";
+import type { RunPeriod } from "../formats/period-ranges.ts";
 
-/** Whether the books of the checkpoint have the result of this run, and its time needs nothing more. */
-function isSettled({ openTimes, restore }: Ledger, run: Run): boolean {
+/** Whether the books of the checkpoint have all of this period as done, and its time needs nothing more. */
+export function isDoneInBooks({ openTimes }: Ledger, period: RunPeriod): boolean {
   const { done } = openTimes ?? {};
-  const { token, tick, previous, why } = run;
-  if (done === undefined || previous === undefined || why === Reason.JobCopied) return false;
-  const span = spanOf(run);
+  if (done === undefined || period.previous === undefined) return false;
+  const span = spanOf(period);
   return (
-    token < (restore?.at ?? 0) &&
-    !isUncounted(done, token) &&
-    openAt(openTimes, tick) === undefined &&
+    openAt(openTimes, period.tick) === undefined &&
     without(span, doneParts(done, span)).length === 0
   );
 }
+
+/** Whether those books also have the result of this run. */
+const isSettled = (ledger: Ledger, run: Run): boolean =>
+  run.why !== Reason.JobCopied &&
+  run.token < (ledger.restore?.at ?? 0) &&
+  !isUncounted(ledger.openTimes?.done ?? {}, run.token) &&
+  isDoneInBooks(ledger, run);
 
 const successOf = (past: Past | undefined, run: Run): PastRun | undefined =>
   resultsIn(past).find(({ token, outcome }) => token === run.token && outcome === "Succeeded");

@@ -162,6 +162,23 @@ describe.each(POLICIES)("with %s", (concurrencyPolicy) => {
       IN_DAYS,
     ));
 
+  it("a success of a try stays, although the backup has that try as waiting", () =>
+    withJobs(
+      { backup: { ...NIGHTLY, concurrencyPolicy, retry: { limit: 1, delaySeconds: 120 } } },
+      async (w) => {
+        w.pods("backup", { fails: true });
+        await nights(w, 15);
+        const backup = w.api.backUp();
+        w.pods("backup", {});
+        await w.wait(180);
+        await w.withoutOperator(() => restoreEtcd(w, backup));
+        await w.wait(180);
+        expect(await statesOf(w, "backup", "--check")).toEqual(["Done"]);
+        expect(w.times("backup")).toEqual(days(15, 15));
+      },
+      IN_DAYS,
+    ));
+
   it("a success of a retry since the backup stays", () =>
     withJobs(
       { backup: { ...NIGHTLY, concurrencyPolicy } },

@@ -48,7 +48,6 @@ import { shortBooks } from "../short-books.ts";
 /** The ledger with its open times and its done spans after this write. In a fleet, the changes are noted for the other clusters. */
 export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
   const { owner, before } = facts;
-
   const now = Math.floor(facts.now);
   const { since = now, ...stored } = ledger.openTimes ?? {};
   const doneBefore = spansBefore(ledger, facts);
