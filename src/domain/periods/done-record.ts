@@ -135,9 +135,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts)
       ? [
           ...untoldSpans(done, line, span, facts),
           ...within(merged(uncheckedLostTimes(run, before).map(spanOfRange)), span),
-          ...(run?.manual && !intentOf(run, before).isChecked
-            ? within(givenUpBeforeRestore(before), span)
-            : []),
+          ...(isUnchecked(run, before) ? within(givenUpBeforeRestore(before), span) : []),
         ]
       : [];
     const hasOtherDate = ({ tick }: DoubtfulSpan): boolean => isOfLaterDate(facts, line.tick, tick);
@@ -160,6 +158,10 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Book
   return within(lostSpans(records, before), span);
 }
 
+/** Whether the run is not one of the schedule, and stands for no person who has checked the data. */
+const isUnchecked = (run: Run | undefined, ledger: Ledger): run is Run =>
+  run?.manual !== undefined && !intentOf(run, ledger).isChecked;
+
 /**
  * The times with hours of this run of a request that may have had a run whose record is lost, and that no person has checked.
  * Saturday is `MayHaveRun`, and a backfill of it succeeds. That may be Saturday's second run, so the proof must not call it done once.
@@ -168,8 +170,7 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Book
  * @param ledger the version in which the run is active
  */
 export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefined): OpenRange[] {
-  if (run?.manual === undefined || ledger === undefined || intentOf(run, ledger).isChecked)
-    return [];
+  if (ledger === undefined || !isUnchecked(run, ledger)) return [];
   return overlapping(ledger.openTimes?.ranges, spanOf(run)).filter(
     ({ state }) => state === "MayHaveRun",
   );

@@ -123,6 +123,12 @@ function opensDroppedTimes(owner: LockedCronJob, { suspended }: Ledger): boolean
   return namesDate(spec) && spec.onScheduleChange !== "FromNow" && !isWaived;
 }
 
+/** The carried times after the edit, and the next one of the edited schedule. */
+function timesToRun({ after, edited }: ScheduleEdit): number[] {
+  const next = edited.next(ticksFrom(after));
+  return next === null ? [...carriedTimes(after)] : [...carriedTimes(after), next];
+}
+
 /**
  * The newest due time whose date the edited schedule lacks; undefined if there is none. Friday to Sunday wait, and the daily job becomes
  * weekly. The next run would get their period, but not their dates. So they are missed before the edit counts, and are open.
@@ -136,13 +142,11 @@ export function lastTimeWithoutDate(
   const { before, after, old, edited } = edit;
   if (!opensDroppedTimes(owner, before)) return undefined;
   const names = namesOf(edit, unitOf([old, edited], ticksFrom(after)) ?? DATE);
-  const next = edited.next(ticksFrom(after));
   const passed = timeBehindLastRun(owner, edit, now);
   const served = new Set([
     names.old(lastRunOf(edit)),
-    ...[...carriedTimes(after), next, passed?.tick].flatMap((tick) =>
-      typeof tick === "number" ? names.edited(tick) : [],
-    ),
+    ...timesToRun(edit).map((tick) => names.edited(tick)),
+    ...(passed ? [names.edited(passed.tick)] : []),
   ]);
   return promisedTimes(edit, old.unmovedAt(now)).findLast((tick) => !served.has(names.old(tick)));
 }
@@ -175,9 +179,7 @@ export function timeBehindLastRun(
   const dropped = resultsIn(before.past).findLast(isDroppedByEdit);
   const hasWaited =
     dropped !== undefined && dropped.tick > last && names.old(dropped.tick) === name;
-  const getsRun = [...carriedTimes(after), edited.next(ticksFrom(after)) ?? []]
-    .flat()
-    .some((time) => names.edited(time) === name);
+  const getsRun = timesToRun(edit).some((time) => names.edited(time) === name);
   const isLost =
     (isBehind || (hasWaited && !getsRun)) &&
     names.old(lastRunOf(edit)) < name &&

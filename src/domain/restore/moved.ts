@@ -88,7 +88,7 @@ export function withMoves(
   before: Ledger,
   scene: RestoreFacts,
   anchor: number,
-  heldUntil = 0,
+  heldUntil: number,
 ): Ledger {
   const { unknownUntil, ...rest } = before;
   const { schedule = NO_TIMES } = scene;

@@ -7,7 +7,7 @@ import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { orNone, present } from "../../base/present.ts";
+import { present } from "../../base/present.ts";
 import { nameTaken } from "../runs/end.ts";
 import { backlogOf, withListed, withUndecided, listTimes } from "../ledger/backlog.ts";
 import { missedRuns } from "../ledger/missed-text.ts";
@@ -25,7 +25,13 @@ import {
 import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 import type { Run, Manual } from "../formats/run.ts";
 import { periodsIn, type RunPeriod, periodAt } from "../formats/period-ranges.ts";
-import { cancelRetry, manualOfTry, tryOf, withoutFurtherTry } from "../ledger/retries.ts";
+import {
+  withoutRetries,
+  cancelRetry,
+  manualOfTry,
+  tryOf,
+  withoutFurtherTry,
+} from "../ledger/retries.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { newRequest } from "../requests/accept.ts";
 import { withRequestEnded, withEndedElsewhere, withEndIfExhausted } from "../requests/end.ts";
@@ -115,10 +121,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
     // The try has succeeded after the backup, and the checkpoint has its span.
     ledger =
       mark !== undefined && isDoneInBooks(ledger, retry)
-        ? present({
-            ...ledger,
-            retries: orNone((ledger.retries ?? []).filter(({ id }) => id !== retry.id)),
-          })
+        ? withoutRetries(ledger, ({ id }) => id === retry.id)
         : holdRetry(ledger, retry, scene);
   }
   if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
