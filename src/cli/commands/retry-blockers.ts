@@ -1,5 +1,6 @@
 /** What `retry` says of the jobs before the named one, if they keep its times from running. */
 import { actionsText } from "../../client/advice/actions.ts";
+import { giveUpActions } from "../../client/advice/open-times.ts";
 import { lackText, repairActions } from "../../client/advice/repairs.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
 import { knownLedger } from "../../client/facts/requests.ts";
@@ -76,7 +77,9 @@ export async function tellBlocked(
   const { skipped = 0, message = "" } = findRequest(knownLedger(seen), id ?? "") ?? {};
   const text = await blockedText(named, seen, [...open, ...waitingIn(seen, asked, now)], now);
   if (text === undefined && skipped > 0) {
-    await io.out(`${skipped} of the requested times did not start: ${message}\n`);
+    const { openTimes, decisions } = knownLedger(seen);
+    const waysOut = actionsText(seen.object, giveUpActions(seen.object, openTimes, decisions));
+    await io.out(`${skipped} of the requested times did not start: ${message}${waysOut}\n`);
     // If the job before it has given a time up, the retry has closed it here too.
     return open.some((tick) => isLeftOpen(seen, tick, now)) ? 1 : 0;
   }

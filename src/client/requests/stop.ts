@@ -123,9 +123,9 @@ function otherWorkText(
   if (repair) return `Job ${repair.job}, a manual run, may have done its work.`;
   if (pieces.some((one) => mayBeDoneByOther(one, period.tick)))
     return "Another run may have done a part of its work.";
-  // The end of a Job gives its time a new result. A try or a claim without a Job leaves the old one.
-  if (period.jobUID !== undefined) return undefined;
   const listed = openAt(ledger?.openTimes, period.tick);
+  // The end of a Job gives its time a new result, unless a restore holds it. A try or a claim without a Job leaves the old one.
+  if (period.jobUID !== undefined && listed?.state !== "MayHaveRun") return undefined;
   const isInDoubt = listed ? !isRepeatable(listed) : pieces.some(({ is }) => is === "inDoubt");
   return isInDoubt ? "An earlier run may have done its work." : undefined;
 }

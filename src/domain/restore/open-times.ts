@@ -5,7 +5,7 @@ import { hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { asRanges, withTimesInDoubt, withTimesOpen } from "../ledger/open-times.ts";
+import { asRanges, isRepeatable, withTimesOpen } from "../ledger/open-times.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
 import { listOfStatus } from "../requests/open-times-status.ts";
 
@@ -26,6 +26,18 @@ export function listForMark(ledger: Ledger): OpenTimes | undefined {
 }
 
 /**
+ * The list in which each open time may have had a run whose record is lost, also one that was in doubt already. The backup has Saturday in
+ * doubt because of a manual run, and a person has retried it since. A backfill of Saturday must not count as its only run.
+ */
+const withAllHeld = (list: OpenTimes): OpenTimes =>
+  withTimesOpen(
+    list,
+    (list.ranges ?? [])
+      .filter((range) => isRepeatable(range) || range.state === "InDoubt")
+      .map((range) => ({ ...range, state: "MayHaveRun" })),
+  );
+
+/**
  * The list when it may lack some results, so its open times are in doubt. The next write notes from when the list is complete again,
  * and looks in the History for what the done spans lack.
  */
@@ -34,7 +46,7 @@ function withLostLines(list: OpenTimes): OpenTimes {
   const done = counted
     ? { ...list.done, counted: present({ ...counted, line: undefined }) }
     : list.done;
-  return withTimesInDoubt(present({ ...list, done, since: undefined }), "MayHaveRun");
+  return withAllHeld(present({ ...list, done, since: undefined }));
 }
 
 /**
@@ -52,7 +64,7 @@ export function withListOfMark(
   const list = mark?.openTimes ? { ...present({ done: own?.done }), ...mark.openTimes } : own;
   return list === undefined
     ? ledger
-    : { ...ledger, openTimes: isNewest ? list : withTimesInDoubt(list, "MayHaveRun") };
+    : { ...ledger, openTimes: isNewest ? list : withAllHeld(list) };
 }
 
 /**

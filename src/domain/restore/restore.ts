@@ -188,12 +188,12 @@ function withSkipOfMark(
 export const holdDue = (ledger: Ledger, until: number, scene: RestoreFacts): Ledger =>
   passOver(ledger, (s, from) => s.lastDue(from, until), Reason.MayHaveRun, scene);
 
-/** Cancels a try that may have started since the backup, and tells a person how to retry the run. */
+/** Cancels a try that may have started since the backup, and asks a person to look at its time. */
 function holdRetry(ledger: Ledger, retry: Pick<Retry, "id" | "tick">, scene: RestoreFacts): Ledger {
   const { owner } = scene;
   const what = `try ${tryOf(manualOfTry(retry))} of run ${rfc3339(retry.tick)} was`;
   const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
-  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To retry it: ${commandFor(owner.metadata, "retry")}`;
+  const problem = `Run ${rfc3339(retry.tick)} waited for its next try in the backup, and may have had it since. To see whether it is done: ${commandFor(owner.metadata, "history", "--periods")}`;
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 

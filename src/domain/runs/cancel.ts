@@ -17,7 +17,8 @@ import { periodsLeft } from "../requests/open.ts";
 import { whyServed } from "../requests/served.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import { withOutdated } from "../after/outdated.ts";
-import { piecesByPeriod, wasDone } from "../periods/repeats.ts";
+import { mayBeDone } from "../periods/coverage.ts";
+import { piecesByPeriod } from "../periods/repeats.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import { addMissedJob } from "../ledger/ledger.ts";
 import type { PeriodRecords } from "../history/records.ts";
@@ -28,7 +29,7 @@ import { linesOfTimes } from "../history/outcome.ts";
 
 /**
  * The ledger after the cancellation. A backfill of Monday to Friday is cancelled after Tuesday, so one line records Wednesday to Friday
- * as missed. A time that has succeeded before is not among them, and neither is a time that the schedule has still to decide.
+ * as missed. A time that has succeeded before, or may have, is not among them, and neither is one that the schedule has still to decide.
  */
 export function withRequestCancelled(
   facts: {
@@ -69,7 +70,7 @@ export function withRequestCancelled(
   // The times of `retry --all` were open before, and stay so.
   if (request.source === "List") return ended;
   const piecesOf = piecesByPeriod(facts);
-  const missed = left.filter((period) => !piecesOf(period).some(wasDone));
+  const missed = left.filter((period) => !piecesOf(period).some(mayBeDone));
   const first = missed[0];
   const last = missed.at(-1);
   if (first === undefined || last === undefined) return ended;

@@ -1,0 +1,101 @@
+/** What the commands do with the times that a restore without checkpoints holds back. */
+import { expect, it } from "vitest";
+import { restoreDeclared } from "../world/restores.ts";
+import { skipTo, statesOf } from "./open-times.ts";
+import { withJobs, type World } from "./world.ts";
+
+const NIGHTLY = { schedule: "0 2 * * *" };
+const IN_DAYS = { stepMs: 86_400_000 };
+const at = (day: number) => `2027-01-${day}T02:00:00Z`;
+
+/** The restore loses what `act` does. */
+async function lose(w: World, act: () => Promise<unknown>) {
+  const backup = w.api.backUp();
+  await act();
+  await w.withoutOperator(() => restoreDeclared(w, backup));
+  await w.wait(120);
+}
+
+it("a backfill does not prove a time that was in doubt in the backup, and was retried since", () =>
+  withJobs(
+    { bill: NIGHTLY },
+    async (w) => {
+      w.pods("bill", { fails: true });
+      await skipTo(w, at(15));
+      w.pods("bill", {});
+      await w.ask("trigger bill --wait");
+      await w.wait();
+      expect(await statesOf(w, "bill")).toEqual(["InDoubt"]);
+      await lose(w, () => w.ask(`retry bill --run ${at(15)} --unfinished --wait`));
+      expect(await statesOf(w, "bill")).toEqual(["MayHaveRun"]);
+
+      await w.ask(`backfill bill --from ${at(15)} --to ${at(15)} --yes`);
+      await w.wait();
+      expect(await statesOf(w, "bill")).toEqual(["Unknown"]);
+    },
+    IN_DAYS,
+  ));
+
+/** The 16th is held, and a backfill from this day to that one is active. */
+const withBackfill = (from: number, play: (w: World) => Promise<unknown>) =>
+  withJobs(
+    { bill: NIGHTLY },
+    async (w) => {
+      await skipTo(w, at(15));
+      await lose(w, () => skipTo(w, at(16)));
+      w.pods("bill", { seconds: 600 });
+      await w.ask(`backfill bill --from ${at(from)} --to ${at(16)} --yes`);
+      await w.wait();
+      await play(w);
+    },
+    IN_DAYS,
+  );
+
+it("stop recommends no retry for the backfill of a held time", () =>
+  withBackfill(16, async (w) => {
+    const stop = await w.ask("stop bill");
+    expect(stop).toContain("An earlier run may have done its work.");
+    expect(stop).not.toContain("lockedcron retry");
+  }));
+
+it("a cancelled backfill does not record a held time as missed", () =>
+  withBackfill(15, async (w) => {
+    await w.ask("cancel bill");
+    await w.wait();
+    expect(await w.ask("history bill")).not.toContain("BackfillCancelled");
+    expect(await statesOf(w, "bill")).toEqual(["Active", "MayHaveRun"]);
+  }));
+
+it("the command in the problem of a held try works, and shows its time", () =>
+  withJobs(
+    { bill: { ...NIGHTLY, retry: { limit: 1, delaySeconds: 600 } } },
+    async (w) => {
+      w.pods("bill", { fails: true });
+      await skipTo(w, at(15));
+      await lose(w, () => w.wait());
+      const [, advice] = /lockedcron (.*)$/.exec(w.get("bill").status!.restore!.problem!)!;
+      expect(await w.ask(advice!)).toMatch(/^2027-01-15T02:00:00Z .* MayHaveRun/m);
+    },
+    IN_DAYS,
+  ));
+
+it("a retry says how to close a held time of a dependent job that an edit has dropped in its first job", () =>
+  withJobs(
+    {
+      load: { ...NIGHTLY, suspend: true },
+      mail: { after: [{ name: "load" }], concurrencyPolicy: "Forbid", suspend: true },
+    },
+    async (w) => {
+      await skipTo(w, at(15));
+      w.edit("load", { schedule: "0 2 * * 1", suspend: false });
+      await w.wait();
+      await lose(w, () => w.wait());
+      const { code, out } = await w.run(`retry mail --run ${at(15)} --unfinished`);
+      expect([code, w.times("mail")]).toEqual([1, []]);
+      const [, advice] = /lockedcron (skip mail .*)/.exec(out)!;
+      await w.ask(advice!);
+      await w.wait();
+      expect(w.get("mail").status!.restore?.mayHaveRun).toBeUndefined();
+    },
+    IN_DAYS,
+  ));
