@@ -3,9 +3,10 @@
  * and progress.ts judges each. Pure.
  */
 import { commandFor } from "../../api/commands.ts";
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { isSkippedByPerson } from "../ledger/lines.ts";
+import { isDroppedByEdit, isSkippedByPerson } from "../ledger/lines.ts";
 import { isOnlyRequested, type Due } from "../ledger/backlog.ts";
 import { periodsIn } from "../formats/period-ranges.ts";
 import { isManual, NO_TIMES } from "../schedule/index.ts";
@@ -184,13 +185,19 @@ function requiredTimes(upstream: Upstream, from: number, to: number, now: number
   return timesBetween({ ...origin, known }, from, to);
 }
 
-/** Whether a person has skipped the time, in this job or in one before it. Then `require: All` does not wait for it. */
+/**
+ * Whether a person has skipped the time, in this job or in one before it. Then `require: All` does not wait for it. That stays if the
+ * person confirms a skipped or dropped time afterwards: this job has given its hours to the next run, and no retry would start it.
+ */
 const isWaived = (upstream: Upstream, time: number, now: number): boolean =>
   upstream.outcomes.get(time)?.state === "Skipped" &&
   resultAt(upstream, time, now).is === "skipped" &&
-  [...earlierJobs([upstream]).values()].some(({ lines }) =>
-    isSkippedByPerson(lines.get(time)?.reason),
-  );
+  [...earlierJobs([upstream]).values()].some(({ lines, scheduled }) => {
+    const { reason } = lines.get(time) ?? {};
+    const decided = scheduled.get(time);
+    const wasPassedOn = isDroppedByEdit(decided) || isSkippedByPerson(decided?.reason);
+    return isSkippedByPerson(reason) || (reason === Reason.Confirmed && wasPassedOn);
+  });
 
 function progressOfRound(upstream: Upstream, tick: number, now: number): Progress {
   // Without a partner, the first job has no success of this time, and ends the wait.

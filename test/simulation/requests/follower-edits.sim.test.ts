@@ -200,3 +200,21 @@ it("a later edit of the origin does not put its missed Saturday into the proof o
     expect(await statesOf(w, "mail")).toEqual(["Done", "Missed", "Done", "Done"]);
     expect(await statesOf(w, "mail", "--from 2027-01-15 --to 2027-01-15")).toEqual(["Done"]);
   }));
+
+it("require All does not wait for a dropped time that a person has confirmed in the origin", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    const after = [{ name: "mail", require: "All" }];
+    await skipTo(w, "2027-01-18T13:00Z");
+    w.create("close", { schedule: "0 12 * * 1", after });
+    await w.wait();
+    await w.ask("suspend load");
+    await skipTo(w, "2027-01-19T09:00Z");
+    w.edit("load", { schedule: "0 2 * * 1", suspend: false });
+    await w.wait();
+    await skipTo(w, "2027-01-25T09:00Z");
+    await w.ask("backfill load --from 2027-01-25T02:00:00Z --to 2027-01-25T02:00:00Z --yes");
+    await w.wait();
+    await w.ask("confirm load --run 2027-01-19T02:00:00Z");
+    await skipTo(w, "2027-01-25T13:00Z");
+    expect(w.times("close")).toContain("01-25T12:00");
+  }));
