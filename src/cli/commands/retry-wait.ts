@@ -2,6 +2,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { jobTime } from "../../client/time/local.ts";
 import { waitOf } from "../../client/view/waiting.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
@@ -88,7 +89,7 @@ async function watchRepairs(
   return { ticks, isBusy };
 }
 
-/** @returns 0 when none of the selected times is open any more, and none waits for a job that needs a repair */
+/** @returns 0 when none of the selected times is open any more, and none waits for a job before this one */
 export async function awaitOpenTimes(
   named: Cluster & Named,
   { selection, asked, notOpen }: { selection: Selection; asked: Asked; notOpen: number },
@@ -130,23 +131,22 @@ async function tellResult(
       `${name}: ${openText(count)}. ${toListPeriods(object)}${actionsText(object, giveUpActions(object, openTimes, decisions))}\n`,
     );
   if (count > 0 || blocked !== undefined) return 1;
-  const rest = restText(records, asked, io.now());
+  // Only the operator knows whether a time that is due by the written schedule is a holiday.
+  const tick = parseTime(waitOf(object)?.scheduledTime);
+  const waits = waitingIn(records, asked, io.now()).includes(tick);
+  const lead = `${name}: none of these times is open now, but`;
+  if (waits) {
+    io.error(
+      `${lead} the run of ${jobTime(object, tick)} still waits for a job before it. To see why: ${commandFor(object.metadata, "status")}\n`,
+    );
+    return 1;
+  }
   await io.out(
-    rest === undefined
+    notKnownText(records, asked) === undefined
       ? `${name}: done. None of these times is open now.\n`
-      : `${name}: none of these times is open now, but ${rest}. ${toListPeriods(object)}\n`,
+      : `${lead} the result of some is not known. ${toListPeriods(object)}\n`,
   );
   return 0;
-}
-
-/** What speaks against "done", although no time is open and no job needs a repair. */
-function restText(records: Records, asked: Asked, now: number): string | undefined {
-  if (notKnownText(records, asked) !== undefined) return "the result of some is not known";
-  // Only the operator knows whether a time that is due by the written schedule is a holiday.
-  const tick = parseTime(waitOf(records.object)?.scheduledTime);
-  return waitingIn(records, asked, now).includes(tick)
-    ? `the run of ${jobTime(records.object, tick)} still waits for a job before it`
-    : undefined;
 }
 
 /** Follows the requests with `--downstream` that have times of the span. @returns 0 when each later job has done its part */

@@ -76,8 +76,8 @@ export function blockersOf(
     if (upstream === undefined) return [];
     const state = tick === undefined ? undefined : stateAt(upstream, tick);
     if (tick !== undefined && state !== "done") {
-      // With Queue, Sunday also waits for Saturday.
-      const oldest = waitingTimes(upstream, now).find((time) => time <= tick);
+      // With Queue, Sunday also waits for Saturday. A suspension of this job must not hide the failure of one before it.
+      const oldest = dueTimes(upstream, now).find((time) => time <= tick);
       // A time that neither waits nor is open may have succeeded long ago.
       const lacking = new Set([oldest ?? [], (oldest ?? state) ? tick : []].flat());
       const earlier = [...lacking].flatMap((time) => trace(upstream, time));

@@ -1,10 +1,11 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import type { TimeRange } from "../../domain/formats/past-run.ts";
+import type { PastRun, TimeRange } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import {
+  asRanges,
   countOf,
   isRepeatable,
   lastOf,
@@ -15,7 +16,7 @@ import { MAX_LISTED_TIMES, type OpenRange } from "../../domain/formats/open-time
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { overlapsOtherTime } from "../../domain/formats/span.ts";
 import { workUnderWay } from "../../domain/ledger/retries.ts";
-import { isOpenState } from "../../domain/history/outcome.ts";
+import { isOpenState, stateOfLine } from "../../domain/history/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/ledger/missed-text.ts";
 import { commandFor } from "../text/reader.ts";
@@ -25,10 +26,17 @@ import { movedInNote } from "../periods/named-run.ts";
 import { actionsText } from "../advice/actions.ts";
 import { waitsForTurn } from "../advice/fleet.ts";
 import { notesOnRetry } from "../periods/manual-runs.ts";
-import type { Records } from "../facts/records.ts";
+import type { Records, Span } from "../facts/records.ts";
 import { choicesAt, rangesText, unknownTimesText } from "../advice/open-times.ts";
 import type { PeriodRow } from "../periods/row.ts";
-import { belongsToNextRun, findPeriodRow, periodRowAt, timeNamed } from "../periods/rows.ts";
+import {
+  allRows,
+  belongsToNextRun,
+  findPeriodRow,
+  periodRowAt,
+  timeNamed,
+  toListPeriods,
+} from "../periods/rows.ts";
 import { missingText } from "../periods/proof.ts";
 import { refuseStuck } from "./manual-runs.ts";
 import { queueRequested, type RunsChange } from "./queue.ts";
@@ -53,7 +61,7 @@ export interface RetriedAll extends RunsChange {
   span: TypedSpan;
   /** How many of the selected open times get no run, neither from this request nor from one that is under way. */
   leftOut: number;
-  /** How many of the named times get no run because they are not open, although they are not known to be done. */
+  /** How many of the chosen times get no run because they are not open, although they are not known to be done. */
   notOpen: number;
 }
 
@@ -82,11 +90,13 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     .filter((tick) => !openAt(list, tick))
     .map((tick) => ({ tick, row: periodRowAt(records, tick, now) }));
   const left = leftOut(records, selection, periods, now);
-  const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length;
+  const leftByPolicy = times ? [] : leftOutInDoubt(records, span, now);
+  const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length + leftByPolicy.length;
   const result = { selection, span, leftOut: left.count, notOpen };
   const notes = [
     ...unlisted.map(({ tick, row }) => notOpenText(records, tick, row)),
     ...left.notes,
+    leftByPolicy.length === 0 ? "" : leftByPolicyText(records, leftByPolicy),
     times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
@@ -124,6 +134,20 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     text: text.filter(Boolean).join("\n"),
   };
 }
+
+/** `Forbid` has left Monday out, and after an edit a backfill has done half of its hours. The list lacks Monday, but the proof shows a doubt. */
+function leftOutInDoubt(records: Records, span: Span, now: number): PeriodRow[] {
+  const isByPolicy = (line: PastRun | undefined): boolean =>
+    line !== undefined && stateOfLine(line) === "LeftOut";
+  if (!records.past.some(isByPolicy)) return [];
+  return allRows(records, span, now).filter(
+    ({ tick, state, line }) =>
+      state === "InDoubt" && isByPolicy(line) && !openAt(records.ledger.openTimes, tick),
+  );
+}
+
+const leftByPolicyText = ({ object }: Records, rows: readonly PeriodRow[]): string =>
+  `Left out, because other runs may have done a part of the work: ${rangesText(object, asRanges(rows, "InDoubt"))}. ${toListPeriods(object)}`;
 
 /** Its work is done, or a run is going to do it. That does not hold for a time that a person has given up. */
 const needsNoRun = (row: PeriodRow): boolean =>

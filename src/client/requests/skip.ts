@@ -65,12 +65,15 @@ export function unskipRequested(
   const earlier = chainOf(records, named)
     .slice(1)
     .find((job) => skipsOf(job).includes(tick));
-  if (earlier === undefined) return change;
+  if (earlier === undefined || isVoid(records, tick)) return change;
   const [{ metadata }, time] = [earlier.object, jobTime(records.object, tick)];
   const own = change.body ? "its own skip is removed, but " : "";
   const text = `${own}the run of ${time} stays skipped, because ${metadata.name} skips it. To take that back: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
   return { ...change, text, fallsShort: true };
 }
+
+const isVoid = ({ object, ledger }: Records, tick: number): boolean =>
+  voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick);
 
 function ownSkipRemoved(records: Records, word: Word, now: number): WordChange {
   const { object, ledger } = records;
@@ -83,8 +86,7 @@ function ownSkipRemoved(records: Records, word: Word, now: number): WordChange {
       skipAt(after.ledger, tick) === undefined &&
       !isSkippedByPerson(outcomeIn(after, tick)?.line.reason),
   });
-  if (voidSkips(ledger, writtenTimes(object)).some((skip) => skip.tick === tick))
-    return removal(`the void skip of ${time} is removed`);
+  if (isVoid(records, tick)) return removal(`the void skip of ${time} is removed`);
   if (isUndecided(ledger, tick)) {
     if (isPlanned(records, tick)) return removal(`the run of ${time} starts as scheduled`);
     refuseOtherTime(records, tick);

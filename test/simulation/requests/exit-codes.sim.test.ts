@@ -58,6 +58,27 @@ describe("retry --all", () => {
     }),
   );
 
+  it.each(["", " --wait"])(
+    "fails for a left-out time that a backfill has done a part of%s",
+    (wait) =>
+      withJobs({ load: { schedule: "*/2 * * * *", concurrencyPolicy: "Forbid" } }, async (w) => {
+        await w.until("12:02:15");
+        await w.withoutOperator(() => w.until("12:06:05"));
+        await w.wait(10);
+        await w.ask("suspend load");
+        await w.ask(`retry load --all${wait}`);
+        w.edit("load", MINUTELY);
+        await w.ask(`backfill load --from ${at(3)} --to ${at(3)} --yes`);
+        await w.wait();
+        expect(await w.run(`retry load --all${wait}`)).toMatchObject({
+          code: 1,
+          out: expect.stringContaining(`a part of the work: the time ${at(4)}`),
+        });
+        await w.ask(`confirm load --run ${at(4)}`);
+        await w.ask(`retry load --all${wait}`);
+      }),
+  );
+
   it("has the same exit code in a dry run", () =>
     withDoubt(async (w) => {
       expect((await w.run("retry load --all --dry-run")).code).toBe(1);
@@ -155,6 +176,27 @@ describe("a pipeline whose first jobs have failed", () => {
       expect(list).toMatch(/^report .*repair (load and rates|rates and load) first/m);
     }),
   );
+
+  it("names the first job also behind a suspended one", () =>
+    withPipeline(WAITS, async (w) => {
+      await w.ask("suspend book");
+      await w.wait();
+      expect(await w.run("retry mail --all --wait")).toMatchObject({
+        code: 1,
+        error: expect.stringContaining(retryOf("load")),
+      });
+    }));
+
+  it("fails --wait while a time waits for a job that is repaired, but suspended", () =>
+    withPipeline(WAITS, async (w) => {
+      await w.ask("suspend book");
+      await w.ask("retry load --wait");
+      await w.wait();
+      expect(await w.run("retry mail --all --wait")).toMatchObject({
+        code: 1,
+        error: expect.stringContaining(`the run of ${at(1)} still waits for a job before it`),
+      });
+    }));
 
   it("leaves a span alone that does not have the waiting time", () =>
     withPipeline(WAITS, async (w) => {
@@ -276,6 +318,16 @@ describe("a command that changes nothing", () => {
       await w.ask(`suspend ${CLUSTER} --until 1m`);
       await w.wait(70);
       expect(await answer(w, `resume ${CLUSTER}`)).toEqual(says(0, "Nothing to resume"));
+    }));
+
+  it("removes a void skip, although a job before it has the same one", () =>
+    withJobs({ load: LATER, mail: { after: [{ name: "load" }] } }, async (w) => {
+      for (const name of ["mail", "load"]) await w.ask(`skip ${name} --run ${TONIGHT}`);
+      w.edit("load", { schedule: "17 5 * * *" });
+      await w.wait();
+      expect(await answer(w, `skip mail --run ${TONIGHT} --undo`)).toEqual(
+        says(0, "the void skip"),
+      );
     }));
 
   it("fails to take back a skip that a job before it has", () =>
