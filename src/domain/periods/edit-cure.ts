@@ -10,7 +10,7 @@ import { orNone, present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
-import { hasTime } from "../ledger/backlog.ts";
+import { backlogOf, hasTime } from "../ledger/backlog.ts";
 import { namesDate, unitOfWork } from "../ledger/each-time.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
 import { withList } from "../ledger/open-times.ts";
@@ -148,7 +148,13 @@ export function lastTimeWithoutDate(
     ...timesToRun(edit).map((tick) => names.edited(tick)),
     ...(passed ? [names.edited(passed.tick)] : []),
   ]);
-  return promisedTimes(edit, old.unmovedAt(now)).findLast((tick) => !served.has(names.old(tick)));
+  // Friday still waits, and Saturday has lost the run that an earlier edit had moved. Periods must not go back, so both are open.
+  const moved = timeBehindLastRun(owner, { ...edit, after: { ...after, carried: [] } }, now);
+  const { from, schedule } = backlogOf(before, old);
+  const waiting =
+    moved && !served.has(names.edited(moved.tick)) ? schedule.lastFire(from, moved.tick) : null;
+  const due = promisedTimes(edit, old.unmovedAt(now));
+  return waiting ?? due.findLast((tick) => !served.has(names.old(tick)));
 }
 
 /**
@@ -166,7 +172,10 @@ export function timeBehindLastRun(
   const { before, after, old, edited } = edit;
   const unit = unitOf([old, edited], ticksFrom(after));
   const last = lastDecided(edit);
-  const tick = Math.max(last, after.lastTick) + 1_000;
+  const dropped = resultsIn(before.past).findLast(isDroppedByEdit);
+  // An edit that carries earlier times leaves the dropped one undecided. Once those have run, its date is the first without a run.
+  const droppedTime = carriedTimes(after).length === 0 ? (dropped?.tick ?? 0) : 0;
+  const tick = Math.max(last, after.lastTick, droppedTime) + 1_000;
   if (last === 0 || tick > now || !opensDroppedTimes(owner, before)) return undefined;
   const names = namesOf(edit, unit ?? DATE);
   const name = names.edited(tick);
@@ -176,7 +185,6 @@ export function timeBehindLastRun(
     passed !== null &&
     hasTime(edited, passed) &&
     names.edited(passed) === name;
-  const dropped = resultsIn(before.past).findLast(isDroppedByEdit);
   const hasWaited =
     dropped !== undefined && dropped.tick > last && names.old(dropped.tick) === name;
   const getsRun = timesToRun(edit).some((time) => names.edited(time) === name);

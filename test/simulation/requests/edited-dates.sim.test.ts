@@ -244,6 +244,31 @@ describe("the dates that wait in a suspension", () => {
       ]);
     }));
 
+  it("are open if one edit moves today's run to the evening, and the next takes that away", () =>
+    withBilling({ bill: { ...DATED, schedule: "0 10,22 * * *" } }, async (w) => {
+      await skipTo(w, "2027-01-14T23:00Z");
+      await edit(w, { suspend: true });
+      await skipTo(w, "2027-01-16T11:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      await edit(w, { suspend: false });
+      await edit(w, { schedule: "0 22 * * 1" });
+      expect([w.dates(), w.open()]).toEqual([["01-14", "01-15"], ["01-16T10:00 Missed"]]);
+      await w.ask("retry bill --all --wait");
+      expect(w.dates().at(-1)).toBe("01-16");
+    }));
+
+  it("are open too if an earlier one still waits at that second edit", () =>
+    withBilling({ bill: { ...DATED, schedule: "0 10,22 * * *" } }, async (w) => {
+      await skipTo(w, "2027-01-14T23:00Z");
+      await edit(w, { suspend: true });
+      await skipTo(w, "2027-01-16T11:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      await edit(w, { schedule: "0 22 * * 5" });
+      await edit(w, { suspend: false });
+      await w.ask("retry bill --all --wait");
+      expect(w.dates()).toEqual(["01-14", "01-15", "01-16"]);
+    }));
+
   it("are open if the new schedule lacks them", () =>
     withBilling({ bill: QUEUE }, async (w) => {
       await editOnMonday(w, "0 2 * * 1");
