@@ -1,7 +1,7 @@
 /** Repeats the open times of a job, and no others. */
 import { present } from "../../base/present.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
-import type { PastRun, TimeRange } from "../../domain/formats/past-run.ts";
+import type { TimeRange } from "../../domain/formats/past-run.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import {
@@ -10,13 +10,14 @@ import {
   isRepeatable,
   lastOf,
   openAt,
+  overlapping,
   spanOfRange,
 } from "../../domain/ledger/open-times.ts";
 import { MAX_LISTED_TIMES, type OpenRange } from "../../domain/formats/open-times.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
-import { overlapsOtherTime } from "../../domain/formats/span.ts";
+import { overlapsOtherTime, spanOf } from "../../domain/formats/span.ts";
 import { workUnderWay } from "../../domain/ledger/retries.ts";
-import { isOpenState, stateOfLine } from "../../domain/history/outcome.ts";
+import { isOpenState } from "../../domain/history/outcome.ts";
 import { periodsToRetry, selectedIn, type Selection } from "../../domain/requests/open-times.ts";
 import { timesText } from "../../domain/ledger/missed-text.ts";
 import { commandFor } from "../text/reader.ts";
@@ -90,13 +91,13 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     .filter((tick) => !openAt(list, tick))
     .map((tick) => ({ tick, row: periodRowAt(records, tick, now) }));
   const left = leftOut(records, selection, periods, now);
-  const leftByPolicy = times ? [] : leftOutInDoubt(records, span, now);
-  const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length + leftByPolicy.length;
+  const doubts = times ? [] : unlistedDoubts(records, span, now);
+  const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length + doubts.length;
   const result = { selection, span, leftOut: left.count, notOpen };
   const notes = [
     ...unlisted.map(({ tick, row }) => notOpenText(records, tick, row)),
     ...left.notes,
-    leftByPolicy.length === 0 ? "" : leftByPolicyText(records, leftByPolicy),
+    doubts.length === 0 ? "" : unlistedText(records, doubts),
     times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
@@ -135,18 +136,18 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
   };
 }
 
-/** `Forbid` has left Monday out, and after an edit a backfill has done half of its hours. The list lacks Monday, but the proof shows a doubt. */
-function leftOutInDoubt(records: Records, span: Span, now: number): PeriodRow[] {
-  const isByPolicy = (line: PastRun | undefined): boolean =>
-    line !== undefined && stateOfLine(line) === "LeftOut";
-  if (!records.past.some(isByPolicy)) return [];
-  return allRows(records, span, now).filter(
-    ({ tick, state, line }) =>
-      state === "InDoubt" && isByPolicy(line) && !openAt(records.ledger.openTimes, tick),
+/**
+ * The times that only the proof shows in doubt. `Forbid` has left Monday out, or an edit has dropped it, and a backfill has done half of
+ * its hours. A row that shares hours with an open time has its doubt from that time.
+ */
+const unlistedDoubts = (records: Records, span: Span, now: number): PeriodRow[] =>
+  allRows(records, span, now).filter(
+    (row) =>
+      row.state === "InDoubt" &&
+      overlapping(records.ledger.openTimes?.ranges, spanOf(row)).length === 0,
   );
-}
 
-const leftByPolicyText = ({ object }: Records, rows: readonly PeriodRow[]): string =>
+const unlistedText = ({ object }: Records, rows: readonly PeriodRow[]): string =>
   `Left out, because other runs may have done a part of the work: ${rangesText(object, asRanges(rows, "InDoubt"))}. ${toListPeriods(object)}`;
 
 /** Its work is done, or a run is going to do it. That does not hold for a time that a person has given up. */

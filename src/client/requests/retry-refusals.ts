@@ -61,6 +61,8 @@ export function refuseTriggered(records: Records, run: Run, now: number): void {
   const { is, time } = workOfManualRun(facts, { ...run, isExternal: isExternal(run) });
   const row = time === undefined ? undefined : findPeriodRow(records, time, now);
   if (row?.state === "InDoubt") refuseRepaired(records, row.tick, row);
+  if (is === "date" && (row?.state === "InDoubt" || row?.state === "MayHaveRun"))
+    refuseInDoubt(records, openAt(ledger.openTimes, row.tick) ?? { first: row.tick }, row);
   // A further trigger would get today's date.
   if (is === "date" && row !== undefined && isOpenState(row.state) && run.outcome !== "Active")
     throw new Refusal(

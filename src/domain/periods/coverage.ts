@@ -9,6 +9,7 @@ import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
 import { confirmedJobs } from "../history/doubt.ts";
 import { looksUndone, manualRepairs } from "../history/manual-repairs.ts";
+import { restoredAt } from "../ledger/ledger.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -208,12 +209,16 @@ function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evide
   // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too. Those of a lost run stay in doubt.
   const rankOf = (range: OpenRange): number =>
     range.state === "MayHaveRun" ? 2 : Number(isRepeatable(range));
+  // A backfill has done a week of January. The lost run of the whole month may have done that week again.
+  const isDoneBeforeLoss = ({ is, line }: Tally): boolean =>
+    (is === "doneOnce" || is === "confirmed") && (line?.startedAt ?? 0) < restoredAt(ledger);
   const ranges = (ledger.openTimes?.ranges ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {
       if (!tally.isFinal || tally.is === "unknown")
         tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
+      else if (range.state === "MayHaveRun" && isDoneBeforeLoss(tally)) tally.is = "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({

@@ -17,7 +17,7 @@ import type { OpenRange } from "../formats/open-times.ts";
 import { findRequest } from "../ledger/request-queue.ts";
 import { coverage } from "./coverage.ts";
 import { isDoubtful, isNewResult, withResult, type Intent } from "../history/done-lines.ts";
-import { withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
+import { doneParts, withCounted, withinBound, withUnknownSpans } from "../ledger/done-spans.ts";
 import { namesDate, namesPeriod } from "../ledger/each-time.ts";
 import { localDate } from "../schedule/units.ts";
 import type { DoneSpans, DoubtfulSpan } from "../formats/done-spans.ts";
@@ -137,7 +137,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts)
           ...within(merged(uncheckedLostTimes(run, before).map(spanOfRange)), span),
           ...(isUnchecked(run, before) ? within(givenUpBeforeRestore(before), span) : []),
         ]
-      : [];
+      : givenUpDoubles(done, line, span, before);
     const hasOtherDate = ({ tick }: DoubtfulSpan): boolean => isOfLaterDate(facts, line.tick, tick);
     done = withResult(done, line, span, { ...intentOf(run, before), hasOtherDate });
     if (untold.length > 0) done = withUnknownSpans(done, untold);
@@ -158,6 +158,18 @@ function untoldSpans(done: DoneSpans, line: PastRun, span: TimeSpan, facts: Book
   return within(lostSpans(records, before), span);
 }
 
+/** A backfill has done a week of January, and the run of the whole month may have run. To give the month up excuses no double. */
+function givenUpDoubles(
+  done: DoneSpans,
+  { reason }: PastRun,
+  span: TimeSpan,
+  before: Ledger,
+): TimeSpan[] {
+  if (reason !== Reason.GivenUp) return [];
+  const lost = merged(lostTimesIn(before, span).map(spanOfRange));
+  return within(lost, span).flatMap((part) => doneParts(done, part));
+}
+
 /** Whether the run is not one of the schedule, and stands for no person who has checked the data. */
 const isUnchecked = (run: Run | undefined, ledger: Ledger): run is Run =>
   run?.manual !== undefined && !intentOf(run, ledger).isChecked;
@@ -171,10 +183,11 @@ const isUnchecked = (run: Run | undefined, ledger: Ledger): run is Run =>
  */
 export function uncheckedLostTimes(run: Run | undefined, ledger: Ledger | undefined): OpenRange[] {
   if (ledger === undefined || !isUnchecked(run, ledger)) return [];
-  return overlapping(ledger.openTimes?.ranges, spanOf(run)).filter(
-    ({ state }) => state === "MayHaveRun",
-  );
+  return lostTimesIn(ledger, spanOf(run));
 }
+
+const lostTimesIn = ({ openTimes }: Ledger, span: TimeSpan): OpenRange[] =>
+  overlapping(openTimes?.ranges, span).filter(({ state }) => state === "MayHaveRun");
 
 /** The span that a new line has a result for; undefined for a manual run, which has no period, and if no record has the period. */
 function spanOfResult(line: PastRun, ledger: Ledger, facts: BookFacts): TimeSpan | undefined {

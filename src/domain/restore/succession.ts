@@ -119,8 +119,9 @@ export function withOwnTimes(
  * @param endedAt when the predecessor was deleted, ms
  */
 export function afterGap(ledger: Ledger, scene: RestoreFacts, endedAt = 0): Ledger {
-  if (scene.schedule === undefined) return ledger;
   const created = createdAt(scene.owner);
+  // A follower holds its times back in a later step. As missed times, `retry --all` would run them again.
+  if (scene.schedule === undefined || created <= (ledger.unknownUntil ?? 0)) return ledger;
   const { from, schedule } = backlogOf(ledger, scene.schedule);
   const tick = schedule.lastDue(from, created);
   const gapBegins = Math.max(endedAt, schedule.movedAt(schedule.next(from) ?? 0));

@@ -99,3 +99,59 @@ it("a retry says how to close a held time of a dependent job that an edit has dr
     },
     IN_DAYS,
   ));
+
+it.each([
+  ["while it is held", "status bill"],
+  ["after it is given up", `skip bill --run ${at(18)}`],
+])("a backfill with hours of a held time is not proven %s", (_, command) =>
+  withJobs(
+    { bill: NIGHTLY },
+    async (w) => {
+      const check = `history bill --periods --from ${at(16)} --to ${at(16)} --check`;
+      await skipTo(w, at(15));
+      await w.ask("suspend bill");
+      w.edit("bill", { schedule: "0 2 * * 1" });
+      await w.wait();
+      await skipTo(w, "2027-01-17T09:00:00Z");
+      w.edit("bill", NIGHTLY);
+      await w.wait();
+      await w.ask(`backfill bill --from ${at(16)} --to ${at(16)} --yes`);
+      await w.ask("resume bill");
+      await w.wait();
+      await w.ask(check);
+      await lose(w, () => skipTo(w, at(18)));
+      expect(w.periods("bill").slice(1)).toEqual([
+        "01-15T02:00 01-16T02:00",
+        "01-15T02:00 01-18T02:00",
+      ]);
+
+      await w.ask(command);
+      await w.wait();
+      expect((await w.run(check)).code).toBe(1);
+      await w.ask(`confirm bill --run ${at(16)}`);
+      await w.wait();
+      await w.ask(check);
+    },
+    IN_DAYS,
+  ),
+);
+
+it("a dependent job that is created again unseen holds back a time that had waited", () => {
+  const specs = { load: NIGHTLY, mail: { after: [{ name: "load" }] } };
+  return withJobs(
+    specs,
+    async (w) => {
+      await skipTo(w, at(15));
+      await w.ask("suspend mail");
+      await skipTo(w, at(16));
+      await w.withoutOperator(async () => {
+        w.api.delete("lockedcronjobs", w.keyOf("mail"));
+        await w.wait(3600);
+        w.create("mail", specs.mail);
+      });
+      await w.wait(120);
+      expect(await statesOf(w, "mail")).toEqual(["Done", "MayHaveRun"]);
+    },
+    IN_DAYS,
+  );
+});
