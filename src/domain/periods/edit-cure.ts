@@ -43,7 +43,7 @@ export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   const ledger = hasOwnWork
     ? withFormerDates(after, edit, [lastRunOf(edit), lastDecided(edit)])
     : after;
-  const found = editedDates({ ...edit, after }, namesDate(owner.spec));
+  const found = editedDates(owner, { ...edit, after });
   const cure = { ledger, told: [] };
   if (found === undefined) return cure;
   const job = { ...owner, isNeeded: hasOwnWork || edit.isNeededAfter === true };

@@ -8,15 +8,18 @@
  * Pure.
  */
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { resultsIn } from "../formats/past-run.ts";
 import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
 import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
 import { carriedTimes, ticksFrom } from "../ledger/ledger.ts";
+import { namesDate } from "../ledger/each-time.ts";
 import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { standingWarning } from "./edit-warning.ts";
+import { datesWithoutTime } from "./manual-work.ts";
 import { dateOfTime } from "./former-dates.ts";
 import { DATE, earlyOnDate, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
@@ -45,10 +48,11 @@ export interface EditedDates {
 
 /**
  * undefined if the edited schedule has no further time, or the schedules have several times a day.
- * @param needsDate each date needs a run, also then
+ * A job that names its date needs a run on each, also then.
  */
-export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates | undefined {
-  const { after, old, edited } = edit;
+export function editedDates(owner: LockedCronJob, edit: ScheduleEdit): EditedDates | undefined {
+  const { before, after, old, edited } = edit;
+  const needsDate = namesDate(owner.spec);
   const next = edited.next(ticksFrom(after));
   // The shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted.
   const single = unitOf([old, edited], ticksFrom(after));
@@ -56,13 +60,17 @@ export function editedDates(edit: ScheduleEdit, needsDate: boolean): EditedDates
   if (next === null || unit === undefined) return undefined;
   const names = namesOf(edit, unit);
   const last = Math.max(lastDecided(edit), ...(after.carried ?? []));
+  const byHand = datesWithoutTime({ owner, ledger: before, schedule: old });
+  const isByHand = (tick: number): boolean => byHand.includes(localDate(edited, tick));
   const repeated: number[] = [];
   let served = names.old(lastRunOf(edit));
   for (const tick of [...carriedTimes(after), ...listTimes(edited, next, { most: 2 })]) {
-    if (single !== undefined && names.edited(tick) <= served) repeated.push(tick);
+    if (single !== undefined && (names.edited(tick) <= served || isByHand(tick)))
+      repeated.push(tick);
     else if (tick < next && skipAt(after, tick) === undefined) served = names.edited(tick);
   }
-  return { names, last, repeated, dropped: droppedTimes(edit, names, { last, served, next }) };
+  const dropped = droppedTimes(edit, names, { last, served, next });
+  return { names, last, repeated, dropped: dropped.filter((tick) => !isByHand(tick)) };
 }
 
 const WRITTEN_DROPS: readonly string[] = [

@@ -1,8 +1,10 @@
 /** This file sorts each trigger, and each Job that others create, by what it was told (docs/design/scheduling.md#manual-runs). Pure. */
-import type { PastRun } from "../formats/past-run.ts";
+import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { TimeSpan } from "../formats/span.ts";
 import { namesDate, namesPeriod } from "../ledger/each-time.ts";
 import { isOfUnknownWork } from "../ledger/lines.ts";
+import { jobsOfTriggers } from "../ledger/retries.ts";
+import { isExternal } from "../ledger/run-kind.ts";
 import { isManual } from "../schedule/spec.ts";
 import { localDate, runsAtMostDaily } from "../schedule/units.ts";
 import type { ManualFacts } from "./facts.ts";
@@ -33,16 +35,34 @@ export interface ManualRun extends Pick<PastRun, "tick" | "requested"> {
 export function workOfManualRun(facts: ManualFacts, run: ManualRun): ManualWork {
   if (isOfUnknownWork(run)) return { is: "unknown" };
   const { spec } = facts.owner;
-  const date = isManual(spec) ? undefined : (run.requested?.date ?? dateOfTrigger(facts, run));
+  const date = isManual(spec) ? undefined : dateOfRun(facts, run);
   if (date !== undefined) return { is: "date", ...workOfDate(facts, date) };
   if (namesPeriod(spec)) return { is: "none" };
   return { is: "usual", ...present({ time: lastUndoneTime(facts, run.tick) }) };
 }
 
+const dateOfRun = (facts: ManualFacts, run: ManualRun): string | undefined =>
+  run.requested?.date ?? dateOfTrigger(facts, run);
+
 /** In an hourly job, the date does not tell which of its 24 runs a trigger stands for. */
 function dateOfTrigger({ owner, schedule }: ManualFacts, run: ManualRun): string | undefined {
   if (run.isExternal || schedule === undefined || !namesDate(owner.spec)) return undefined;
   return runsAtMostDaily(schedule, run.tick) ? localDate(schedule, run.tick) : undefined;
+}
+
+/**
+ * The dates that manual runs have done, and on which the schedule had no time. A weekly job is triggered on Tuesday, and becomes daily at
+ * noon. No span shows that Tuesday has had its run.
+ */
+export function datesWithoutTime(facts: ManualFacts): string[] {
+  const { owner, ledger } = facts;
+  if (!namesDate(owner.spec)) return [];
+  const past = resultsIn(ledger.past);
+  const manual = jobsOfTriggers(owner.metadata.name, past);
+  return past
+    .filter(({ job = "", outcome, told }) => manual.has(job) && outcome === "Succeeded" && !told)
+    .filter((line) => !isOfUnknownWork(line))
+    .flatMap((line) => dateOfRun(facts, { ...line, isExternal: isExternal(line) }) ?? []);
 }
 
 /** What the line of a manual run gets, if the run has finished or may have. A run that was stopped has not surely done its date. */

@@ -43,6 +43,24 @@ describe("a second run of a date", () => {
     }),
   );
 
+  it.each([
+    ["succeeded", false, ["01-15", "01-16"]],
+    ["failed", true, ["01-15", "01-15", "01-16"]],
+  ])("follows from a trigger that has %s on a day that had no run", (_, fails, dates) =>
+    withBilling({ bill: { ...DATED, schedule: "0 22 * * 1" } }, async (w) => {
+      await skipTo(w, "2027-01-15T09:00Z");
+      w.pods("bill", { fails });
+      await w.run("trigger bill --wait");
+      w.pods("bill", {});
+      await w.wait();
+      await edit(w, { schedule: "0 22 * * *" });
+      await edit(w, { schedule: "0 21 * * *" });
+      await skipTo(w, "2027-01-15T23:00Z");
+      await skipTo(w, "2027-01-16T23:00Z");
+      expect(w.dates()).toEqual(dates);
+    }),
+  );
+
   it("starts if a person takes the skip back", () =>
     withBilling({ bill: DATED }, async (w) => {
       await skipTo(w, "2027-01-15T12:00Z");
