@@ -23,13 +23,13 @@ import {
 } from "../../client/periods/proof.ts";
 import { writtenTimes } from "../../client/facts/schedule.ts";
 import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
-import { isRepeatable, openAt, needsEachTime } from "../../domain/ledger/open-times.ts";
+import { asRanges, isRepeatable, openAt, needsEachTime } from "../../domain/ledger/open-times.ts";
 import { spanOf, within } from "../../domain/formats/span.ts";
 import { mayBeDouble } from "../../domain/periods/repeats.ts";
 import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
 import { table } from "../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../framework/command.ts";
-import type { Entry } from "../../domain/formats/ledger.ts";
+import { isOpenState } from "../../domain/history/outcome.ts";
 
 /** Its times are in the job's zone, as the days of `--from` and `--to` are. */
 function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string {
@@ -150,8 +150,10 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   if (left.some(isRetried))
     all.push({ purpose: "retry all open times", verb: "retry", words: ["--all"] });
   const { openTimes, decisions } = records.ledger;
-  const isLeft = ({ tick }: Entry): boolean => left.some((row) => row.tick === tick);
-  all.push(...giveUpActions(records.object, openTimes, decisions.filter(isLeft)));
+  // Unlike the list, the rows also have a skipped time whose hours no later run has got.
+  const open = left.filter(({ state }) => isOpenState(state));
+  const ranges = open.flatMap((row) => openAt(openTimes, row.tick) ?? asRanges([row], "Missed"));
+  all.push(...giveUpActions(records.object, { ranges }, decisions));
   const oldest = left.find((row) => !isRetried(row));
   if (oldest === undefined) return all;
   const { tick, state, manualJob } = oldest;

@@ -4,10 +4,12 @@ import { giveUpActions } from "../../client/advice/open-times.ts";
 import { lackText, repairActions } from "../../client/advice/repairs.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
 import { knownLedger } from "../../client/facts/requests.ts";
+import { asRanges } from "../../domain/ledger/open-times.ts";
 import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
 import {
   blockersOf,
+  isLeftByUpstream,
   isLeftOpen,
   waitingTimes,
   type Blockers,
@@ -77,11 +79,18 @@ export async function tellBlocked(
   const { skipped = 0, message = "" } = findRequest(knownLedger(seen), id ?? "") ?? {};
   const text = await blockedText(named, seen, [...open, ...waitingIn(seen, asked, now)], now);
   if (text === undefined && skipped > 0) {
-    const { openTimes, decisions } = knownLedger(seen);
-    const waysOut = actionsText(seen.object, giveUpActions(seen.object, openTimes, decisions));
-    await io.out(`${skipped} of the requested times did not start: ${message}${waysOut}\n`);
     // If the job before it has given a time up, the retry has closed it here too.
-    return open.some((tick) => isLeftOpen(seen, tick, now)) ? 1 : 0;
+    const left = open.filter((tick) => isLeftOpen(seen, tick, now) || isLeftByUpstream(seen, tick));
+    const list = {
+      ranges: asRanges(
+        left.map((tick) => ({ tick })),
+        "Missed",
+      ),
+    };
+    const giveUp = giveUpActions(seen.object, list, knownLedger(seen).decisions);
+    const waysOut = actionsText(seen.object, giveUp);
+    await io.out(`${skipped} of the requested times did not start: ${message}${waysOut}\n`);
+    return left.length > 0 ? 1 : 0;
   }
   if (text === undefined) return 0;
   io.error(`${text}\n`);

@@ -172,6 +172,10 @@ const isUnderWay = (seen: Seen, tick: number, now: number): boolean =>
 export const isLeftOpen = (seen: Seen, tick: number, now: number): boolean =>
   stateAt(seen, tick) === "open" && !isUnderWay(seen, tick, now);
 
+/** A job before it has skipped the time without giving it up. The list lacks such a time, also if no later run has got its hours. */
+export const isLeftByUpstream = (seen: Seen, tick: number): boolean =>
+  recentRuns(seen).findLast((run) => run.tick === tick)?.reason === Reason.UpstreamSkipped;
+
 /** The oldest times of these ranges. */
 export const firstTimesOf = (ranges: readonly OpenRange[] = []): number[] =>
   periodsOf(ranges.map((range) => ({ ...range, count: Math.min(range.count, MOST_TRACED) })))

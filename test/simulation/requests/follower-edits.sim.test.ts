@@ -218,3 +218,19 @@ it("require All does not wait for a dropped time that a person has confirmed in 
     await skipTo(w, "2027-01-25T13:00Z");
     expect(w.times("close")).toContain("01-25T12:00");
   }));
+
+it("a retry fails for a skipped time whose hours no run has got, and says how to give it up", () =>
+  withPipeline("0 2 * * *", async (w) => {
+    w.edit("mail", { concurrencyPolicy: "Forbid" });
+    await skipTo(w, "2027-01-15T09:00Z");
+    await w.ask("suspend mail");
+    await w.ask("skip load --next");
+    await skipTo(w, "2027-01-19T09:00Z");
+    await w.ask("resume mail");
+    await w.wait();
+    const giveUp = "lockedcron skip mail -n team --run 2027-01-16T02:00:00Z";
+    const retry = await w.run("retry mail --run 2027-01-16");
+    expect(retry).toMatchObject({ code: 1, out: expect.stringContaining(giveUp) });
+    const { out, error } = await w.run("history mail --periods --check");
+    expect(out + error).toContain(`as a job before this one has: ${giveUp}`);
+  }));

@@ -1,6 +1,7 @@
 /** What the commands do with the times that a restore without checkpoints holds back. */
 import { expect, it } from "vitest";
 import { restoreDeclared } from "../world/restores.ts";
+import { naming } from "./named-date.ts";
 import { skipTo, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -155,3 +156,18 @@ it("a dependent job that is created again unseen holds back a time that had wait
     IN_DAYS,
   );
 });
+
+it("the retry of a trigger with the date of a held time names the two choices", () =>
+  withJobs(
+    { bill: { ...NIGHTLY, ...naming("SCHEDULED_DATE") } },
+    async (w) => {
+      await lose(w, () => skipTo(w, at(15)));
+      w.pods("bill", { fails: true });
+      const [, job] = /Its Job is (\S+)/.exec(await w.ask("trigger bill --yes"))!;
+      await w.wait();
+      const { error } = await w.run(`retry bill --run ${job}`);
+      expect(error).toContain(`lockedcron confirm bill -n team --run ${at(15)}`);
+      expect(error).toContain(`lockedcron retry bill -n team --run ${at(15)} --unfinished`);
+    },
+    IN_DAYS,
+  ));
