@@ -81,13 +81,8 @@ export async function tellBlocked(
   if (text === undefined && skipped > 0) {
     // If the job before it has given a time up, the retry has closed it here too.
     const left = open.filter((tick) => isLeftOpen(seen, tick, now) || isLeftByUpstream(seen, tick));
-    const list = {
-      ranges: asRanges(
-        left.map((tick) => ({ tick })),
-        "Missed",
-      ),
-    };
-    const giveUp = giveUpActions(seen.object, list, knownLedger(seen).decisions);
+    const ranges = left.flatMap((tick) => asRanges([{ tick }], "Missed"));
+    const giveUp = giveUpActions(seen.object, { ranges }, knownLedger(seen).decisions);
     const waysOut = actionsText(seen.object, giveUp);
     await io.out(`${skipped} of the requested times did not start: ${message}${waysOut}\n`);
     return left.length > 0 ? 1 : 0;
