@@ -71,6 +71,7 @@ import { skippedPeriod, mergedCursor } from "../ledger/cursor.ts";
 import { missedRun, withNewResult } from "../ledger/results.ts";
 import { MAX_LISTED_TIMES } from "../formats/open-times.ts";
 import { asRanges, countOf, heldRanges, lastOf, withTimesOpen } from "../ledger/open-times.ts";
+import { cursorOfPeriods, endOfLastPeriod, withCursorAt } from "../periods/cursor-record.ts";
 import { periodBySchedule } from "../periods/period.ts";
 import { isDoneInBooks, withSuccessesOfMark } from "./second-end.ts";
 import { resultsIn } from "../formats/past-run.ts";
@@ -126,6 +127,7 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
   }
   if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
   if (unknownUntil === undefined) return ledger;
+  if (mark === undefined) ledger = withSkipHeld(ledger, scene);
   const { spec } = scene.owner;
   // The job that this one has its times from may be restored later, or may not be read yet. So moved.ts holds all of them back.
   if (hasInheritedTimes(spec)) return { ...ledger, unknownUntil };
@@ -135,6 +137,14 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
     scene.schedule?.isMoved === true;
   // A calendar may be restored later too, and then moved.ts holds back the rest.
   return { ...holdDue(ledger, unknownUntil, scene), ...(mayLackTimes && { unknownUntil }) };
+}
+
+/** Friday is skipped in the backup, and a backfill may have done it since. Saturday's run must not get those hours. */
+function withSkipHeld(ledger: Ledger, scene: RestoreFacts): Ledger {
+  const cursor = cursorOfPeriods(ledger);
+  const skipped = skippedPeriod(cursor);
+  if (skipped === undefined || endOfLastPeriod(ledger, cursor) !== skipped.previous) return ledger;
+  return withRequestedHeld(withCursorAt(ledger, skipped.tick), [skipped], scene);
 }
 
 /** Records the times that the checkpoint has decided or tried, and takes over its counters, its requests and its open times. */
