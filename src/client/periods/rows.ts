@@ -99,6 +99,11 @@ export function findPeriodRow(records: Records, tick: number, now: number): Peri
   const row = periodRows(records, { from: tick, to: tick }, now).find(
     (one) => one.tick === tick || one.span,
   );
+  // Without a stored period, a row begins at the one before it, which this span lacks. `confirm` must close no more than the proof shows.
+  if (row?.line !== undefined && row.line.previous === undefined && row.span === undefined) {
+    const all = allRows(records, { from: -Infinity, to: tick }, now);
+    return all.find((one) => one.tick === tick && !one.span) ?? row;
+  }
   if (row?.span === undefined) return row;
   // A mistyped time must not close a part of the span.
   const isTime = row.tick === tick || hasTime(writtenTimes(records.object) ?? NO_TIMES, tick);

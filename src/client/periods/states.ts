@@ -18,7 +18,7 @@ import type { Records } from "../facts/records.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { isLeftToLaterRun, type PeriodRow, type PeriodState } from "./row.ts";
 import { skippedPeriod } from "../../domain/ledger/cursor.ts";
-import { cursorOfPeriods } from "../../domain/periods/cursor-record.ts";
+import { cursorOfPeriods, endOfLastPeriod } from "../../domain/periods/cursor-record.ts";
 
 /** @param pieces the coverage of all time */
 export function withCoverage(
@@ -43,7 +43,7 @@ export function withCoverage(
     const left = parts.filter((piece) => !isClosed(piece));
     // The line does not say why a job before this one has left the time out.
     const lacksCause = line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
-    if (lacksCause && !needsEachTime(object)) return "LeftOut";
+    if (lacksCause && !needsEachTime(object) && !followsPassedOn(records, row)) return "LeftOut";
     if (left.every((piece) => ofLaterRuns.some((span) => contains(span, piece)))) return "Waiting";
     if (lacksCause) return "Unknown";
     // After an edit, a backfill has done the end of the skipped period. No retry can do just the rest.
@@ -99,6 +99,10 @@ export function withCoverage(
     return { ...row, state, ...present({ missing: orNone(missing), repeated: orNone(repeated) }) };
   });
 }
+
+/** Monday and Tuesday have got no run, and the next one may get both. It could not leave out a confirmed Tuesday alone. */
+const followsPassedOn = ({ ledger }: Records, { previous = -Infinity }: PeriodRow): boolean =>
+  previous > (endOfLastPeriod(ledger) ?? Infinity);
 
 /**
  * Monday 06:00 was given up. After an edit, a backfill of Monday 04:00 ends in doubt. That time has its own row, and whatever its Job

@@ -83,7 +83,7 @@ function beginOfUndecided(
   const { ledger, schedule } = facts;
   const end = endOfLastPeriod(ledger, cursor, tick);
   if (schedule.origin !== undefined && end !== undefined)
-    return inheritedBegin(facts, cursor, end, tick);
+    return afterConfirmed(ledger, inheritedBegin(facts, cursor, end, tick), tick);
   const { from, schedule: undecided } = backlogOf(ledger, schedule);
   const earlierWaiting = schedule.origin === undefined ? undecided.lastFire(from, tick - 1) : null;
   if (earlierWaiting === null) return end ?? beginOfFirst(facts, tick);
@@ -129,6 +129,14 @@ function inheritedBegin(
   const repaired = lastWorkIn(facts, { from: inherited, to: end });
   return Math.max(repaired, ledger.lastLaunched ?? 0, lastClaimBefore(ledger, tick));
 }
+
+/**
+ * A person has confirmed a follower's Tuesday, which an edit of its origin has dropped. The cursor may stand before that time, as when
+ * the origin has carried an earlier one. The next run must not do Tuesday again.
+ */
+const afterConfirmed = ({ openTimes }: Ledger, begin: number, tick: number): number =>
+  openTimes?.done?.confirmed?.find(({ from, to }) => from <= begin && begin < to && to < tick)
+    ?.to ?? begin;
 
 /** Where the last work of the span ends that is done, or may be; the begin of the span if it has none. */
 function lastWorkIn(facts: FactsWithoutOwner, span: TimeSpan): number {
