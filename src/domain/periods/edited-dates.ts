@@ -19,7 +19,7 @@ import { openAt } from "../ledger/open-times.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { standingWarning } from "./edit-warning.ts";
-import { datesWithoutTime } from "./manual-work.ts";
+import { datesByHand } from "./manual-work.ts";
 import { dateOfTime } from "./former-dates.ts";
 import { DATE, earlyOnDate, localDate, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
@@ -60,7 +60,7 @@ export function editedDates(owner: LockedCronJob, edit: ScheduleEdit): EditedDat
   if (next === null || unit === undefined) return undefined;
   const names = namesOf(edit, unit);
   const last = Math.max(lastDecided(edit), ...(after.carried ?? []));
-  const byHand = datesWithoutTime({ owner, ledger: before, schedule: old });
+  const byHand = datesByHand({ owner, ledger: before, schedule: old });
   const isByHand = (tick: number): boolean => byHand.includes(localDate(edited, tick));
   const repeated: number[] = [];
   let served = names.old(lastRunOf(edit));

@@ -33,8 +33,10 @@ export function withFormerDates(
   // Without the old schedule, no date is known.
   if (old === NO_TIMES) return ledger;
   const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
-  // A person may give a manual run the date of one of these.
-  const recent = resultsIn(before.past).filter(({ previous }) => previous !== undefined);
+  // A person may give a manual run the date of one of these, and the next edit has to know the date of a trigger.
+  const recent = resultsIn(before.past).filter(
+    ({ previous, outcome }) => previous !== undefined || outcome === "Succeeded",
+  );
   const formerDates = [...new Set([...[...undone, ...recent].map(({ tick }) => tick), ...last])]
     .filter((tick) => tick > 0)
     .toSorted((a, b) => a - b)

@@ -6,8 +6,9 @@ import { isOfUnknownWork } from "../ledger/lines.ts";
 import { jobsOfTriggers } from "../ledger/retries.ts";
 import { isExternal } from "../ledger/run-kind.ts";
 import { isManual } from "../schedule/spec.ts";
-import { localDate, runsAtMostDaily } from "../schedule/units.ts";
+import { runsAtMostDaily } from "../schedule/units.ts";
 import type { ManualFacts } from "./facts.ts";
+import { dateOfTime } from "./former-dates.ts";
 import { lastUndoneTime } from "./last-time.ts";
 import { workOfDate } from "./told-work.ts";
 import { present } from "../../base/present.ts";
@@ -45,22 +46,27 @@ const dateOfRun = (facts: ManualFacts, run: ManualRun): string | undefined =>
   run.requested?.date ?? dateOfTrigger(facts, run);
 
 /** In an hourly job, the date does not tell which of its 24 runs a trigger stands for. */
-function dateOfTrigger({ owner, schedule }: ManualFacts, run: ManualRun): string | undefined {
+function dateOfTrigger(
+  { owner, ledger, schedule }: ManualFacts,
+  run: ManualRun,
+): string | undefined {
   if (run.isExternal || schedule === undefined || !namesDate(owner.spec)) return undefined;
-  return runsAtMostDaily(schedule, run.tick) ? localDate(schedule, run.tick) : undefined;
+  return runsAtMostDaily(schedule, run.tick)
+    ? dateOfTime(ledger.openTimes, schedule, run.tick)
+    : undefined;
 }
 
 /**
- * The dates that manual runs have done, and on which the schedule had no time. A weekly job is triggered on Tuesday, and becomes daily at
- * noon. No span shows that Tuesday has had its run.
+ * The dates that the newest manual runs have done. A weekly job is triggered on Tuesday, and becomes daily at noon. No span shows that
+ * Tuesday has had its run, and after an edit of the zone a span has other dates.
  */
-export function datesWithoutTime(facts: ManualFacts): string[] {
+export function datesByHand(facts: ManualFacts): string[] {
   const { owner, ledger } = facts;
   if (!namesDate(owner.spec)) return [];
   const past = resultsIn(ledger.past);
   const manual = jobsOfTriggers(owner.metadata.name, past);
   return past
-    .filter(({ job = "", outcome, told }) => manual.has(job) && outcome === "Succeeded" && !told)
+    .filter(({ job = "", outcome }) => manual.has(job) && outcome === "Succeeded")
     .filter((line) => !isOfUnknownWork(line))
     .flatMap((line) => dateOfRun(facts, { ...line, isExternal: isExternal(line) }) ?? []);
 }

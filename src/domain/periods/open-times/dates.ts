@@ -4,8 +4,7 @@ import type { OpenRange, OpenTimes } from "../../formats/open-times.ts";
 import type { PastRun } from "../../formats/past-run.ts";
 import { hasTime } from "../../ledger/backlog.ts";
 import { isRepeatable, openAt, periodsOf, withTimesOpen } from "../../ledger/open-times.ts";
-import { formerDate } from "../former-dates.ts";
-import { localDate } from "../../schedule/units.ts";
+import { dateOfTime, formerDate } from "../former-dates.ts";
 import type { Schedule } from "../../schedule/schedule.ts";
 
 /**
@@ -20,12 +19,13 @@ export function withOneTimePerDate(
   schedule: Schedule,
 ): OpenTimes {
   const { ranges = [], ...rest } = list;
-  // A time of an earlier schedule may have had another zone. If its date is not stored, it stands alone.
-  const dateOf = (tick: number): string | number =>
-    formerDate(list, tick) ?? (hasTime(schedule, tick) ? localDate(schedule, tick) : tick);
+  const dateOf = (tick: number): string => dateOfTime(list, schedule, tick);
+  // An edit of the zone stores the dates of the open times, but not those of old successes.
+  const hasKnownDate = (tick: number): boolean =>
+    formerDate(list, tick) !== undefined || hasTime(schedule, tick);
   const successes = Map.groupBy(
     [
-      ...(list.done?.succeeded ?? []).map(({ to }) => to),
+      ...(list.done?.succeeded ?? []).map(({ to }) => to).filter(hasKnownDate),
       ...fresh
         .filter((line) => line.outcome === "Succeeded" && line.reason !== Reason.Confirmed)
         .flatMap(({ tick, previous }) => (previous === undefined ? [] : tick)),
