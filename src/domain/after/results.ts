@@ -18,6 +18,7 @@ import {
   specText,
   type Schedule,
 } from "../schedule/index.ts";
+import { timeAddedSince } from "../periods/last-time.ts";
 import { previousTime } from "../periods/period.ts";
 import type { Piece } from "../periods/coverage.ts";
 import { piecesByPeriod } from "../periods/repeats.ts";
@@ -105,10 +106,12 @@ export function resultsOf(
     ...(ledger?.movedTimes && {
       fixedMove: (tick: number): number => storedMovedTime(ledger, ofSpec ?? NO_TIMES, tick),
     }),
-    origin: hasInheritedTimes(owner.spec) ? ofSpec?.origin : ofSpec,
-    firstTick: hasInheritedTimes(owner.spec)
-      ? ofSpec?.firstTick
-      : firstTickOf(ledger, schedule, recorded),
+    // A job with inherited times passes these on as it has got them.
+    ...(!hasInheritedTimes(owner.spec) && {
+      origin: ofSpec,
+      firstTick: firstTickOf(ledger, schedule, recorded),
+      addedSince: (instant: number) => ledger && timeAddedSince(ledger, instant),
+    }),
     intervalSeconds: null,
     // Times of different schedules may share a minute, and so would the names of their Jobs.
     subMinute: true,

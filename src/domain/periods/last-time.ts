@@ -37,7 +37,7 @@ export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | 
     ...ledger.runs.filter(({ manual }) => manual === undefined).map(({ tick }) => tick),
     ...between(ledger.openTimes?.ranges, -Infinity, latest).map(lastOf),
   ];
-  const added = timeAddedSince(ledger, startedAt);
+  const added = schedule?.addedSince?.(startedAt) ?? timeAddedSince(ledger, startedAt);
   const newestRecorded = Math.max(
     0,
     ...recorded.filter((tick) => tick <= latest && tick !== added),
@@ -45,8 +45,9 @@ export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | 
   // The run has started at 09:00, and at 09:01 an edit moves the job from 02:00 to 08:00. Until the ledger has that edit, its anchor
   // does not show that the job has never had today's 08:00.
   const applied = ledger.schedule === specText(owner.spec) ? schedule : undefined;
-  const time =
-    applied?.lastDue(Math.max(newestRecorded, ledger.anchor), startedAt) ?? newestRecorded;
+  // A follower has no such anchor for an edit of its origin.
+  const until = Math.min(startedAt, (added ?? Infinity) - 1);
+  const time = applied?.lastDue(Math.max(newestRecorded, ledger.anchor), until) ?? newestRecorded;
   return time > 0 && !isDone(outcomeAt({ owner, ledger, past }, time)) ? time : undefined;
 }
 
@@ -54,7 +55,7 @@ export function lastUndoneTime(facts: ManualFacts, startedAt: number): number | 
  * A manual run has started at 09:00. At 09:01, an edit, or the backfill that it advises, gives the job today's 08:00, which that program
  * has not billed. The anchor alone does not tell, because a resume moves it too.
  */
-function timeAddedSince(ledger: Ledger, startedAt: number): number | undefined {
+export function timeAddedSince(ledger: Ledger, startedAt: number): number | undefined {
   const { editWarning, anchor } = ledger;
   if (editWarning?.reason !== Reason.DateDropped || anchor <= startedAt) return undefined;
   const { tick } = editWarning;
