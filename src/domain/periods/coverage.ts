@@ -94,7 +94,7 @@ export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
   const evidence = [
     ...evidenceOfSpans(doneOf(records, lines), confirmedJobs(owner)),
     ...evidenceOfLines(records, lines),
-    ...(ledger ? evidenceOfLedger(ledger, schedule) : []),
+    ...(ledger ? evidenceOfLedger(ledger, schedule, records.past) : []),
   ].filter((one) => overlaps(one, span));
   const ends = [...new Set([span.to, ...evidence.flatMap(({ from, to }) => [from, to])])]
     .filter((time) => span.from < time && time <= span.to)
@@ -201,8 +201,22 @@ function addLine(tally: Tally, line: PastRun, hasList: boolean): void {
   else tally.is = isUnknown ? "unknown" : "notDone";
 }
 
+/**
+ * Whether a lost run of these times may have repeated done hours without a person's word. A month that was missed in the backup, and has a
+ * done week, needed `--unfinished` or `--yes`, like the backfill of any done time.
+ */
+function mayHaveRunUnasked(range: OpenRange, past: readonly PastRun[]): boolean {
+  if (range.state !== "MayHaveRun") return false;
+  const states = past.filter(({ tick }) => tick === range.first).map(stateOfLine);
+  return range.count > 1 || states.length === 0 || states.some((state) => state !== "Missed");
+}
+
 /** The open times, the work under way, and the times that are still to be decided. */
-function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
+function evidenceOfLedger(
+  ledger: Ledger,
+  schedule: Schedule | undefined,
+  past: readonly PastRun[],
+): Evidence[] {
   const asNotDone = (tally: Tally): void => {
     if (tally.is === "unknown") tally.is = "notDone";
   };
@@ -218,7 +232,7 @@ function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evide
     apply(tally) {
       if (!tally.isFinal || tally.is === "unknown")
         tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
-      else if (range.state === "MayHaveRun" && isDoneBeforeLoss(tally)) tally.is = "inDoubt";
+      else if (isDoneBeforeLoss(tally) && mayHaveRunUnasked(range, past)) tally.is = "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({
