@@ -60,7 +60,11 @@ export function editedDates(owner: LockedCronJob, edit: ScheduleEdit): EditedDat
   if (next === null || unit === undefined) return undefined;
   const names = namesOf(edit, unit);
   const last = Math.max(lastDecided(edit), ...(after.carried ?? []));
-  const byHand = datesByHand({ owner, ledger: before, schedule: old });
+  // A trigger at 00:10 was told that 02:00 bills its date again. An edit to 04:00 only moves that run.
+  const coming = old.next(ticksFrom(after)) ?? 0;
+  const byHand = datesByHand({ owner, ledger: before, schedule: old }).filter(
+    (date) => date !== localDate(old, coming) || skipAt(before, coming) !== undefined,
+  );
   const isByHand = (tick: number): boolean => byHand.includes(localDate(edited, tick));
   const repeated: number[] = [];
   let served = names.old(lastRunOf(edit));
