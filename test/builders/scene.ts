@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../src/api/types.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
-import type { RestoreFacts } from "../../src/domain/restore/restore.ts";
+import type { RestoreFacts } from "../../src/domain/restore/facts.ts";
 import { parseSpec, specOfText } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { resultsIn } from "../../src/domain/formats/past-run.ts";

@@ -8,16 +8,10 @@ import type { JobView } from "../../domain/job/job.ts";
 import { tokenFromClock } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
-import {
-  asRestored,
-  holdRequests,
-  isOfRestore,
-  moveForward,
-  restoredText,
-  whyNot,
-  withoutRun,
-  type RestoreFacts,
-} from "../../domain/restore/restore.ts";
+import { asRestored, isOfRestore } from "../../domain/restore/held.ts";
+import { holdRequests } from "../../domain/restore/held-requests.ts";
+import { moveForward, restoredText, whyNot, withoutRun } from "../../domain/restore/restore.ts";
+import type { RestoreFacts } from "../../domain/restore/facts.ts";
 import { specOfText } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";

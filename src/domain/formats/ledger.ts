@@ -141,7 +141,7 @@ export interface SuspensionState {
   suspendedUntil?: number;
 }
 
-/** What a restore from a backup has left in doubt. restore/restore.ts writes these fields, and restore/moved.ts removes `unknownUntil`. */
+/** What a restore from a backup has left in doubt. restore/held.ts and restore.ts write these fields, and restore/moved.ts removes `unknownUntil`. */
 export interface RestoreState {
   /** When the ledger was last found to be restored, ms. `problem`: what the backup lacked, and what to do. */
   restore?: { at: number; problem?: string };

@@ -17,7 +17,10 @@ import type { Ledger } from "../formats/ledger.ts";
 import { isAhead, shortUid } from "./mark.ts";
 import type { Mark, Trace } from "../formats/mark.ts";
 import { digestOf, withDigests } from "../requests/taken.ts";
-import { asRestored, holdRequests, moveForward, type RestoreFacts } from "./restore.ts";
+import { asRestored } from "./held.ts";
+import { holdRequests } from "./held-requests.ts";
+import { moveForward } from "./restore.ts";
+import type { RestoreFacts } from "./facts.ts";
 import {
   afterGap,
   fromLedger,

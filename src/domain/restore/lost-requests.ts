@@ -7,7 +7,7 @@ import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
-import type { RestoreFacts } from "./restore.ts";
+import type { RestoreFacts } from "./facts.ts";
 import { parseTime } from "../../base/text.ts";
 import { addMissedJob } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";

@@ -8,7 +8,7 @@ import { withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import { digestOf, withDigests } from "../requests/taken.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
-import type { RestoreFacts } from "./restore.ts";
+import type { RestoreFacts } from "./facts.ts";
 import { withRequestEnded } from "../requests/end.ts";
 import { namedBackfill, remainingOf, unacceptedBackfills } from "../requests/open.ts";
 import {

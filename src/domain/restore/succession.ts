@@ -18,7 +18,7 @@ import type { Mark, Trace } from "../formats/mark.ts";
 import { foundRun, isOfThisLedger } from "../runs/found.ts";
 import { resumeOf } from "../suspend/pause.ts";
 import { present } from "../../base/present.ts";
-import type { RestoreFacts } from "./restore.ts";
+import type { RestoreFacts } from "./facts.ts";
 import { specText } from "../schedule/index.ts";
 import { withNewResult } from "../ledger/results.ts";
 

@@ -16,7 +16,9 @@ import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { activeTraces, markOf } from "../../../src/domain/restore/mark.ts";
 import type { Mark } from "../../../src/domain/formats/mark.ts";
 import { hasDigest } from "../../../src/domain/requests/taken.ts";
-import { asRestored, holdRequests, moveForward } from "../../../src/domain/restore/restore.ts";
+import { asRestored } from "../../../src/domain/restore/held.ts";
+import { holdRequests } from "../../../src/domain/restore/held-requests.ts";
+import { moveForward } from "../../../src/domain/restore/restore.ts";
 import { inherit, isToInherit } from "../../../src/domain/restore/succession.ts";
 import { specText } from "../../../src/domain/schedule/index.ts";
 import {
