@@ -4,7 +4,7 @@
  */
 import { parseTime } from "../../base/text.ts";
 import { merged, spanOf, within, without, type TimeSpan } from "../../domain/formats/span.ts";
-import { isScheduled } from "../../domain/ledger/lines.ts";
+import { isLeftOutBefore, isScheduled } from "../../domain/ledger/lines.ts";
 import { spannedLines } from "../../domain/periods/line-periods.ts";
 import { NO_TIMES, type Schedule } from "../../domain/schedule/schedule.ts";
 import type { Records, Span } from "../facts/records.ts";
@@ -12,13 +12,9 @@ import { writtenTimes } from "../facts/schedule.ts";
 import { coverageOf, periodRecordsOf, type PeriodRow } from "./row.ts";
 import { timesWithin } from "./spans.ts";
 import { waitingPeriods } from "./waiting-requests.ts";
-import { Reason } from "../../api/reasons.ts";
 
-/** The first job has left out Friday to Sunday together. Its follower has one line, for Sunday, which shows no number and no period. */
-function beginsWithLeftOut({ past }: Records): boolean {
-  const first = past.find(isScheduled);
-  return first?.reason === Reason.UpstreamSkipped && first.previous === undefined;
-}
+/** The first job has left out Friday to Sunday together. Its follower has one line, for Sunday, which shows no number. */
+const beginsWithLeftOut = ({ past }: Records): boolean => isLeftOutBefore(past.find(isScheduled));
 
 /** The instant from which the records speak of the job's own times. */
 export function recordsFrom(records: Records, oldest: number | undefined): number {

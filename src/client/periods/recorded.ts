@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { backlogOf, hasTime, listTimes } from "../../domain/ledger/backlog.ts";
+import { isWordOnSpan } from "../../domain/ledger/lines.ts";
 import { isOfTrigger, manualOfTry, runsAtWork } from "../../domain/ledger/retries.ts";
 import { spannedLines, type SpannedLine } from "../../domain/periods/line-periods.ts";
 import { lastOf, openAt, overlapping } from "../../domain/ledger/open-times.ts";
@@ -55,7 +56,7 @@ function recordedRows(records: Records, span: Span): Map<number, PeriodRow> {
   const shown = { ranges: shownRanges(ledger) };
   const newest = new Map(
     spannedLines(facts)
-      .filter(({ line }) => line.spanFrom === undefined)
+      .filter(({ line }) => !isWordOnSpan(line))
       .map((one) => [one.line.tick, one]),
   );
   // An open time after the span may have the period of a skipped time in it.

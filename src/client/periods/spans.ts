@@ -1,5 +1,6 @@
 /** Rows for the stored spans whose lines are gone. Each stands for all its scheduled times, because those are not stored. */
 import { hasTime } from "../../domain/ledger/backlog.ts";
+import { isWordOnSpan } from "../../domain/ledger/lines.ts";
 import { isClosed, type Piece } from "../../domain/periods/coverage.ts";
 import type { DoneSpans } from "../../domain/formats/done-spans.ts";
 import { contains, spanOf, type TimeSpan } from "../../domain/formats/span.ts";
@@ -12,7 +13,7 @@ import { periodBySchedule } from "../../domain/periods/period.ts";
 /** undefined if the piece has the line of a time, or no stored span has it. Its state follows in `withCoverage`. */
 export function rowOfSpan(piece: Piece, done: DoneSpans): PeriodRow | undefined {
   const { from, to, is, line, timesDone } = piece;
-  if (line !== undefined && line.spanFrom === undefined) return undefined;
+  if (line !== undefined && !isWordOnSpan(line)) return undefined;
   const { succeeded = [], confirmed = [], givenUp = [], unknown = [] } = done;
   const stored = isClosed(piece) ? [...confirmed, ...givenUp, ...succeeded] : unknown;
   const span = stored.find((one) => contains(one, piece));

@@ -1,7 +1,11 @@
 /** The state of a row follows from what has become of its whole period, and not only from its own runs. */
-import { Reason } from "../../api/reasons.ts";
 import { orNone, present } from "../../base/present.ts";
-import { hasStarted, passesPeriodOn, isScheduled } from "../../domain/ledger/lines.ts";
+import {
+  hasStarted,
+  isLeftOutBefore,
+  isScheduled,
+  isWordOnSpan,
+} from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import {
@@ -42,7 +46,7 @@ export function withCoverage(
     const { line } = row;
     const left = parts.filter((piece) => !isClosed(piece));
     // The line does not say why a job before this one has left the time out.
-    const lacksCause = line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
+    const lacksCause = isLeftOutBefore(line);
     if (lacksCause && !needsEachTime(object) && !followsPassedOn(records, row)) return "LeftOut";
     if (left.every((piece) => ofLaterRuns.some((span) => contains(span, piece)))) return "Waiting";
     if (lacksCause) return "Unknown";
@@ -125,7 +129,7 @@ const isClosedSince = (own: PastRun, parts: readonly Piece[]): boolean =>
   );
 
 const wordOnSpan = (parts: readonly Piece[]): PastRun | undefined =>
-  parts.find(({ is, line }) => is === "confirmed" && line?.spanFrom !== undefined)?.line;
+  parts.find(({ is, line }) => is === "confirmed" && isWordOnSpan(line))?.line;
 
 /** A run has done it, or may have. The hours that a partly done time lacks are in doubt only for that time. */
 const hasHadRun = (piece: Piece): boolean =>

@@ -43,8 +43,8 @@ export interface PastRun {
   /** Of a manual run that has succeeded: the work of the date or the period that it was told. See periods/manual-work.ts. */
   told?: TimeSpan;
   /**
-   * A person has confirmed or given up all from here to `tick`, ms, whatever times that has. The line has no `previous`, because
-   * a backfill of `tick` would get that whole span as its period.
+   * The line speaks of all from here to `tick`, ms, whatever times that has: a person has confirmed it or given it up, or a job in
+   * spec.after has left it out. The line has no `previous`, because a backfill of `tick` would get that whole span as its period.
    */
   spanFrom?: number;
 }

@@ -9,7 +9,7 @@ import { present } from "../../base/present.ts";
 import { mayHaveFinished, withConfirmation } from "./doubt.ts";
 import { MAX_NEEDED_RUNS } from "./history.ts";
 import { looksUndone, manualRepairs } from "./manual-repairs.ts";
-import { hasStarted, isResolution, isSkippedByPerson } from "../ledger/lines.ts";
+import { hasStarted, isResolution, isSkippedByPerson, isWordOnSpan } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { jobsOfTriggers } from "../ledger/retries.ts";
@@ -119,8 +119,7 @@ export function outcomesOf(
   const outcomes = new Map<number, TimeOutcome>();
   const list = ledger?.openTimes;
   for (const line of linesOfTimes(owner, past)) {
-    // The confirmation of a span is no result of the time at which that span ends.
-    if (line.spanFrom !== undefined) continue;
+    if (isWordOnSpan(line)) continue;
     const before = outcomes.get(line.tick);
     // Without the line of its first Job and without a period, a try may be that of a trigger.
     const mayBeTriggered =

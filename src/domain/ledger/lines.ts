@@ -24,6 +24,10 @@ export const passesPeriodOn = ({ reason, job, previous }: PastRun): boolean =>
   reason === Reason.SkipRequested ||
   (reason === Reason.UpstreamSkipped && job === undefined && previous !== undefined);
 
+/** A job in spec.after has left the time out, and no person's skip is the cause. */
+export const isLeftOutBefore = (line: PastRun | undefined): boolean =>
+  line?.reason === Reason.UpstreamSkipped && !passesPeriodOn(line);
+
 /**
  * False for two kinds of line at whose time the next period does not begin. If an edit drops Saturday 02:00, no backfill can start
  * that time, so the next period has to include its hours. If a job in spec.after has left a time out, the job that the time comes
@@ -42,6 +46,10 @@ export const isDroppedByEdit = (line: PastRun | undefined): boolean =>
 /** Whether the line is no run, but records that a person has confirmed or given up past times. `startedAt` is when it was recorded. */
 export const isResolution = ({ reason }: { reason?: string | undefined }): boolean =>
   reason === Reason.Confirmed || reason === Reason.GivenUp;
+
+/** The word of a person on a span is no result of the time at which that span ends. */
+export const isWordOnSpan = (line: PastRun | undefined): boolean =>
+  line?.spanFrom !== undefined && isResolution(line);
 
 /** Whether the run had a Job, or a person has done its work. */
 export const hasStarted = ({ outcome }: { outcome: string }): boolean =>

@@ -170,17 +170,13 @@ export const withTimesClosed = <T extends SharedTimes>(list: T, from: number, to
     : withRanges(list, withoutSpan(list.ranges, from, to));
 
 /**
- * The list in which the repeatable times of `ranges` have this state, because a run that the list does not know may have done them.
+ * The list in which the repeatable times of `ranges` are in doubt, because another run may have done hours of them.
  * @param ranges default: all of the list
  */
-export const withTimesInDoubt = <T extends SharedTimes>(
-  list: T,
-  state: OpenState,
-  ranges = list.ranges ?? [],
-): T =>
+export const withTimesInDoubt = <T extends SharedTimes>(list: T, ranges = list.ranges ?? []): T =>
   withTimesOpen(
     list,
-    ranges.filter(isRepeatable).map((range) => ({ ...range, state })),
+    ranges.filter(isRepeatable).map((range) => ({ ...range, state: "InDoubt" })),
   );
 
 /** The open times that a restore or a re-creation has held back. */

@@ -80,7 +80,7 @@ function cursorOf(old: Ledger & OldPeriodFields): PeriodCursor {
 function listOf(old: OpenTimes & OldListFields, count: number): OpenTimes {
   const list = withoutOldFields(old);
   if ((old.lines ?? count) === count) return list;
-  return withTimesInDoubt(present({ ...list, since: undefined }), "InDoubt");
+  return withTimesInDoubt(present({ ...list, since: undefined }));
 }
 
 export function migratePeriodsOfMark(old: Mark & OldPeriodFields): Mark {

@@ -16,7 +16,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { hasAllLines, withUncountedLines } from "./uncounted.ts";
 import { spannedLines, type SpannedLine } from "./line-periods.ts";
-import { isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
+import { heldRanges, isCompleteAt, isRepeatable, spanOfRange } from "../ledger/open-times.ts";
 import type { OpenRange } from "../formats/open-times.ts";
 import { isOpenState, linesOfTimes, stateOfLine } from "../history/outcome.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -94,7 +94,7 @@ export function coverage(records: PeriodRecords, span: TimeSpan): Piece[] {
   const evidence = [
     ...evidenceOfSpans(doneOf(records, lines), confirmedJobs(owner)),
     ...evidenceOfLines(records, lines),
-    ...(ledger ? evidenceOfLedger(ledger, schedule, records.past) : []),
+    ...(ledger ? evidenceOfLedger(ledger, schedule) : []),
   ].filter((one) => overlaps(one, span));
   const ends = [...new Set([span.to, ...evidence.flatMap(({ from, to }) => [from, to])])]
     .filter((time) => span.from < time && time <= span.to)
@@ -201,38 +201,29 @@ function addLine(tally: Tally, line: PastRun, hasList: boolean): void {
   else tally.is = isUnknown ? "unknown" : "notDone";
 }
 
-/**
- * Whether a lost run of these times may have repeated done hours without a person's word. A month that was missed in the backup, and has a
- * done week, needed `--unfinished` or `--yes`, like the backfill of any done time.
- */
-function mayHaveRunUnasked(range: OpenRange, past: readonly PastRun[]): boolean {
-  if (range.state !== "MayHaveRun") return false;
-  const states = past.filter(({ tick }) => tick === range.first).map(stateOfLine);
-  return range.count > 1 || states.length === 0 || states.some((state) => state !== "Missed");
-}
-
 /** The open times, the work under way, and the times that are still to be decided. */
-function evidenceOfLedger(
-  ledger: Ledger,
-  schedule: Schedule | undefined,
-  past: readonly PastRun[],
-): Evidence[] {
+function evidenceOfLedger(ledger: Ledger, schedule: Schedule | undefined): Evidence[] {
   const asNotDone = (tally: Tally): void => {
     if (tally.is === "unknown") tally.is = "notDone";
   };
   // ORDER: hours that a partly done time lacks are simply not done, if a failed time has them too. Those of a lost run stay in doubt.
   const rankOf = (range: OpenRange): number =>
     range.state === "MayHaveRun" ? 2 : Number(isRepeatable(range));
-  // A backfill has done a week of January. The lost run of the whole month may have done that week again.
-  const isDoneBeforeLoss = ({ is, line }: Tally): boolean =>
-    (is === "doneOnce" || is === "confirmed") && (line?.startedAt ?? 0) < restoredAt(ledger);
   const ranges = (ledger.openTimes?.ranges ?? []).toSorted((a, b) => rankOf(a) - rankOf(b));
   const open = ranges.map((range): Evidence => ({
     ...spanOfRange(range),
     apply(tally) {
       if (!tally.isFinal || tally.is === "unknown")
         tally.is = isRepeatable(range) ? "notDone" : "inDoubt";
-      else if (isDoneBeforeLoss(tally) && mayHaveRunUnasked(range, past)) tally.is = "inDoubt";
+    },
+  }));
+  // A backfill has done a week of January. The lost run of the whole month may have done that week again. A month that was open in
+  // the backup is not held back: its run needed a person's `--unfinished` or `--yes`, like the backfill of any done time.
+  const lost = heldRanges(ledger).map((range): Evidence => ({
+    ...spanOfRange(range),
+    apply(tally) {
+      const isDone = tally.is === "doneOnce" || tally.is === "confirmed";
+      if (isDone && (tally.line?.startedAt ?? 0) < restoredAt(ledger)) tally.is = "inDoubt";
     },
   }));
   const atWork = workUnderWay(ledger).map((run): Evidence => ({
@@ -243,7 +234,7 @@ function evidenceOfLedger(
     },
   }));
   const coming = { from: undecidedFrom(ledger, schedule), to: Infinity, apply: asNotDone };
-  return [...open, ...atWork, coming];
+  return [...open, ...lost, ...atWork, coming];
 }
 
 /**

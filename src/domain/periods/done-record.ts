@@ -170,6 +170,12 @@ function givenUpDoubles(
   return within(lost, span).flatMap((part) => doneParts(done, part));
 }
 
+/** Whether a person has found, before the run of this result, that none of its work was done. */
+export function isSaidUnfinished({ job }: PastRun, before: Ledger): boolean {
+  const run = before.runs.find(({ jobName }) => jobName === job);
+  return intentOf(run, before).checkedAt !== undefined;
+}
+
 /** Whether the run is not one of the schedule, and stands for no person who has checked the data. */
 const isUnchecked = (run: Run | undefined, ledger: Ledger): run is Run =>
   run?.manual !== undefined && !intentOf(run, ledger).isChecked;

@@ -180,16 +180,13 @@ export function timeBehindLastRun(
   const names = namesOf(edit, unit ?? DATE);
   const name = names.edited(tick);
   const passed = edited.previous(edited.next(tick - 1_000) ?? tick);
-  const isBehind =
-    unit !== undefined &&
-    passed !== null &&
-    hasTime(edited, passed) &&
-    names.edited(passed) === name;
+  const isBehind = passed !== null && hasTime(edited, passed) && names.edited(passed) === name;
   const hasWaited =
     dropped !== undefined && dropped.tick > last && names.old(dropped.tick) === name;
   const getsRun = timesToRun(edit).some((time) => names.edited(time) === name);
   const isLost =
-    (isBehind || (hasWaited && !getsRun)) &&
+    (isBehind || hasWaited) &&
+    !getsRun &&
     names.old(lastRunOf(edit)) < name &&
     promisedTimes(edit, old.next(tick) ?? tick).some((time) => names.old(time) === name);
   return isLost ? present({ tick, previous: endOfLastPeriod(before) }) : undefined;

@@ -13,6 +13,7 @@ import {
   isResolution,
   isScheduled,
   isLostInRestore,
+  isWordOnSpan,
 } from "../ledger/lines.ts";
 import type { PastRun } from "../formats/past-run.ts";
 import { spanOfEqual } from "../formats/span.ts";
@@ -47,7 +48,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
     if (previous !== undefined && line.reason === Reason.ScheduleChanged) return previous;
     if (previous !== undefined && (count === 1 || isResolution(line)))
       return spanOfEqual(line).from;
-    if (isScheduled(line)) return beginOfScheduled(line);
+    if (isScheduled(line)) return line.spanFrom ?? beginOfScheduled(line);
     // A request or a try without a stored period has that of the earlier line of its time. A line of several times has the period
     // of its last time in `previous`.
     const same = earlier.get(tick);
@@ -56,7 +57,7 @@ export function spannedLines(records: PeriodRecords): SpannedLine[] {
   }
 
   return lines.flatMap((line) => {
-    if (line.spanFrom !== undefined) return { line, begin: line.spanFrom };
+    if (isWordOnSpan(line)) return { line, begin: line.spanFrom };
     // Without the line of its first Job and without a period, a try may be that of a trigger.
     const mayBeTriggered =
       line.previous === undefined &&

@@ -9,7 +9,8 @@ import type { TimesFacts } from "./facts.ts";
 import { backlogOf } from "../ledger/backlog.ts";
 import { beginBeforeWrite } from "./open-times/missed.ts";
 import { cursorBeforeLines } from "./cursor-record.ts";
-import { isResolution, isScheduled } from "../ledger/lines.ts";
+import { isLeftOutBefore, isResolution, isScheduled } from "../ledger/lines.ts";
+import { nextPeriod } from "./period.ts";
 import { present } from "../../base/present.ts";
 import { withFirstTimeApart } from "./first.ts";
 
@@ -18,7 +19,9 @@ export function withMissedPeriods(
   ledger: Ledger,
   facts: TimesFacts,
 ): readonly PastRun[] {
-  const held = results.map((result) => withHeldPeriod(result, ledger, facts));
+  const held = results.map((result) =>
+    withLeftOutSpan(withHeldPeriod(result, ledger, facts), facts),
+  );
   const apart = withFirstTimeApart(held, ledger, facts);
   return apart.map((result, index) =>
     index === apart.length - 1 ? withInterval(result, ledger, facts) : result,
@@ -38,6 +41,17 @@ function withHeldPeriod(result: PastRun, ledger: Ledger, facts: TimesFacts): Pas
     ...result,
     ...present({ previous: beginBeforeWrite(ledger, { ...facts, before }, tick) }),
   };
+}
+
+/**
+ * A daily job leaves out Monday, the first time of its follower, and then becomes weekly. By the schedule, a confirmation of Monday in the
+ * follower would close a week. The span reaches back to the last decided time, because times that are left out together have one line.
+ */
+function withLeftOutSpan(result: PastRun, { before, schedule }: TimesFacts): PastRun {
+  if (!isLeftOutBefore(result) || !isScheduled(result)) return result;
+  const { previous = Infinity } = nextPeriod(before, schedule) ?? {};
+  const spanFrom = Math.min(previous, before.lastTick || Infinity);
+  return spanFrom < result.tick ? { ...result, spanFrom } : result;
 }
 
 /** After an edit, only their interval tells several missed times of `@every` from those of a backfill, which followers must not inherit. */

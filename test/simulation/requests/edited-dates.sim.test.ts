@@ -345,3 +345,17 @@ describe("an edit of the zone", () => {
       },
     ));
 });
+
+it("a date is open if a resume has dropped its first run, and an edit removes its second", () =>
+  withBilling({ bill: { ...DATED, schedule: "0 6,18 * * *", onResume: "FromNow" } }, async (w) => {
+    await skipTo(w, "2027-01-14T19:00Z");
+    await w.ask("suspend bill");
+    await skipTo(w, "2027-01-15T07:00Z");
+    await w.ask("resume bill");
+    await w.wait();
+    await edit(w, { schedule: "0 6 * * *" });
+    expect(w.open()).toHaveLength(1);
+    await w.ask("retry bill --all --wait");
+    await skipTo(w, "2027-01-16T07:00Z");
+    expect(w.dates()).toEqual(["01-14", "01-15", "01-16"]);
+  }));

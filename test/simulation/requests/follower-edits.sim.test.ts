@@ -234,3 +234,28 @@ it("a retry fails for a skipped time whose hours no run has got, and says how to
     const { out, error } = await w.run("history mail --periods --check");
     expect(out + error).toContain(`as a job before this one has: ${giveUp}`);
   }));
+
+it.each(["confirm", "skip"])(
+  "its first time keeps its period after it was left out, so %s closes one day and not a week",
+  (verb) => {
+    const defaults = { concurrencyPolicy: "Forbid" };
+    const specs = {
+      load: { ...defaults, schedule: "0 2 * * *" },
+      mail: { ...defaults, after: [{ name: "load" }] },
+    };
+    return withJobs(
+      specs,
+      async (w) => {
+        await skipTo(w, "2027-01-16T09:00Z");
+        w.edit("load", { schedule: "0 2 * * 5" });
+        await w.wait();
+        const [first] = JSON.parse(await w.ask("history mail --periods -o json"));
+        expect(first).toMatchObject({ periodStart: "2027-01-14T02:00:00Z", state: "LeftOut" });
+        expect(await w.ask(`${verb} mail --run 2027-01-15T02:00:00Z`)).toContain(
+          "Its period is from 2027-01-14T02:00:00Z to 2027-01-15T02:00:00Z",
+        );
+      },
+      { stepMs: 86_400_000 },
+    );
+  },
+);

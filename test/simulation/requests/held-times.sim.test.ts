@@ -171,3 +171,40 @@ it("the retry of a trigger with the date of a held time names the two choices", 
     },
     IN_DAYS,
   ));
+
+it("a retry with --unfinished closes a held skip whose hours it has done", () =>
+  withJobs(
+    { load: NIGHTLY, mail: { after: [{ name: "load" }] } },
+    async (w) => {
+      await skipTo(w, at(15));
+      await w.ask("skip load --next");
+      await skipTo(w, at(16));
+      await w.ask("suspend mail");
+      await skipTo(w, at(17));
+      await lose(w, () => w.wait());
+      expect(await statesOf(w, "mail")).toEqual(["Done", "MayHaveRun", "MayHaveRun"]);
+      await w.ask(`retry mail --run ${at(17)} --unfinished --wait`);
+      await w.wait();
+      expect(w.periods("mail").slice(1)).toEqual(["01-15T02:00 01-17T02:00"]);
+      await w.ask("history mail --periods --check");
+    },
+    IN_DAYS,
+  ));
+
+it("a restore leaves a done day proven that only a person's word could have repeated", () =>
+  withJobs(
+    { bill: NIGHTLY },
+    async (w) => {
+      await skipTo(w, at(15));
+      for (const day of [16, 17]) await w.ask(`skip bill --run ${at(day)}`);
+      w.pods("bill", { fails: true });
+      await skipTo(w, at(18));
+      w.pods("bill", {});
+      await w.ask(`backfill bill --from ${at(16)} --to ${at(16)} --yes`);
+      await w.wait();
+      await lose(w, () => w.wait());
+      expect((await statesOf(w, "bill")).at(-1)).toBe("MayHaveRun");
+      await w.ask(`history bill --periods --from ${at(16)} --to ${at(16)} --check`);
+    },
+    IN_DAYS,
+  ));

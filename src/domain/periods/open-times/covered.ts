@@ -54,7 +54,6 @@ export function withDoubts<T extends SharedTimes>(list: T, lines: Lines, span = 
   const done = merged(piecesOf(lines, ranges).filter(mayBeDone));
   return withTimesInDoubt(
     list,
-    "InDoubt",
     done.flatMap((part) => overlapping(ranges, part)),
   );
 }
@@ -102,12 +101,13 @@ const coveredIn = (ranges: readonly OpenRange[], spans: readonly TimeSpan[]): Op
  * Closes the open times whose last missing part a new success or a person's word has. January has succeeded, and its repetition has
  * failed: it lacks no part, so a success that shares one day with it leaves it in doubt.
  * @param line the new one, which `lines` has and `earlier` lacks
+ * @param isWord a person stands for the line: it is a confirmation, a give-up, or the success of a retry with `--unfinished`
  */
 export function closeTimesDoneByOthers<T extends SharedTimes>(
   list: T,
   lines: Lines,
   earlier: Lines,
-  line: PastRun,
+  { line, isWord }: { line: PastRun; isWord: boolean },
 ): T {
   const span = spanOfEqual(line);
   // The lines do not show why a time is `Outdated` or `MayHaveRun`, so the runs of other times do not close it. A time that may
@@ -115,10 +115,10 @@ export function closeTimesDoneByOthers<T extends SharedTimes>(
   const ranges = overlapping(list.ranges, span).flatMap((range) => {
     if (range.state === "Outdated") return [];
     if (range.state !== "MayHaveRun" || openAt({ ranges: [range] }, span.to)) return [range];
-    const words = isResolution(line) ? within(piecesOf(lines, [range]), span) : [];
+    const words = isWord ? within(piecesOf(lines, [range]), span) : [];
     return coveredIn(
       [range],
-      words.filter(({ is }) => is === "confirmed" || is === "givenUp"),
+      words.filter(({ is }) => is === "confirmed" || is === "givenUp" || !isResolution(line)),
     );
   });
   const gaps = [

@@ -13,7 +13,7 @@ import { isOfTrigger } from "../../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { goesToComingRun } from "../cursor-record.ts";
 import { kindOfRun } from "../../ledger/run-kind.ts";
-import { spansAfter, spansBefore, uncheckedLostTimes } from "../done-record.ts";
+import { isSaidUnfinished, spansAfter, spansBefore, uncheckedLostTimes } from "../done-record.ts";
 import { withSpansNoted } from "../done-shared.ts";
 import { withDoubts, withManualRepairs, closeTimesDoneByOthers } from "./covered.ts";
 import { withOneTimePerDate } from "./dates.ts";
@@ -64,7 +64,10 @@ export function withOpenTimes(ledger: Ledger, facts: BookFacts): Ledger {
     const past = [...olderLines(facts), ...fresh];
     const records = { owner, past, done: done ?? doneOf({ owner, past, ledger }) };
     const earlier = { owner, past: past.slice(0, -fresh.length), done: doneBefore };
-    list = fresh.reduce((next, line) => withOverlapJudged(next, line, records, earlier), list);
+    list = fresh.reduce(
+      (next, line) => withOverlapJudged(next, line, { records, earlier, before }),
+      list,
+    );
     // The time that a manual run may have done can share its hours with other open times.
     if (fresh.some(({ mayHaveDone }) => mayHaveDone !== undefined))
       list = withDoubts(list, records);
@@ -95,14 +98,14 @@ const olderLines = ({ past, before }: BookFacts): readonly PastRun[] =>
 function withOverlapJudged(
   list: OpenTimes,
   line: PastRun,
-  records: PeriodRecords,
-  earlier: PeriodRecords,
+  { records, earlier, before }: { records: PeriodRecords; earlier: PeriodRecords; before: Ledger },
 ): OpenTimes {
   if (line.previous === undefined) return list;
   const span = spanOfEqual(line);
   const closes = line.outcome === "Succeeded" || isResolution(line);
+  const isWord = isResolution(line) || isSaidUnfinished(line, before);
   return withDoubts(
-    closes ? closeTimesDoneByOthers(list, records, earlier, line) : list,
+    closes ? closeTimesDoneByOthers(list, records, earlier, { line, isWord }) : list,
     records,
     span,
   );
@@ -120,7 +123,7 @@ function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFac
   const isTriggered = run ? isOfTrigger(run.manual) : kind === "trigger" || isTryWithoutPeriod;
   // A confirmation may have only a part of an open period. `withOverlapJudged` then closes the times that are done as a whole.
   if (line.reason === Reason.Confirmed && previous !== undefined)
-    return withTimesInDoubt(list, "InDoubt", overlapping(list.ranges, spanOf(line)));
+    return withTimesInDoubt(list, overlapping(list.ranges, spanOf(line)));
   if (isTriggered || isResolution(line)) return list;
   const told = stateForList(line, facts);
   if (told === "Done") {
@@ -240,7 +243,7 @@ function withSuccess(list: OpenTimes, line: PastRun): OpenTimes {
   const listed = openAt(list, line.tick);
   const isWhole = listed !== undefined && contains(spanOf(line), spanOfRange(listed));
   const rest = isWhole ? withTimesClosed(list, line.tick) : withoutJobAt(list, line.tick);
-  return withTimesInDoubt(rest, "InDoubt", overlapping(rest.ranges, spanOf(line)));
+  return withTimesInDoubt(rest, overlapping(rest.ranges, spanOf(line)));
 }
 
 /**

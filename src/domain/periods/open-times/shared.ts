@@ -106,10 +106,7 @@ export function mergeOpenTimes(own: SharedTimes, other: SharedTimes): SharedTime
       ? withUnknown(a, b.unknown)
       : a;
   return present({
-    ...withTimesOpen(
-      withTimesInDoubt(withTimesOpen(withBothUnknown, b.ranges ?? []), "InDoubt"),
-      openInBoth,
-    ),
+    ...withTimesOpen(withTimesInDoubt(withTimesOpen(withBothUnknown, b.ranges ?? [])), openInBoth),
     skips: orNone([...skips.values()].toSorted((one, next) => one.tick - next.tick)),
     changes: changesOfBoth(a, b),
   });
