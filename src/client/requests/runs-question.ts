@@ -24,7 +24,11 @@ import {
 } from "./repeat-warnings.ts";
 import { nameOf, repeatsIn } from "./stage.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { isRepeatable } from "../../domain/ledger/open-times.ts";
+import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
+import { spanOf, within } from "../../domain/formats/span.ts";
+import { wasDone } from "../../domain/periods/repeats.ts";
+import { coverageOf } from "../periods/row.ts";
+import { repeatWarning } from "./retry-coverage.ts";
 
 /** @param later the jobs after the first one, with `--downstream` */
 export function questionOfRuns(
@@ -45,7 +49,7 @@ export function questionOfRuns(
 }
 
 /**
- * A retry refuses what is done or in doubt, so only manual runs are left to ask about. `--downstream` is a person's word that the later
+ * A retry refuses what is done or in doubt, so manual runs and the known hours of a held time are left to ask about. `--downstream` is a person's word that the later
  * jobs repeat their successes, which rest on the old result. `--unfinished` is no answer: a person who has checked the failed Job may
  * not know of a colleague's repair.
  */
@@ -56,6 +60,7 @@ export function retryQuestion(
 ): Question | undefined {
   const { object } = records;
   const repeats = [
+    ...heldButDone(records, periods),
     ...unknownWorkWarnings(unknownRunsOf(records, periods)).map(({ full }) => full),
     ...later.flatMap((stage) => repairsByHand(stage).map((text) => `${nameOf(stage)}: ${text}`)),
   ];
@@ -63,6 +68,17 @@ export function retryQuestion(
   if (repeats.length === 0 || first === undefined || last === undefined) return undefined;
   const times = timesText(periods.length, jobTime(object, first), jobTime(object, last));
   return { about: [`${objectKey(object)}: this retries ${times}.`], repeats, instead: [] };
+}
+
+/** Two held times share Friday, and a retry of the first has done it. `restored --start --all` must not do it again on the same word. */
+function heldButDone(records: Records, periods: readonly RunPeriod[]): string[] {
+  const hasDoneHours = (period: RunPeriod): boolean =>
+    openAt(records.ledger.openTimes, period.tick)?.state === "MayHaveRun" &&
+    within(coverageOf(records), spanOf(period)).some(
+      (piece) => wasDone(piece) && piece.line?.tick !== period.tick,
+    );
+  const partlyDone = periods.filter(hasDoneHours);
+  return partlyDone.length === 0 ? [] : repeatWarning(records, partlyDone).slice(0, 1);
 }
 
 /** The load has failed, and a person has sent the mail by hand. No doubt keeps a later job from its part of a request. */

@@ -10,6 +10,8 @@ import { backlogOf } from "../ledger/backlog.ts";
 import { beginBeforeWrite } from "./open-times/missed.ts";
 import { cursorBeforeLines } from "./cursor-record.ts";
 import { isLeftOutBefore, isResolution, isScheduled } from "../ledger/lines.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
+import type { Schedule } from "../schedule/schedule.ts";
 import { nextPeriod } from "./period.ts";
 import { present } from "../../base/present.ts";
 import { withFirstTimeApart } from "./first.ts";
@@ -50,8 +52,18 @@ function withHeldPeriod(result: PastRun, ledger: Ledger, facts: TimesFacts): Pas
 function withLeftOutSpan(result: PastRun, { before, schedule }: TimesFacts): PastRun {
   if (!isLeftOutBefore(result) || !isScheduled(result)) return result;
   const { previous = Infinity } = nextPeriod(before, schedule) ?? {};
-  const spanFrom = Math.min(previous, before.lastTick || Infinity);
+  const spanFrom = Math.min(
+    previous,
+    before.lastTick || beginOfFirstHidden(before, schedule, result),
+  );
   return spanFrom < result.tick ? { ...result, spanFrom } : result;
+}
+
+/** A new follower gets only Wednesday of three days that its origin has left out together. Infinity if it has had no time before this one. */
+function beginOfFirstHidden(before: Ledger, own: Schedule | undefined, { tick }: PastRun): number {
+  const first = own?.origin?.next(ticksFrom(before)) ?? Infinity;
+  const isHidden = first < tick && tick !== own?.firstTick;
+  return (isHidden ? own?.origin?.previous(first) : null) ?? Infinity;
 }
 
 /** After an edit, only their interval tells several missed times of `@every` from those of a backfill, which followers must not inherit. */

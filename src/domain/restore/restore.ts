@@ -68,16 +68,19 @@ export function moveForward(before: Ledger, loss: Loss, scene: RestoreFacts): Le
   }
   if (mark !== undefined) ledger = upToMark(withSuccessesOfMark(ledger, mark), mark, scene);
   if (unknownUntil === undefined) return ledger;
-  if (mark === undefined) ledger = withSkipHeld(ledger, scene);
+  const withSkip = (one: Ledger): Ledger => (mark === undefined ? withSkipHeld(one, scene) : one);
   const { spec } = scene.owner;
   // The job that this one has its times from may be restored later, or may not be read yet. So moved.ts holds all of them back.
-  if (hasInheritedTimes(spec)) return { ...ledger, unknownUntil };
+  if (hasInheritedTimes(spec)) return { ...withSkip(ledger), unknownUntil };
   const mayLackTimes =
     spec.businessDays !== undefined ||
     ledger.moved !== undefined ||
     scene.schedule?.isMoved === true;
+  const held = holdDue(ledger, unknownUntil, scene);
+  // A held Saturday has the hours of a skipped Friday. With both held, retries of the two would do Friday twice.
+  const next = held.lastTick > ledger.lastTick ? held : withSkip(held);
   // A calendar may be restored later too, and then moved.ts holds back the rest.
-  return { ...holdDue(ledger, unknownUntil, scene), ...(mayLackTimes && { unknownUntil }) };
+  return { ...next, ...(mayLackTimes && { unknownUntil }) };
 }
 
 /** Records the times that the checkpoint has decided or tried, and takes over its counters, its requests and its open times. */

@@ -235,9 +235,13 @@ it("a retry fails for a skipped time whose hours no run has got, and says how to
     expect(out + error).toContain(`as a job before this one has: ${giveUp}`);
   }));
 
-it.each(["confirm", "skip"])(
-  "its first time keeps its period after it was left out, so %s closes one day and not a week",
-  (verb) => {
+it.each([
+  ["confirm", 15],
+  ["skip", 15],
+  ["confirm", 17],
+])(
+  "its first times keep their hours through an edit, so %s closes only those left out up to day %d",
+  (verb, day) => {
     const defaults = { concurrencyPolicy: "Forbid" };
     const specs = {
       load: { ...defaults, schedule: "0 2 * * *" },
@@ -246,14 +250,17 @@ it.each(["confirm", "skip"])(
     return withJobs(
       specs,
       async (w) => {
-        await skipTo(w, "2027-01-16T09:00Z");
+        const last = `2027-01-${day}T02:00:00Z`;
+        await skipTo(w, `2027-01-${day + 1}T09:00Z`);
         w.edit("load", { schedule: "0 2 * * 5" });
         await w.wait();
         const [first] = JSON.parse(await w.ask("history mail --periods -o json"));
         expect(first).toMatchObject({ periodStart: "2027-01-14T02:00:00Z", state: "LeftOut" });
-        expect(await w.ask(`${verb} mail --run 2027-01-15T02:00:00Z`)).toContain(
-          "Its period is from 2027-01-14T02:00:00Z to 2027-01-15T02:00:00Z",
+        expect(await w.ask(`${verb} mail --run ${last}`)).toContain(
+          `Its period is from 2027-01-14T02:00:00Z to ${last}`,
         );
+        await w.wait();
+        await w.ask("history mail --periods --check");
       },
       { stepMs: 86_400_000 },
     );

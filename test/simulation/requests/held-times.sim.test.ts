@@ -172,7 +172,8 @@ it("the retry of a trigger with the date of a held time names the two choices", 
     IN_DAYS,
   ));
 
-it("a retry with --unfinished closes a held skip whose hours it has done", () =>
+/** The held 17th of `mail` has the hours of its held 16th. */
+const withHeldSkip = (play: (w: World) => Promise<unknown>) =>
   withJobs(
     { load: NIGHTLY, mail: { after: [{ name: "load" }] } },
     async (w) => {
@@ -183,13 +184,31 @@ it("a retry with --unfinished closes a held skip whose hours it has done", () =>
       await skipTo(w, at(17));
       await lose(w, () => w.wait());
       expect(await statesOf(w, "mail")).toEqual(["Done", "MayHaveRun", "MayHaveRun"]);
-      await w.ask(`retry mail --run ${at(17)} --unfinished --wait`);
-      await w.wait();
-      expect(w.periods("mail").slice(1)).toEqual(["01-15T02:00 01-17T02:00"]);
-      await w.ask("history mail --periods --check");
+      await play(w);
     },
     IN_DAYS,
-  ));
+  );
+
+it("a retry with --unfinished closes a held skip whose hours it has done", () =>
+  withHeldSkip(async (w) => {
+    await w.ask(`retry mail --run ${at(17)} --unfinished --wait`);
+    await w.wait();
+    expect(w.periods("mail").slice(1)).toEqual(["01-15T02:00 01-17T02:00"]);
+    await w.ask("history mail --periods --check");
+  }));
+
+it.each([`retry mail --run ${at(17)} --unfinished`, "restored mail --start --all"])(
+  "%s asks before it repeats confirmed hours",
+  (command) =>
+    withHeldSkip(async (w) => {
+      await w.ask(`confirm mail --run ${at(16)}`);
+      await w.wait();
+      const { code, error } = await w.run(command);
+      expect([code, error]).toEqual([1, expect.stringContaining("has succeeded before")]);
+      await w.wait();
+      expect(w.periods("mail")).toHaveLength(1);
+    }),
+);
 
 it("a restore leaves a done day proven that only a person's word could have repeated", () =>
   withJobs(
@@ -205,6 +224,23 @@ it("a restore leaves a done day proven that only a person's word could have repe
       await lose(w, () => w.wait());
       expect((await statesOf(w, "bill")).at(-1)).toBe("MayHaveRun");
       await w.ask(`history bill --periods --from ${at(16)} --to ${at(16)} --check`);
+    },
+    IN_DAYS,
+  ));
+
+it("starting all held times does the hours of a skip in the backup once", () =>
+  withJobs(
+    { bill: NIGHTLY },
+    async (w) => {
+      await skipTo(w, at(15));
+      await w.ask("skip bill --next");
+      await skipTo(w, at(16));
+      await lose(w, () => skipTo(w, at(17)));
+      const before = w.periods("bill").length;
+      await w.ask("restored bill --start --all");
+      await w.wait();
+      expect(w.periods("bill").slice(before)).toEqual(["01-15T02:00 01-17T02:00"]);
+      expect(await statesOf(w, "bill", "--check")).toEqual(["Done", "Skipped", "Done"]);
     },
     IN_DAYS,
   ));
