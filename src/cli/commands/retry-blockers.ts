@@ -4,7 +4,10 @@ import { giveUpActions } from "../../client/advice/open-times.ts";
 import { lackText, repairActions } from "../../client/advice/repairs.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
 import { knownLedger } from "../../client/facts/requests.ts";
-import { asRanges } from "../../domain/ledger/open-times.ts";
+import { scheduleOf } from "../../client/facts/schedule.ts";
+import { hasTime } from "../../domain/ledger/backlog.ts";
+import { asRanges, openAt } from "../../domain/ledger/open-times.ts";
+import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
 import {
@@ -64,6 +67,13 @@ export async function blockedText(
   return `${named.name} cannot run ${which}, because ${lackText(toRepair)} before it.${actionsText(seen.object, actions)}`;
 }
 
+/** A backfill has missed a Monday from before the job existed, and an edit has then removed Mondays. The proof has no such time. */
+const canBeGivenUp = (seen: Seen, tick: number): boolean =>
+  openAt(knownLedger(seen).openTimes, tick) !== undefined ||
+  isLeftByUpstream(seen, tick) ||
+  hasInheritedTimes(seen.object.spec) ||
+  hasTime(scheduleOf(seen.object), tick);
+
 /**
  * For a call that does not wait. The operator misses a requested time at once if a job before it lacks that time.
  * @param open the open times that the call is about
@@ -81,7 +91,9 @@ export async function tellBlocked(
   if (text === undefined && skipped > 0) {
     // If the job before it has given a time up, the retry has closed it here too.
     const left = open.filter((tick) => isLeftOpen(seen, tick, now) || isLeftByUpstream(seen, tick));
-    const ranges = left.flatMap((tick) => asRanges([{ tick }], "Missed"));
+    const ranges = left
+      .filter((tick) => canBeGivenUp(seen, tick))
+      .flatMap((tick) => asRanges([{ tick }], "Missed"));
     const giveUp = giveUpActions(seen.object, { ranges }, knownLedger(seen).decisions);
     const waysOut = actionsText(seen.object, giveUp);
     await io.out(`${skipped} of the requested times did not start: ${message}${waysOut}\n`);

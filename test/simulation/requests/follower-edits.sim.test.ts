@@ -266,3 +266,22 @@ it.each([
     );
   },
 );
+
+it("retry advises no skip of an early time that an edit has removed", () =>
+  withJobs(
+    {
+      load: { schedule: "0 2 * * *" },
+      sum: { schedule: "0 4 * * *", after: [{ name: "load", require: "All" }] },
+    },
+    async (w) => {
+      const time = "2027-01-10T04:00:00Z";
+      await w.run(`backfill sum --from ${time} --to ${time} --yes`);
+      await w.wait();
+      w.edit("sum", { schedule: "0 6 * * *" });
+      await w.wait();
+      const { code, out } = await w.run(`retry sum --run ${time} --wait`);
+      expect([code, out]).toEqual([1, expect.stringContaining("did not start")]);
+      expect(out).not.toContain("lockedcron skip");
+    },
+    { stepMs: 86_400_000 },
+  ));

@@ -244,3 +244,19 @@ it("starting all held times does the hours of a skip in the backup once", () =>
     },
     IN_DAYS,
   ));
+
+it("the retry of a held time asks if its date has had a run before an edit", () =>
+  withJobs(
+    { bill: { ...NIGHTLY, ...naming("SCHEDULED_DATE") } },
+    async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      w.edit("bill", { schedule: "0 22 * * *" });
+      await w.wait();
+      await lose(w, () => skipTo(w, "2027-01-15T23:00Z"));
+      const { code, error } = await w.run("restored bill --start --all");
+      expect([code, error]).toEqual([1, expect.stringContaining("done the date 2027-01-15")]);
+      await w.wait();
+      expect(w.periods("bill")).toHaveLength(1);
+    },
+    IN_DAYS,
+  ));

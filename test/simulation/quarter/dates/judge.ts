@@ -48,6 +48,7 @@ function* doubles(books: Books, job: BookedJob): Iterable<Violation> {
 function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boolean {
   const isSkipped = writesOf(books, "skip", job.name).some((command) => {
     const skipped = timeOf(books, command);
+    if (Number.isNaN(skipped)) return false;
     const tables = timetablesOf(books, job, command.startedAt);
     return tables.some(({ zone }) => dateOf(zone, skipped) === date);
   });
