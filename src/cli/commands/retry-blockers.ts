@@ -4,9 +4,10 @@ import { giveUpActions } from "../../client/advice/open-times.ts";
 import { lackText, repairActions } from "../../client/advice/repairs.ts";
 import { readSeen } from "../../client/cluster/ask.ts";
 import { knownLedger } from "../../client/facts/requests.ts";
-import { scheduleOf } from "../../client/facts/schedule.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { hasTime } from "../../domain/ledger/backlog.ts";
 import { asRanges, openAt } from "../../domain/ledger/open-times.ts";
+import { NO_TIMES } from "../../domain/schedule/schedule.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { findRequest } from "../../domain/ledger/request-queue.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
@@ -72,7 +73,7 @@ const canBeGivenUp = (seen: Seen, tick: number): boolean =>
   openAt(knownLedger(seen).openTimes, tick) !== undefined ||
   isLeftByUpstream(seen, tick) ||
   hasInheritedTimes(seen.object.spec) ||
-  hasTime(scheduleOf(seen.object), tick);
+  hasTime(writtenTimes(seen.object) ?? NO_TIMES, tick);
 
 /**
  * For a call that does not wait. The operator misses a requested time at once if a job before it lacks that time.

@@ -24,15 +24,8 @@ import {
 } from "./repeat-warnings.ts";
 import { nameOf, repeatsIn } from "./stage.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
-import { spanOf, within } from "../../domain/formats/span.ts";
-import { wasDone } from "../../domain/periods/repeats.ts";
-import type { Ledger } from "../../domain/formats/ledger.ts";
-import { namesDate } from "../../domain/ledger/each-time.ts";
-import { dateOfTime } from "../../domain/periods/former-dates.ts";
-import { runsAtMostDaily } from "../../domain/schedule/units.ts";
-import { coverageOf } from "../periods/row.ts";
-import { repeatWarning } from "./retry-coverage.ts";
+import { isRepeatable } from "../../domain/ledger/open-times.ts";
+import { knownWorkOfHeld } from "./held-work.ts";
 
 /** @param later the jobs after the first one, with `--downstream` */
 export function questionOfRuns(
@@ -53,9 +46,9 @@ export function questionOfRuns(
 }
 
 /**
- * A retry refuses what is done or in doubt, so manual runs and the known work of a held time are left to ask about. `--downstream` is a person's word that the later
- * jobs repeat their successes, which rest on the old result. `--unfinished` is no answer: a person who has checked the failed Job may
- * not know of a colleague's repair.
+ * A retry refuses what is done or in doubt, so manual runs and the known work of a held time are left to ask about. `--downstream` is a
+ * person's word that the later jobs repeat their successes, which rest on the old result. `--unfinished` is no answer: a person who has
+ * checked the failed Job may not know of a colleague's repair.
  */
 export function retryQuestion(
   records: Records,
@@ -64,8 +57,7 @@ export function retryQuestion(
 ): Question | undefined {
   const { object } = records;
   const repeats = [
-    ...heldButDone(records, periods),
-    ...heldOfDoneDate(records, periods),
+    ...knownWorkOfHeld(records, periods),
     ...unknownWorkWarnings(unknownRunsOf(records, periods)).map(({ full }) => full),
     ...later.flatMap((stage) => repairsByHand(stage).map((text) => `${nameOf(stage)}: ${text}`)),
   ];
@@ -73,43 +65,6 @@ export function retryQuestion(
   if (repeats.length === 0 || first === undefined || last === undefined) return undefined;
   const times = timesText(periods.length, jobTime(object, first), jobTime(object, last));
   return { about: [`${objectKey(object)}: this retries ${times}.`], repeats, instead: [] };
-}
-
-const isHeld = ({ openTimes }: Ledger, tick: number): boolean =>
-  openAt(openTimes, tick)?.state === "MayHaveRun";
-
-/** Two held times share Friday, and a retry of the first has done it. `restored --start --all` must not do it again on the same word. */
-function heldButDone(records: Records, periods: readonly RunPeriod[]): string[] {
-  const hasDoneHours = (period: RunPeriod): boolean =>
-    isHeld(records.ledger, period.tick) &&
-    within(coverageOf(records), spanOf(period)).some(
-      (piece) => wasDone(piece) && piece.line?.tick !== period.tick,
-    );
-  const partlyDone = periods.filter(hasDoneHours);
-  return partlyDone.length === 0 ? [] : repeatWarning(records, partlyDone).slice(0, 1);
-}
-
-/** Monday has run at 02:00, and the job is moved to 22:00. The operator skips that second run, but a restore holds it back. */
-function heldOfDoneDate(
-  { object, ledger, past }: Records,
-  periods: readonly RunPeriod[],
-): string[] {
-  if (!namesDate(object.spec)) return [];
-  const schedule = scheduleOf(object);
-  const dateOf = (tick: number): string => dateOfTime(ledger.openTimes, schedule, tick);
-  const successes = Map.groupBy(
-    past.filter(({ outcome, previous }) => outcome === "Succeeded" && previous !== undefined),
-    ({ tick }) => dateOf(tick),
-  );
-  const [repeated] = periods.filter(
-    ({ tick }) =>
-      isHeld(ledger, tick) &&
-      runsAtMostDaily(schedule, tick) &&
-      successes.get(dateOf(tick))?.some((line) => line.tick !== tick) === true,
-  );
-  return repeated
-    ? [`Another time has done the date ${dateOf(repeated.tick)}, so its work runs twice.`]
-    : [];
 }
 
 /** The load has failed, and a person has sent the mail by hand. No doubt keeps a later job from its part of a request. */
