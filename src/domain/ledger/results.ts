@@ -4,6 +4,7 @@
  */
 import type { Ledger } from "../formats/ledger.ts";
 import { type Past, type PastRun, lineOf, resultsIn } from "../formats/past-run.ts";
+import type { Run } from "../formats/run.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isSkipped } from "./lines.ts";
 import { present } from "../../base/present.ts";
@@ -19,6 +20,10 @@ export const withNewResult = (ledger: Ledger, result: PastRun): Ledger => ({
   ...ledger,
   unbooked: [...(ledger.unbooked ?? []), result],
 });
+
+/** @param before the version of the ledger from before the write that hands in the result */
+export const runOfResult = (before: Ledger, { job }: PastRun): Run | undefined =>
+  before.runs.find(({ jobName }) => jobName === job);
 
 /**
  * The result of scheduled times that did not run. Saturday 02:00 is missed, and the daily job then becomes hourly. A retry of Saturday

@@ -8,6 +8,7 @@ import { hasStarted, isResolution, isScheduled } from "../ledger/lines.ts";
 import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
+import { runOfResult } from "../ledger/results.ts";
 import { isOfSchedule, isOfTrigger } from "../ledger/retries.ts";
 import { hasAllLines, hashOfNewest, needsNoHistory, withUncountedLines } from "./uncounted.ts";
 import { spannedLines } from "./line-periods.ts";
@@ -123,7 +124,7 @@ export function spansAfter(earlier: DoneSpans, ledger: Ledger, facts: BookFacts)
   if (fresh.length === 0) return withinBound(earlier);
   let done = earlier;
   for (const line of fresh) {
-    const run = before.runs.find(({ jobName }) => jobName === line.job);
+    const run = runOfResult(before, line);
     const isResult = hasStarted(line) || isResolution(line) || isDoubtful(line);
     if (!isResult) continue;
     const span =
@@ -171,10 +172,8 @@ function givenUpDoubles(
 }
 
 /** Whether a person has found, before the run of this result, that none of its work was done. */
-export function isSaidUnfinished({ job }: PastRun, before: Ledger): boolean {
-  const run = before.runs.find(({ jobName }) => jobName === job);
-  return intentOf(run, before).checkedAt !== undefined;
-}
+export const isSaidUnfinished = (line: PastRun, before: Ledger): boolean =>
+  intentOf(runOfResult(before, line), before).checkedAt !== undefined;
 
 /** Whether the run is not one of the schedule, and stands for no person who has checked the data. */
 const isUnchecked = (run: Run | undefined, ledger: Ledger): run is Run =>

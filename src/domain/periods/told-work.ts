@@ -3,7 +3,7 @@ import type { RunPeriod } from "../formats/period-ranges.ts";
 import { parseInterval, type TimeSpan } from "../formats/span.ts";
 import { linesOfTimes } from "../history/outcome.ts";
 import { inRhythm } from "../ledger/backlog.ts";
-import { leavesPeriod } from "../ledger/lines.ts";
+import { isWordOnSpan, leavesPeriod } from "../ledger/lines.ts";
 import { between, lastOf, periodsOf } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import type { Schedule } from "../schedule/schedule.ts";
@@ -46,7 +46,7 @@ function recordedIn({ owner, ledger, past }: ManualFacts, { from, to }: TimeSpan
     [range.first, lastOf(range)].flatMap((tick) => periodsOf(between([range], tick, tick))),
   );
   return [
-    ...lines.filter((line) => !leavesPeriod(line) && line.spanFrom === undefined),
+    ...lines.filter((line) => !leavesPeriod(line) && !isWordOnSpan(line)),
     ...workUnderWay(ledger),
     ...open,
   ]

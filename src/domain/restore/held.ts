@@ -96,10 +96,15 @@ export function record(
   });
 }
 
+/** Whether a person has reviewed the earlier restore of this instant. */
+const wasReviewed = (at: number, { owner, now }: RestoreFacts): boolean =>
+  at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
+
 /** The ledger in which the review of a restore reaches back to this time. */
-function withReviewFrom(ledger: Ledger, tick: number, { owner, now }: RestoreFacts): Ledger {
+function withReviewFrom(ledger: Ledger, tick: number, scene: RestoreFacts): Ledger {
+  const { now } = scene;
   const { at = 0, from = tick } = ledger.heldBack ?? {};
-  const isReviewed = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
+  const isReviewed = wasReviewed(at, scene);
   return { ...ledger, heldBack: { at: now, from: isReviewed ? tick : Math.min(from, tick) } };
 }
 
@@ -117,9 +122,10 @@ export function withRequestedHeld(
  * The ledger with the note that it was restored now.
  * @param problem what a person has to know of this restore. The problems of earlier restores stay until a person has reviewed them.
  */
-export function asRestored(ledger: Ledger, { owner, now }: RestoreFacts, problem?: string): Ledger {
+export function asRestored(ledger: Ledger, scene: RestoreFacts, problem?: string): Ledger {
+  const { now } = scene;
   const { at = 0, problem: earlier } = ledger.restore ?? {};
-  const isReviewed = at <= parseTime(owner.metadata.annotations?.[REVIEWED_ANNOTATION]) && at < now;
+  const isReviewed = wasReviewed(at, scene);
   const problems = new Set([isReviewed ? undefined : earlier, problem].flatMap((one) => one ?? []));
   const text = [...problems].join(". ").slice(-MAX_PROBLEM);
   return { ...ledger, restore: { at: now, ...(text !== "" && { problem: text }) } };

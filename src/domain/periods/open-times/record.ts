@@ -9,6 +9,7 @@ import { mayHaveFinished } from "../../history/doubt.ts";
 import { hasStarted, isResolution, passesPeriodOn } from "../../ledger/lines.ts";
 import { type PastRun, resultsIn } from "../../formats/past-run.ts";
 import type { Ledger } from "../../formats/ledger.ts";
+import { runOfResult } from "../../ledger/results.ts";
 import { isOfTrigger } from "../../ledger/retries.ts";
 import { coverage, doneOf, isClosed } from "../coverage.ts";
 import { goesToComingRun } from "../cursor-record.ts";
@@ -115,7 +116,7 @@ function withOverlapJudged(
 function withLine(list: OpenTimes, line: PastRun, ledger: Ledger, facts: BookFacts): OpenTimes {
   const { tick, job = "", previous } = line;
   if (passesPeriodOn(line)) return list;
-  const run = facts.before.runs.find(({ jobName }) => jobName === job);
+  const run = runOfResult(facts.before, line);
   const kind = kindOfRun(line);
   const listed = openAt(list, tick);
   // The name of a try does not show what it repeats. Without a period and without an open time, it counts as the try of a trigger.
