@@ -367,7 +367,7 @@ spec:
            Default: FromNow.
           type: string
           enum: [CatchUp, FromNow]
-         suspend: {description: "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. Default: false.", type: boolean, default: false}
+         suspend: {description: "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. The pauses of lockedcron suspend hold beside this one. Default: false.", type: boolean, default: false}
          pauseAfterFailures: {description: "After so many failed runs in a row, no scheduled run starts. They start again when a retry, or a manual run without changed arguments or variables, succeeds, or after lockedcron resume. onResume decides what happens to the runs in between. Default: no limit.", type: integer, format: int32, minimum: 1}
          pendingTimeoutSeconds: {description: "A run fails and frees its locks if its containers have not started so many seconds after its Job. The cause may be a wrong image, a missing Secret, no node, or a Job that stays suspended from its creation. An init container that is running gets its time. It also applies to a run that is active. Default: no limit.", type: integer, format: int32, minimum: 1}
          successDeadlineSeconds: {description: "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, until that time, a later one or a manual run of its work succeeds. It stops no run. A trigger and a suspended job have no deadline. Default: no deadline.", type: integer, format: int32, minimum: 1}
@@ -3123,6 +3123,22 @@ spec:
             scheduledTime: {description: The scheduled time., type: string, format: date-time}
             user: {description: Who asked. The history says whether the name is verified., type: string}
             note: {description: Why., type: string}
+          x-kubernetes-list-type: atomic
+         pauses:
+          description: The pauses of lockedcron suspend that hold or are planned, at most 20, and the pause of the cluster. The one in the spec is not listed.
+          type: array
+          items:
+           description: One pause.
+           type: object
+           required: [scope]
+           properties:
+            id: {description: The id of the request that has set it., type: string}
+            scope: {description: "Job: set by name. Selection: by --all or a selector. Cluster: by --cluster.", type: string}
+            from: {description: Its beginning., type: string, format: date-time}
+            until: {description: Its end. Absent if a person has to end it., type: string, format: date-time}
+            note: {description: Why., type: string}
+            user: {description: Who has set it., type: string}
+            verified: {description: The API server has checked that name., type: boolean}
           x-kubernetes-list-type: atomic
          backfill:
           description: Progress of the backfill or retry that has last started or skipped a time.

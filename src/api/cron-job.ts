@@ -3,6 +3,9 @@ import { TAKEOVER_LABEL } from "./names.ts";
 import type { NativePolicy } from "./native-policy.ts";
 import type { JobTemplate, KubeObject } from "./types.ts";
 
+/** With "true", Argo CD leaves an object out of the health of its Application. */
+export const IGNORE_HEALTH_ANNOTATION = "argocd.argoproj.io/ignore-healthcheck";
+
 export interface CronJob extends KubeObject {
   spec: {
     schedule: string;

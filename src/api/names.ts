@@ -68,6 +68,8 @@ export const QUEUED_TRIGGER_PREFIX = `${TRIGGER_ANNOTATION}.`;
 export const BACKFILL_ANNOTATION = `${GROUP}/backfill`;
 /** On a LockedCronJob, set by the commands and the page: one backfill, retry, cancellation, confirmation or skip, or who stops a run. The operator removes it when the ledger has it. */
 export const QUEUED_REQUEST_PREFIX = `${GROUP}/request.`;
+/** The same for `suspend` and `resume`. It sorts first, so the operator reads it also behind a full queue. */
+export const PAUSE_REQUEST_PREFIX = `${QUEUED_REQUEST_PREFIX}0-pause-`;
 /** On a LockedCronJob, set by people: the id of the request in `trigger` or `backfill`, and the name of its user. JSON. */
 export const TRIGGER_BY_ANNOTATION = `${GROUP}/trigger-by`;
 export const BACKFILL_BY_ANNOTATION = `${GROUP}/backfill-by`;
@@ -81,12 +83,12 @@ export const STOP_ANNOTATION = `${GROUP}/stop`;
 export const CONFIRMED_ANNOTATION = `${GROUP}/confirmed`;
 /** On a Job that only holds the name of a run that was given up: why it was given up. Such a Job never has a pod. */
 export const PLACEHOLDER_ANNOTATION = `${GROUP}/placeholder`;
+/** On a LockedCronJob, set by people: the name of the deleted job that it continues. */
+export const FORMERLY_ANNOTATION = `${GROUP}/formerly`;
 /** On a LockedCronJob, set by people: go on after failures (spec.pauseAfterFailures), once for each value. */
 export const RESUME_ANNOTATION = `${GROUP}/resume`;
-/** On a LockedCronJob and on the pause Lease, set by people: why no run starts. */
+/** On a LockedCronJob and on the pause Lease, set by people: why its spec or that Lease stops the runs. */
 export const SUSPEND_NOTE_ANNOTATION = `${GROUP}/suspend-note`;
-/** On a LockedCronJob, set by the commands and the page until the next deploy: its field manager, and what it says of suspensions. JSON. */
-export const DEPLOYED_ANNOTATION = `${GROUP}/deployed`;
 /** On the pause Lease: when it ends by itself. RFC 3339. */
 export const SUSPEND_UNTIL_ANNOTATION = `${GROUP}/suspend-until`;
 /** On the Lease of a replica: the namespaces whose LockedCronJobs it runs, separated by commas. Empty: all. */
@@ -150,6 +152,10 @@ export const LIVE_PODS = "status.phase!=Succeeded,status.phase!=Failed";
 
 /** 63 (the name of a Job is a label of its pods) less the 11 characters of `-<minutes since epoch>`. */
 export const MAX_NAME_LENGTH = 52;
+
+/** Whether a LockedCronJob can have this name. */
+export const isJobName = (text: string): boolean =>
+  text.length <= MAX_NAME_LENGTH && /^[a-z\d]([-a-z\d.]*[a-z\d])?$/.test(text);
 
 /** Of spec.retry.limit. A run has at most so many further names of Jobs. */
 export const MAX_RETRY_LIMIT = 100;

@@ -20,6 +20,10 @@ export const LATE: Rows = {
     "More runs were late than `catchUp.limit` allows. The oldest do not start.",
     "To start more of them, raise `catchUp.limit`.",
   ],
+  AwaitsFormerJob: [
+    "The job [continues one of another name](../daily-use.md#rename-a-job), and starts no run until that one is gone.",
+    "Delete the old job.",
+  ],
   ClusterPaused: [
     "An administrator has [paused everything](../on-call.md#pause-everything). Runs wait.",
     "Ask your administrator.",

@@ -182,3 +182,18 @@ export interface SkipStatus {
   user?: string;
   note?: string;
 }
+
+/** A pause that holds or is planned, and that is not in the spec. Times are RFC 3339. */
+export interface PauseStatus {
+  /** Absent for the pause of the cluster. */
+  id?: string;
+  /** What `lockedcron suspend` was given: a name, `--all` or a selector, or `--cluster`. */
+  scope: "Job" | "Selection" | "Cluster";
+  from?: string;
+  /** Absent: a person has to end it. */
+  until?: string;
+  note?: string;
+  user?: string;
+  /** The API server has checked `user`. */
+  verified?: true;
+}

@@ -104,6 +104,22 @@ export const TROUBLE: Rows = {
     "A person or a program deleted its Job before the operator saw its end.",
     "Check whether its work is done. If it is not, run `lockedcron retry NAME`.",
   ],
+  ContinuedElsewhere: [
+    "A job of another name [has continued](../daily-use.md#rename-a-job) the one of this name, so this one starts no run.",
+    "Delete one of the two. To use this name for other work, remove the annotation `lockedcron.io/formerly` from the other job.",
+  ],
+  DeletedUnfinished: [
+    "The job was deleted with scheduled times that are not done. The message lists them.",
+    "Do that work by hand, or create the job again and run `lockedcron retry NAME --all`.",
+  ],
+  RenameIgnored: [
+    "The annotation `lockedcron.io/formerly` came after the job had begun, and has no effect.",
+    "Delete the old job, and backfill what it has not done.",
+  ],
+  RenameRefused: [
+    "The annotation `lockedcron.io/formerly` has no valid name, another job names the same one, or the job is in a fleet. No run starts.",
+    "Follow the message.",
+  ],
   LedgerBlocked: [
     "The Ledger is being deleted, but another finalizer keeps it. No run starts.",
     "Remove the finalizer that the message names.",
@@ -231,10 +247,6 @@ export const TROUBLE: Rows = {
   SlotsDiffer: [
     "Jobs give one semaphore different numbers of slots. The smallest number counts.",
     "Write the same `slots` into each job that the message names.",
-  ],
-  SuspensionUndone: [
-    "A person had suspended the job, and a deploy has resumed it, because its manifest has, or had, `suspend: false`.",
-    "If it must stay suspended, set `suspend: true` in the manifest.",
   ],
   TemplateDoubtful: [
     "The API server accepts the Job, but warns of it. A policy such as Pod Security may refuse its pods.",

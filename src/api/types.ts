@@ -12,6 +12,7 @@ import type {
   ReferenceStatus,
   RequestStatus,
   RestoreStatus,
+  PauseStatus,
   SkipStatus,
   WaitingStatus,
 } from "./status.ts";
@@ -106,6 +107,7 @@ export interface LockedCronJobStatus {
   requests?: RequestStatus[];
   openTimes?: OpenTimesStatus;
   skips?: SkipStatus[];
+  pauses?: PauseStatus[];
   /** How far the newest backfill is. */
   backfill?: { id?: string; cursor?: string };
   restore?: RestoreStatus;

@@ -30,6 +30,9 @@ const exitCode = await runCli(process.argv.slice(2), {
   isTerminal: process.stdout.isTTY,
   ask: process.stdin.isTTY ? ask : undefined,
   error: (text) => void process.stderr.write(text),
+  progress: process.stderr.isTTY
+    ? (text) => void process.stderr.write(`\r\u001B[K${text}`)
+    : undefined,
   now: Date.now,
   env: process.env,
 });

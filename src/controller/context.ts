@@ -13,6 +13,7 @@ import type { Schedule } from "../domain/schedule/index.ts";
 import type { Suspension } from "../domain/suspend/suspension.ts";
 import type { Metrics } from "../telemetry/index.ts";
 import type { Calendars } from "./caches/calendars.ts";
+import type { NameCache } from "./caches/names.ts";
 import type { CorrectedClock, LocalClock } from "./clocks.ts";
 import type {
   EventSink,
@@ -78,6 +79,7 @@ export interface Context extends Basics {
   attempts: AttemptBook;
   history: HistoryBook;
   marks: Marks;
+  names: Pick<NameCache, "beside">;
   relations?: Relations | undefined;
   /** A large template is not kept. This reads it, for a Job that is about to be built. */
   withTemplate?: ((owner: LockedCronJob) => Promise<LockedCronJob>) | undefined;
@@ -232,6 +234,8 @@ export interface HistoryBook {
   storePeriods(key: Key, periods: PeriodSource): void;
   /** A run has failed. The end of its log is kept as well, if the settings say so. */
   addFailed(key: Key, ledger: Ledger, run: FailedRun): void;
+  /** Gives a renamed job the History of its former name. */
+  continueFrom(key: Key, former: Key, owner: LockedCronJob): Promise<void>;
   /** Writes its batch at once. @returns whether it has one that is worth waiting for */
   flush(key: Key): boolean;
   /** Why its History cannot be read, and what to do. Never rejects. */

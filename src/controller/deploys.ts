@@ -1,13 +1,10 @@
-/** Keeps deploys from failing on what people have written (domain/requests/managers.ts), and tells when one ends a suspension. */
+/** Keeps deploys from failing on what people have written (domain/requests/managers.ts). */
 import { splitKey, type Key } from "../api/names.ts";
-import { EventReason } from "../api/reasons.ts";
 import { deploysOf } from "../domain/requests/deploys.ts";
 import { disownPatch } from "../domain/requests/managers.ts";
 import { rankOf } from "../domain/replicas/election.ts";
-import { suspensionOf } from "../domain/suspend/suspension.ts";
 import { hasReason, resources } from "../kube/index.ts";
 import type { Context } from "./context.ts";
-import type { JobState } from "./job-state.ts";
 import type { SharedOptions } from "./options.ts";
 import { createReports } from "./queue/reports.ts";
 import { done, type Outcome } from "./queue/workqueue.ts";
@@ -28,13 +25,9 @@ export interface Deploys {
 /** @param busy runs are due and have to start first */
 export function createDeploys(
   o: Pick<SharedOptions, "client" | "correctedClock" | "timers" | "random" | "hooks">,
-  c: Pick<Context, "owners" | "members" | "events" | "replica">,
-  jobState: JobState,
+  c: Pick<Context, "owners" | "members" | "replica">,
   busy: (namespace: string) => boolean,
 ): Deploys {
-  /** The LockedCronJobs that a person has suspended. */
-  const suspended = jobState.whileJobExists<true>();
-
   async function release(key: Key): Promise<Outcome> {
     if (!deploysOf(c.owners.cached(key)).hasFieldsToDisown) return done();
     try {
@@ -58,18 +51,9 @@ export function createDeploys(
 
   function ownerChanged(key: Key): void {
     const owner = c.owners.cached(key);
-    if (owner === undefined) return;
-    const { hasFieldsToDisown, isSuspendedByHand, resumedBy } = deploysOf(owner);
-    const wasSuspended = suspended.has(key);
-    // A deploy may take the suspension over, and its rollback then ends it.
-    if (isSuspendedByHand) suspended.set(key, true);
-    else if (owner.spec.suspend !== true) suspended.delete(key);
-    const rank = (): number => rankOf(c.replica, c.members.live(owner.metadata.namespace), key);
-    if (hasFieldsToDisown) queue.addAfter(key, rank() * STAND_BY_MS);
-    if (resumedBy === undefined || !wasSuspended || rank() > 0) return;
-    if (suspensionOf(owner, o.correctedClock.now()) !== undefined) return;
-    const message = `A deploy by ${resumedBy} has ended the suspension that a person had set. If that was not intended, set suspend: true in the manifest`;
-    c.events.event(owner, "Warning", EventReason.SuspensionUndone, message);
+    if (owner === undefined || !deploysOf(owner).hasFieldsToDisown) return;
+    const rank = rankOf(c.replica, c.members.live(owner.metadata.namespace), key);
+    queue.addAfter(key, rank * STAND_BY_MS);
   }
 
   return { ownerChanged, stop: (graceMs) => queue.drain(graceMs) };

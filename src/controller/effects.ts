@@ -28,6 +28,7 @@ import {
   type StepResult,
 } from "./step.ts";
 import { noteSuspend, recordMiss, releaseLedger, resetFailures, resume } from "./ledger/change.ts";
+import { notePause } from "./ledger/pauses.ts";
 import { rebase } from "./ledger/edit.ts";
 import { initLedger } from "./ledger/make.ts";
 import { migrate } from "./ledger/migrate.ts";
@@ -125,6 +126,7 @@ const EFFECTS: {
   endRequest,
   resolve,
   rebase,
+  notePause,
   noteSuspend,
   resume,
   resetFailures,

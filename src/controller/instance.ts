@@ -1,4 +1,5 @@
 /** What a controller knows and what it does, wired together, started and stopped in order. */
+import { tellIfTooLate, tellOfDeletion } from "./ledger/last-words.ts";
 import type { Key } from "../api/names.ts";
 import { batchMs } from "../domain/replicas/election.ts";
 import type { Metrics } from "../telemetry/index.ts";
@@ -42,6 +43,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     {
       changed,
       ownerChanged(key) {
+        if (caches.names.ownerChanged(key)) tellIfTooLate(context, key);
         if (!exists(key)) jobState.jobDeleted(key);
         scheduler.priorities.ownerChanged(key, watches.owners.cached(key));
         changed(key);
@@ -49,7 +51,10 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
         deploys.ownerChanged(key);
       },
       batchMs: (): number => batchMs(sweeper.dueAtOnce()),
-      ledgerDeleted: (key, last) => watchdog.ledgerDeleted(key, last),
+      ledgerDeleted(key, last) {
+        watchdog.ledgerDeleted(key, last);
+        if (phase() === "running") void tellOfDeletion(context, key, last);
+      },
       clusterPaused: () => sweeper.pauseSeen(),
       restoreDeclared: () => Array.from(watches.owners.keys(), changed),
     },
@@ -77,7 +82,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     extensions,
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
-  const deploys = createDeploys(options, context, jobState, scheduler.busy);
+  const deploys = createDeploys(options, context, scheduler.busy);
   const progress = watchProgress(
     options.localClock,
     members,

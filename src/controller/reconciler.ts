@@ -16,6 +16,7 @@ import { carryOut } from "./effects.ts";
 import type { JobState } from "./job-state.ts";
 import { specOfText } from "../domain/schedule/index.ts";
 import { timesOfSpec } from "./ledger/edit.ts";
+import { renameWaitFor } from "./ledger/predecessor.ts";
 import { ledgerFor } from "./ledger/make.ts";
 import type { Agenda } from "./queue/agenda.ts";
 import { duePriority } from "./queue/sweeper.ts";
@@ -179,6 +180,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     ...context.extensions.snapshotOf(key, owner, ledger),
     generation: record?.generation,
     mark: context.marks.of(key),
+    renameWait: renameWaitFor(context, key, owner, present),
     declaredAt: context.declaredAt(),
     jobs,
     lostPods: context.jobs.podEnds.lostOf(key),

@@ -179,6 +179,7 @@ function contextOf(
     calendars: caches.calendars,
     relations: caches.relations,
     marks: caches.marks,
+    names: caches.names,
     withTemplate: (owner) => withTemplate(options.client, owner),
     withVerifiedUser: createUserCheck(options.client),
     clusterPause: caches.clusterPause,

@@ -71,6 +71,17 @@ export const NO_MARKS: Marks = {
   raiseToken: () => Promise.resolve(),
 };
 
+/** A namespace in which no job was renamed, and only this one has a checkpoint. */
+export const namesWith = (marks: Pick<Marks, "of">): Context["names"] => ({
+  beside: (key) => ({
+    job: () => undefined,
+    ledger: () => undefined,
+    mark: () => marks.of(key),
+    jobs: () => [],
+    claimants: () => [],
+  }),
+});
+
 export function electionsOver(locks: Locks): Elections {
   return createElections({ locks, random: () => 0.5, electionLeaseMs: 3_000 }, NO_MARKS);
 }
@@ -135,6 +146,7 @@ export function aContext(
         ...parts.history,
       }),
       marks: { ...NO_MARKS, ...parts.marks },
+      names: namesWith({ ...NO_MARKS, ...parts.marks }),
       declaredAt: (parts.declaredAt as Context["declaredAt"] | undefined) ?? (() => undefined),
       onStep: () => Promise.resolve(),
       lockPrefix: "lockedcron:c1",

@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { isWithin } from "../../src/cli/commands/history-span.ts";
+import { isWithin } from "../../src/cli/commands/history/span.ts";
 import { call } from "../../tools/lab/call.ts";
 
 it("names what is wrong with the filters", async () => {

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { expect, test } from "vitest";
 import { isNote } from "../../src/client/requests/suspend.ts";
-import { shownNote } from "../../src/domain/suspend/suspension.ts";
+import { shownNote } from "../../src/domain/suspend/note.ts";
 import { shellWord } from "../../src/base/text.ts";
 import { call } from "../../tools/lab/call.ts";
 
@@ -12,8 +12,23 @@ test.each([
   ["suspend --cluster", "--operator-namespace is missing. Add --operator-namespace"],
   ["resume a --operator-namespace b", "--operator-namespace works only with --cluster."],
   ["resume --cluster --operator-namespace b --note c", "--note does not work with --cluster."],
-  ["suspend a --until noon", '--until: "noon" is not a time such as 2027-01-04T06:00, nor'],
+  [
+    "suspend a --until noon",
+    '--until: "noon" is not a time such as 06:00 or 2027-01-04T06:00, nor',
+  ],
   ["suspend a --until 2020-01-01T00:00:00Z", '--until: "2020-01-01T00:00:00Z" has passed.'],
+  ["suspend a --from 25:00", '--from: "25:00" is no time of day.'],
+  ["suspend a --from 3d --until 2020-01-01", '--until: "2020-01-01" has passed.'],
+  [
+    "suspend a --from 2099-01-05 --until 2099-01-02",
+    '--until: "2099-01-02" is not after "2099-01-05".',
+  ],
+  ["suspend --cluster --operator-namespace b --from 1h", "--from does not work with --cluster."],
+  ["suspend --cluster --operator-namespace b --wait", "--wait does not work with --cluster."],
+  ["suspend a --wait --dry-run", "--wait does not go with --dry-run"],
+  ["retry --all", "NAME is missing. Or add --selector or --all-namespaces."],
+  ["history a -l b=c", "NAME and --selector do not go together."],
+  ["stop a -A", "NAME and --all-namespaces do not go together."],
   [`suspend a --note ${"x".repeat(201)}`, "--note: write one line of at most 200 characters."],
 ])("lockedcron %s is refused with a way out", async (words, problem) => {
   const { code, error } = await call(words.split(" "));
@@ -24,7 +39,8 @@ test.each([
 test.each([
   ["suspend", "-A", "-l"],
   ["resume", "-A", "--selector"],
-  ["resume", "--all", "--note"],
+  ["suspend", "--all", "--from"],
+  ["retry", "--all", "-l"],
   ["stop", "report", "--run"],
   ["retry", "report", "--run"],
 ])("lockedcron %s %s %s refuses an empty value", async (...words) => {

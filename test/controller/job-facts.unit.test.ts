@@ -1,3 +1,4 @@
+import { namesWith, NO_MARKS } from "../builders/context.ts";
 import { expect, it } from "vitest";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { jobFacts } from "../../src/controller/health/job-facts.ts";
@@ -23,7 +24,8 @@ it("a namespace with many LockedCronJobs does not keep the others out of the met
     clusterPause: () => undefined,
   } as unknown as Caches;
   const clock = { now: () => NOON, monotonic: () => 0 };
-  const found = [...jobFacts(createClocks(clock), caches, createScheduleCache(), () => false)];
+  const context = { ...createClocks(clock), names: namesWith(NO_MARKS) };
+  const found = [...jobFacts(context, caches, createScheduleCache(), () => false)];
   const namespaces = found.map(({ owner }) => owner.metadata.namespace);
   expect(namespaces).toEqual(["big", "small", "big", "small", "big"]);
 });

@@ -78,45 +78,37 @@ export function jobsIn(site: Pick<Operated, "admin" | "command">, namespace: str
 
 export type Jobs = ReturnType<typeof jobsIn>;
 
-const MANIFESTS = [
-  { git: "nothing", suspend: undefined, command: "suspend", opposite: "resume" },
-  { git: "false", suspend: false, command: "suspend", opposite: "resume" },
-  { git: "true", suspend: true, command: "resume", opposite: "suspend" },
-] as const;
-
 /**
  * @param tool in the names of the jobs
- * @param manager the field manager that restores what Git states; undefined if the tool leaves it alone
+ * @param restores whether the tool writes again what Git states
  */
 export function testSuspensions(
   { inGit, command, isSuspended }: Jobs,
   tool: string,
   deploy: Deploy,
-  manager: string | undefined,
+  restores: boolean,
 ): void {
-  test.concurrent.for(variants(MANIFESTS, ({ git }) => git === "false"))(
-    `${tool}, Git says $git: no deploy fails after $command, and it is undone only after a warning`,
-    async ({ git, suspend, command: verb, opposite }) => {
-      const name = `${tool}-${git}`;
-      const isUndone = manager !== undefined && suspend !== undefined;
-      const warning = isUndone
-        ? expect.stringMatching(`deploy by ${manager} .* suspend: ${suspend}\\. .* manifest`)
-        : "";
+  test.concurrent.for(variants([undefined, false], (suspend) => suspend === false))(
+    `${tool}, Git says suspend: %s: no deploy ends a pause, and none fails`,
+    async (suspend) => {
+      const name = `${tool}-${suspend}`;
       await deploy(inGit(name, { suspend }));
-      // The first write takes the field from the tool, and the third must still know what Git says.
-      const warnings = [];
-      for (const one of [verb, opposite, verb]) warnings.push(await command(one, name));
-      expect(warnings).toEqual([warning, "", warning]);
-      await deploy(inGit(name, { suspend }));
-      expect(await isSuspended(name)).toBe(isUndone ? suspend : verb === "suspend");
-
-      await command("suspend", name);
-      await command("resume", name);
-      await deploy(inGit(name, { suspend: false }));
-      await deploy(inGit(name, { suspend: true }));
-      expect(await isSuspended(name)).toBe(true);
-      await deploy(inGit(name));
       expect(await command("suspend", name)).toBe("");
+      for (const next of [suspend, true, false, undefined]) {
+        await deploy(inGit(name, { suspend: next }));
+        expect(await isSuspended(name)).toBe(true);
+      }
+      await command("resume", name);
+      expect(await isSuspended(name)).toBe(false);
     },
   );
+
+  test.concurrent(`${tool}: resume ends the manifest's own pause, and no deploy fails`, async () => {
+    const name = `${tool}-true`;
+    await deploy(inGit(name, { suspend: true }));
+    await command("resume", name);
+    expect(await isSuspended(name)).toBe(false);
+    await deploy(inGit(name, { suspend: true }));
+    expect(await isSuspended(name)).toBe(restores);
+  });
 }

@@ -25,30 +25,19 @@ const ARGO = "argocd-controller";
 
 describe("without an operator", () => {
   const jobs = jobsIn(site, ALONE);
-  const { inGit, command, isSuspended, read } = jobs;
+  const { inGit, command, read } = jobs;
   // Argo CD applies with the code of kubectl, and these options.
   const tools = [
-    ["helm4", helm, "helm"],
-    ["helm3", byHelm("helm3"), undefined],
-    ["kubectl", byApply(), "kubectl-client-side-apply"],
-    ["kubectl-server", byApply("--server-side"), "kubectl"],
-    ["argo", byApply(`--field-manager=${ARGO}`), ARGO],
-    ["argo-server", byApply(`--field-manager=${ARGO}`, "--server-side", "--force-conflicts"), ARGO],
+    ["helm4", helm, true],
+    ["helm3", byHelm("helm3"), false],
+    ["kubectl", byApply(), true],
+    ["kubectl-server", byApply("--server-side"), true],
+    ["argo", byApply(`--field-manager=${ARGO}`), true],
+    ["argo-server", byApply(`--field-manager=${ARGO}`, "--server-side", "--force-conflicts"), true],
   ] as const;
-  for (const [tool, deploy, manager] of variants(tools, ([name]) => name === "helm4")) {
-    testSuspensions(jobs, tool, deploy, manager);
+  for (const [tool, deploy, restores] of variants(tools, ([name]) => name === "helm4")) {
+    testSuspensions(jobs, tool, deploy, restores);
   }
-
-  test.concurrent("both ways out of the warning keep the job suspended", async () => {
-    await helm(inGit("ways", { suspend: false }));
-    expect(await command("suspend", "ways")).toContain("--until");
-    expect(await command("suspend", "ways", "--until=2h")).toBe("");
-    await helm(inGit("ways", { suspend: false }));
-    expect(await isSuspended("ways")).toBe(true);
-    expect(await command("suspend", "ways")).toContain("Set suspend: true");
-    await helm(inGit("ways", { suspend: true }));
-    expect(await isSuspended("ways")).toBe(true);
-  });
 
   test.concurrent("a chart with requests of its own deploys after those of a person", async () => {
     const range = { from: "2020-01-01T00:00:00Z", to: "2021-01-01T00:00:00Z" };
@@ -77,12 +66,12 @@ describe("without an operator", () => {
 });
 
 describeInAll("with an operator", () => {
-  const { inGit, isSuspended, read, warning } = jobsIn(site, OPERATED);
+  const { inGit, isSuspended, read } = jobsIn(site, OPERATED);
   const released = (name: string) =>
     until(`no person owns a field of ${name}`, async () => !hasFieldsToDisown(await read(name)));
 
   test.for([PERSON_MANAGERS.commandLine, PERSON_MANAGERS.kubectl])(
-    "Helm 4 deploys over what %s still owns, and an event says that the suspension has ended",
+    "Helm 4 deploys over what %s still owns",
     async (manager) => {
       await helm(inGit(manager, { suspend: false }));
       const patch = JSON.stringify([
@@ -97,26 +86,19 @@ describeInAll("with an operator", () => {
       await kubectl(["patch", "lcj", manager, ...how, "-p", patch]);
       await released(manager);
       await helm(inGit(manager, { suspend: false }));
-      expect(await warning(manager, "SuspensionUndone")).toContain("A deploy by helm has ended");
+      expect(await isSuspended(manager)).toBe(false);
     },
   );
 
-  test("a deploy that takes a suspension over and is undone gets the warning, too", async () => {
-    await helm(inGit("undone", { suspend: false }));
-    await site.command("suspend", "undone", "-n", OPERATED);
-    await helm(inGit("undone", { suspend: true }));
-    await helm(inGit("undone", { suspend: false }));
-    expect(await warning("undone", "SuspensionUndone")).toContain("A deploy by helm has ended");
-  });
-
-  test("the page warns, and Helm 4 deploys after it", async () => {
+  test("a pause from the page outlasts a deploy, and kubectl replace", async () => {
     await helm(inGit("page", { suspend: false }));
     const step = changing(site.admin, await read("page"), (object) =>
-      suspended(object, { until: Infinity }, Date.now()),
+      suspended(object, { until: Infinity, id: "from-the-page" }, Date.now()),
     );
-    expect(await step()).toContain("Warning: the next deploy by helm ends this suspension");
-    await released("page");
-    await helm(inGit("page"));
+    await step();
+    await until("the ledger has it", async () => (await read("page")).status?.pauses?.[0]?.from);
+    await helm(inGit("page", { suspend: false }));
+    await kubectl(["replace", "-f", "-"], JSON.stringify(inGit("page", { suspend: false })));
     expect(await isSuspended("page")).toBe(true);
   });
 

@@ -33,7 +33,7 @@ test.concurrent("Flux reports a job whose template the API server refuses", asyn
   await expect(sync(git, 200)).rejects.toThrow(/stalled.*wrong/s);
 });
 
-testSuspensions(jobs, "flux", sync, "kustomize-controller");
+testSuspensions(jobs, "flux", sync, true);
 
 test.concurrent("what the manual's kubectl lines add to a job survives a sync", async () => {
   const git = inGit("report");

@@ -55,7 +55,9 @@ describe.concurrent("with the JSON Schema, the YAML language server", () => {
   });
 
   test("accepts all examples", async () => {
-    const examples = globSync(join(ROOT, "examples/**/*.yaml"));
+    const examples = globSync(join(ROOT, "examples/**/*.yaml")).filter(
+      (file) => !file.includes("/templates/"),
+    );
     expect(examples).not.toEqual([]);
     const found = examples.map((file) =>
       server.open(newFile("mapped"), readFileSync(file, "utf8")),

@@ -5,6 +5,7 @@ import { afterAll, beforeAll, describe, expect, inject, test } from "vitest";
 import { parseAllDocuments, stringify } from "yaml";
 import { resourceType, type KubeClient, type KubeObject } from "../../src/kube/index.ts";
 import type { LockedCronJobStatus } from "../../src/api/types.ts";
+import { openHelm } from "../../tools/chart/helm.ts";
 import { openCluster, type ControlPlaneCluster } from "../../tools/cluster/cluster.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
 import { until } from "../../tools/until.ts";
@@ -345,6 +346,17 @@ describe("an object with a status", () => {
       unknown: { first: "2026-01-02T00:00:00Z", last: "2026-01-06T00:00:00Z", count: 3 },
     },
     skips: [{ scheduledTime: "2026-02-01T00:00:00Z", user: "alice", note: "stocktaking" }],
+    pauses: [
+      {
+        id: "a",
+        scope: "Job",
+        from: "2026-02-01T00:00:00Z",
+        until: "2026-02-02T00:00:00Z",
+        note: "upgrade",
+        user: "alice",
+        verified: true,
+      },
+    ],
   } satisfies Required<LockedCronJobStatus>;
 
   const patchStatus = (body: object) =>
@@ -447,20 +459,24 @@ function columns(line: string | undefined): string[] {
 describe("the examples", () => {
   const files = readdirSync(EXAMPLES, { recursive: true, encoding: "utf8" }).filter(
     // That of Kustomize has no object in it, and a calendar has no pods.
-    (file) =>
-      file.endsWith(".yaml") && !file.startsWith("kustomize") && !file.endsWith("holidays.yaml"),
+    (file) => file.endsWith(".yaml") && !/^(kustomize|customers)|holidays\.yaml$/.test(file),
   );
 
-  test.each(files)(
+  test.each([...files, "customers"])(
     "%s is accepted, and its pods where Pod Security is restricted",
     async (file) => {
       const filename = path.join(EXAMPLES, file);
-      const applied = await kubectl(["apply", "--dry-run=server", "--filename", filename]);
+      const stdin = file.endsWith(".yaml")
+        ? readFileSync(filename, "utf8")
+        : await (
+            await openHelm()
+          )(["template", filename]);
+      const applied = await kubectl(["apply", "--dry-run=server", "--filename=-"], { stdin });
       expect(applied).toMatch(
         /^((lockedcronjob\.lockedcron\.io|persistentvolumeclaim)\/\S+ created \(server dry run\)\n)+$/,
       );
 
-      for (const document of parseAllDocuments(readFileSync(filename, "utf8"))) {
+      for (const document of parseAllDocuments(stdin)) {
         const { kind, spec } = document.toJS() as Manifest;
         if (kind !== "LockedCronJob") continue;
         const pod = { ...spec.jobTemplate.spec.template, apiVersion: "v1", kind: "Pod" };

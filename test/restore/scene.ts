@@ -8,7 +8,7 @@ import {
   VELERO_LABEL,
 } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { historyOf } from "../../src/cli/commands/history.ts";
+import { historyOf } from "../../src/cli/cluster/records.ts";
 import { runOfLine, type PastRun } from "../../src/domain/formats/past-run.ts";
 import { undefinedIfGone, type KubeClient } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";

@@ -23,9 +23,12 @@ test("a change decides by the newest state of the object that the person has see
   const client = aClient({
     get: () => Promise.resolve({ ...seen, status: { activeCount: 2 } }),
     list: () => Promise.resolve({ items: [] }),
+    raw: () => Promise.resolve({}),
     patch: (_: unknown, __: unknown, patch: unknown) => Promise.resolve(written.push(patch)),
   });
-  const change = changing(client, seen, (object) => suspended(object, { until: Infinity }, NOON));
+  const change = changing(client, seen, (object) =>
+    suspended(object, { id: "a", until: Infinity }, NOON),
+  );
   expect(await change()).toMatch(/: suspended; 2 active runs continue$/);
   expect(written).toMatchObject([{ body: { metadata: { uid: seen.metadata.uid } } }]);
   const another = aClient({ get: () => Promise.resolve(aLockedCronJob({}, { uid: "another" })) });

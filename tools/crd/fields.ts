@@ -56,6 +56,7 @@ export function statusFields(document: OpenApiDocument): Fields {
     requests: requestsField(),
     openTimes: openTimesField(),
     skips: skipsField(),
+    pauses: pausesField(),
     backfill: object("Progress of the backfill or retry that has last started or skipped a time.", {
       id: text("Its id."),
       cursor: time(
@@ -224,6 +225,27 @@ function skipsField(): Field {
       scheduledTime: { ...time("The scheduled time."), mandatory: true },
       user: text("Who asked. The history says whether the name is verified."),
       note: text("Why."),
+    }),
+    "x-kubernetes-list-type": "atomic",
+  };
+}
+
+function pausesField(): Field {
+  return {
+    description:
+      "The pauses of lockedcron suspend that hold or are planned, at most 20, and the pause of the cluster. The one in the spec is not listed.",
+    type: "array",
+    items: object("One pause.", {
+      id: text("The id of the request that has set it."),
+      scope: {
+        ...text("Job: set by name. Selection: by --all or a selector. Cluster: by --cluster."),
+        mandatory: true,
+      },
+      from: time("Its beginning."),
+      until: time("Its end. Absent if a person has to end it."),
+      note: text("Why."),
+      user: text("Who has set it."),
+      verified: { description: "The API server has checked that name.", type: "boolean" },
     }),
     "x-kubernetes-list-type": "atomic",
   };

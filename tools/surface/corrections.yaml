@@ -13,3 +13,15 @@
 - step: no longer has the state `ScheduleChanged`
   entries:
     - 'restored: entry.times[].state can be "ScheduleChanged"'
+- step: The event `SuspensionUndone` and the annotation `lockedcron.io/deployed` are gone
+  entries:
+    - annotation lockedcron.io/deployed
+    - event SuspensionUndone
+- why: A selector may stand in place of the name.
+  entries:
+    - lockedcron cancel = requires OPERAND
+    - lockedcron confirm = requires OPERAND
+    - lockedcron history = requires OPERAND
+    - lockedcron retry = requires OPERAND
+    - lockedcron skip = requires OPERAND
+    - lockedcron stop = requires OPERAND

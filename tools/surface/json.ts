@@ -26,6 +26,7 @@ export async function jsonEntries(types: Types): Promise<string[]> {
     ...types.ofType("history: stoppedBy", "src/domain/formats/past-run.ts", "Requested"),
     ...PERIOD_COLUMNS.map((name, i) => entry(`history --periods: ${name}`, `column ${i + 1}`)),
     ...types.ofType("history --periods: entry", "src/client/periods/proof.ts", "PeriodEntry"),
+    ...types.ofType("history of several jobs: entry", "src/client/periods/several.ts", "OfJob"),
     ...DAY_COLUMNS.map((name, i) => entry(`history --days: ${name}`, `column ${i + 1}`)),
     ...foundIn("src/cli/**/*.ts", /= take\("(\w+)"/g).map((field) => `next: question.${field}`),
     ...foundIn("src/cli/commands/next/fields.ts", /given\.(\w+)/g).map(

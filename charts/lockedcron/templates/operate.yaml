@@ -45,7 +45,7 @@ spec:
       expression: authorizer.requestResource.check('operate').allowed() || !authorizer.requestResource.check('patch').allowed()
   variables:
     {{- include "lockedcron.changedAnnotations" . | nindent 4 }}
-    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-by|request[.].+|backfill|backfill-by|stop|confirmed|resume|suspend-note|deployed)" }}
+    {{- $requests := "lockedcron[.]io/(trigger|trigger[.].+|trigger-by|request[.].+|backfill|backfill-by|stop|confirmed|resume|suspend-note)" }}
     - name: refused
       expression: >-
         variables.changed.filter(k, !k.matches('^{{ $requests }}$')).map(k, 'the annotation ' + k) +

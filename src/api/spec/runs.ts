@@ -114,7 +114,7 @@ export const RUN_FIELDS = {
     withCronJobRef: "allowed",
     schema: boolean({
       description:
-        "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between.",
+        "Set it to true to stop new runs. Active runs continue. onResume decides what happens to the runs in between. The pauses of lockedcron suspend hold beside this one.",
       default: false,
     }),
   }),

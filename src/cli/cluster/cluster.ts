@@ -28,11 +28,15 @@ const TIMEOUT_MS = 60_000;
 
 export type { Cluster };
 
+/** What `list -o name` and kubectl print before a name. */
+const OUR_KIND = /^(?:lockedcronjobs?|lcj)(?:\.lockedcron\.io)?\//i;
+
 /** The `run` of a command that needs a client for the cluster of its flags. */
 export function withCluster(
   work: (cluster: Cluster, call: Call, io: Io) => Promise<ExitCode>,
 ): CommandSpec["run"] {
-  return async (call, io) => {
+  return async (given, io) => {
+    const call = { ...given, operands: given.operands.map((name) => name.replace(OUR_KIND, "")) };
     const wrong = call.operands.find((name) => name.includes("/"));
     if (wrong !== undefined) {
       const name = wrong.slice(wrong.lastIndexOf("/") + 1);

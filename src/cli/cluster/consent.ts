@@ -31,9 +31,18 @@ export async function requireConsent(call: Call, io: Io, question: Question): Pr
       `${textOf(question)}\nNothing is requested, because there is no terminal to ask on. If you accept that work is done twice, add --yes.`,
     );
   }
-  const answer = await io.ask(`${textOf(question)}\nGo on? [y/N] `);
-  if (!/^y(es)?$/i.test(answer.trim())) throw new Refusal("nothing is requested");
+  await askToGoOn(io.ask, textOf(question));
   return true;
+}
+
+const GO_ON = "\nGo on? [y/N] ";
+
+export const promptOf = (question: Question): string => textOf(question) + GO_ON;
+
+/** @throws Refusal unless the answer is yes */
+export async function askToGoOn(ask: NonNullable<Io["ask"]>, text: string): Promise<void> {
+  const answer = await ask(text + GO_ON);
+  if (!/^y(es)?$/i.test(answer.trim())) throw new Refusal("nothing is requested");
 }
 
 /**

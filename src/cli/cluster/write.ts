@@ -39,15 +39,14 @@ export async function carryOut<Read extends Seen, Result extends Change>(
   return done;
 }
 
-/** @param body undefined if the job is suspended or resumed already */
 export async function writeAsked(
   client: KubeClient,
   object: LockedCronJob,
-  body: Change["body"],
-  io: Io,
+  body: NonNullable<Change["body"]>,
+  io: Pick<Io, "error">,
 ): Promise<void> {
-  await release(client, body ? await writeChange(client, object, body, FIELD_MANAGER) : object);
-  const warning = deployWarning(object, body, io.now());
+  await release(client, await writeChange(client, object, body, FIELD_MANAGER));
+  const warning = deployWarning(object, body);
   if (warning !== undefined) io.error(`Warning: ${objectKey(object)}: ${warning}\n`);
 }
 

@@ -23,7 +23,7 @@ import { firstTimesOf } from "../../client/facts/blockers.ts";
 import { knownLedger } from "../../client/facts/requests.ts";
 import { selectedIn } from "../../domain/requests/open-times.ts";
 import { tellBlocked } from "./retry-blockers.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { FOR_PLAN, needsPlan, PLAN_FLAGS, requestRuns } from "./runs-again.ts";
 import { historyIn } from "../../kube/history.ts";
 import { rangeProblems, TIME_DETAILS } from "./span-flags.ts";

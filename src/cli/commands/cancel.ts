@@ -10,21 +10,25 @@ import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { isOpenIn } from "../../domain/after/adopt.ts";
 import { isCancellable, isOpenRequest, requestsIn } from "../../domain/ledger/request-queue.ts";
 import type { RunRequest } from "../../domain/formats/request.ts";
-import { withCluster, type Named, type Cluster } from "../cluster/cluster.ts";
+import type { Cluster, Named } from "../cluster/cluster.ts";
+import { NAMES, SELECTION, selectionProblems } from "../cluster/selection.ts";
+import { oneOrSeveral, SEVERAL_DETAILS, YES_FOR_SEVERAL } from "../cluster/several.ts";
 import { readFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
 import { lookFor } from "../cluster/request.ts";
 import { carryOut } from "../cluster/write.ts";
-import type { CommandSpec, Io } from "../framework/command.ts";
-import { CLUSTER, NAME } from "../framework/flags.ts";
+import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
+import { CLUSTER } from "../framework/flags.ts";
 
 export const cancel: CommandSpec = {
   example: "lockedcron cancel report --namespace team",
   details: `The request starts no further run, and its id stays used. A request that was made with --downstream also ends in the jobs after this one. lockedcron status lists the requests.
 A run that has begun goes on, with its tries. To end it, use stop.
 
-The history records the remaining times as missed, unless they have succeeded or the schedule has still to start them. The command prints the backfill for the rest, unless an edit has changed its times. In a pipeline, run those backfills in their order.`,
-  operand: NAME,
+The history records the remaining times as missed, unless they have succeeded or the schedule has still to start them. The command prints the backfill for the rest, unless an edit has changed its times. In a pipeline, run those backfills in their order.
+
+${SEVERAL_DETAILS}`,
+  operand: NAMES,
   flags: [
     {
       name: "id",
@@ -32,37 +36,56 @@ The history records the remaining times as missed, unless they have succeeded or
       help: "The id of the backfill or the retry.",
       fallback: "the only open request",
     },
-    { name: "all", help: "Cancel all open requests of this LockedCronJob." },
+    { name: "all", help: "Cancel all open requests of each LockedCronJob." },
+    YES_FOR_SEVERAL,
+    ...SELECTION,
     ...CLUSTER,
   ],
-  problems: ({ values, switches }) => [
-    values.id !== undefined &&
-      switches.has("all") &&
+  problems: (call) => [
+    ...selectionProblems(call),
+    call.values.id !== undefined &&
+      call.switches.has("all") &&
       "--id and --all do not go together. Keep one of them.",
   ],
-  run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
-    const named = { ...cluster, name };
-    const read = (): Promise<Seen> => readSeen(cluster.client, named);
-    const { object, ids } = await carryOut(named, io, read, async (seen) =>
-      cancelRequested(seen, {
-        id: values.id,
-        all: switches.has("all"),
-        openLater: await openLater(named, seen),
-      }),
-    );
-    if (ids.length > 0 && (await warnIfUnheard(cluster, [object], io))) return 0;
-    const seen = await tellEnds(cluster, object, ids, io);
-    if (seen === undefined) return 0;
-    const shared = requestsIn(knownLedger(seen)).filter(
-      ({ id, downstream }) => downstream && ids.includes(id),
-    );
-    for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
-      await tellEnds(cluster, follower, ids, io, shared);
-    for (const { job } of openRuns(seen).filter((run) => kindOfRun(run, name) === "backfill"))
-      await io.out(`Job ${job} goes on. To end it: ${commandFor(named, "stop", "--run", job)}\n`);
-    return 0;
+  run: oneOrSeveral({
+    name: "cancel",
+    async plan(named, call) {
+      const seen = await readSeen(named.client, named);
+      const change = await cancellation(named, call, seen);
+      return { ...seen, ...change, isIdle: change.body === undefined };
+    },
+    run: cancelRequests,
   }),
 };
+
+const cancellation = async (
+  named: Named,
+  { values, switches }: Call,
+  seen: Seen,
+): Promise<ReturnType<typeof cancelRequested>> =>
+  cancelRequested(seen, {
+    id: values.id,
+    all: switches.has("all"),
+    openLater: await openLater(named, seen),
+  });
+
+async function cancelRequests(named: Cluster & Named, call: Call, io: Io): Promise<ExitCode> {
+  const read = (): Promise<Seen> => readSeen(named.client, named);
+  const { object, ids } = await carryOut(named, io, read, (seen) =>
+    cancellation(named, call, seen),
+  );
+  if (ids.length > 0 && (await warnIfUnheard(named, [object], io))) return 0;
+  const seen = await tellEnds(named, object, ids, io);
+  if (seen === undefined) return 0;
+  const shared = requestsIn(knownLedger(seen)).filter(
+    ({ id, downstream }) => downstream && ids.includes(id),
+  );
+  for (const follower of shared.length > 0 ? await readFollowers(named, object) : [])
+    await tellEnds(named, follower, ids, io, shared);
+  for (const { job } of openRuns(seen).filter((run) => kindOfRun(run, named.name) === "backfill"))
+    await io.out(`Job ${job} goes on. To end it: ${commandFor(named, "stop", "--run", job)}\n`);
+  return 0;
+}
 
 /** Waits for the end of these requests in one job, and prints what they have not run. @param offered those that it may still adopt */
 async function tellEnds(

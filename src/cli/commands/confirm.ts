@@ -1,9 +1,10 @@
 /** `lockedcron confirm`: writes an annotation, and the run counts as a success. */
 import { confirmRequested } from "../../client/requests/confirm.ts";
-import { withCluster } from "../cluster/cluster.ts";
+import { NAMES, SELECTION } from "../cluster/selection.ts";
+import { SEVERAL_DETAILS, YES_FOR_SEVERAL } from "../cluster/several.ts";
 import type { CommandSpec } from "../framework/command.ts";
-import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
-import { NOTE, recordWord, wordProblems } from "./resolve.ts";
+import { CLUSTER, RUN } from "../framework/flags.ts";
+import { NOTE, wordCommand, wordProblems } from "./resolve.ts";
 import { SPAN_FLAGS, TIME_DETAILS } from "./span-flags.ts";
 
 export const confirm: CommandSpec = {
@@ -14,14 +15,18 @@ With --from and --to, it confirms the open times of that span, and what history 
 
 If the work is not done, use retry. To give it up, use skip.
 
+${SEVERAL_DETAILS}
+
 ${TIME_DETAILS}`,
-  operand: NAME,
+  operand: NAMES,
   flags: [
     { ...RUN, fallback: "the newest run that may have finished" },
     ...SPAN_FLAGS,
     NOTE,
+    YES_FOR_SEVERAL,
+    ...SELECTION,
     ...CLUSTER,
   ],
   problems: wordProblems,
-  run: withCluster((cluster, call, io) => recordWord(cluster, call, io, confirmRequested)),
+  run: wordCommand({ name: "confirm", changeFor: () => Promise.resolve(confirmRequested) }),
 };

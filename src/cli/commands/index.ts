@@ -13,7 +13,7 @@ export const GROUPS: Readonly<Record<string, readonly CommandEntry[]>> = {
   "Your LockedCronJobs": [
     { name: "list", summary: "list LockedCronJobs, the next to run first", load: async () => (await import("./list/index.ts")).list },
     { name: "status", summary: "show the state of one job, its cause, and what to do", load: async () => (await import("./status.ts")).status },
-    { name: "history", summary: "show the runs that are over, for up to a year", load: async () => (await import("./history.ts")).history },
+    { name: "history", summary: "show the runs that are over, for up to a year", load: async () => (await import("./history/index.ts")).history },
     { name: "logs", summary: "print the logs of a run", load: async () => (await import("./logs/index.ts")).logs },
     { name: "trigger", summary: "start one run now", load: async () => (await import("./trigger.ts")).trigger },
     { name: "stop", summary: "end a run that is active", load: async () => (await import("./stop.ts")).stop },

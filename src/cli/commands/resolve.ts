@@ -1,5 +1,4 @@
 /** What `confirm` and `skip` share: the note, the write, and the answer of the operator. */
-import { randomUUID } from "node:crypto";
 import { awaitsResolution, type Word, type WordChange } from "../../client/requests/close.ts";
 import { pastTimes, runNamed } from "../../client/periods/named-run.ts";
 import type { Records } from "../../client/facts/records.ts";
@@ -9,17 +8,21 @@ import { MAX_NOTE } from "../../domain/requests/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
+import type { Named } from "../cluster/cluster.ts";
+import { selectionProblems } from "../cluster/selection.ts";
+import { oneOrSeveral } from "../cluster/several.ts";
 import { writeDecided } from "../cluster/write.ts";
 import {
   quote,
   type Call,
   type Cluster,
+  type CommandSpec,
   type ExitCode,
   type Flag,
   type Io,
   type Mistake,
 } from "../framework/command.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { spanProblems } from "./span-flags.ts";
 
 export const NOTE: Flag = {
@@ -31,6 +34,7 @@ export const NOTE: Flag = {
 export function wordProblems(call: Call, now: number): Mistake[] {
   const { from, to, note = "" } = call.values;
   return [
+    ...selectionProblems(call),
     ...spanProblems(call, now),
     (from === undefined) !== (to === undefined) &&
       "--from and --to go together. Add the other one.",
@@ -40,43 +44,61 @@ export function wordProblems(call: Call, now: number): Mistake[] {
   ];
 }
 
-/**
- * A run may be faster than the request, so the result is printed only after the operator's answer.
- * @param timesOf those that a day may name
- */
-export async function recordWord(
-  cluster: Cluster,
-  { operands: [name = ""], values }: Call,
-  io: Io,
-  changeOf: (records: Records, word: Word, now: number) => WordChange,
+/** Decides the change of one job. It is asked again after a conflict, and then means the same time. */
+type Decide = (records: Records) => WordChange;
+
+export interface WordCommand {
+  name: string;
+  /** The times that a day may name. */
+  timesOf?: typeof pastTimes;
+  changeFor(
+    named: Cluster & Named,
+    call: Call,
+  ): Promise<(records: Records, word: Word, now: number) => WordChange>;
+}
+
+const readRecords = (named: Named): Promise<Records> =>
+  recordsOf(named, "The command finds the time in the history");
+
+export function wordCommand({
+  name,
   timesOf = pastTimes,
-): Promise<ExitCode> {
-  const now = io.now();
-  const word: Word = {
-    id: randomUUID(),
-    run: values.run,
-    from: values.from,
-    to: values.to,
-    note: values.note || undefined,
-  };
-  const read = (): Promise<Records> =>
-    recordsOf({ ...cluster, name }, "The command finds the time in the history");
-  const { object, text, body, isRecorded, fallsShort } = await writeDecided(
-    cluster.client,
-    io,
-    read,
-    (records) => {
+  changeFor,
+}: WordCommand): CommandSpec["run"] {
+  async function decider(named: Cluster & Named, call: Call, io: Io, id: string): Promise<Decide> {
+    const [{ run, from, to, note }, now] = [call.values, io.now()];
+    const word: Word = { id, run, from, to, note: note || undefined };
+    const changeOf = await changeFor(named, call);
+    return (records) => {
       word.run &&= runNamed(records, word.run, now, timesOf(records, now));
       return changeOf(records, word, now);
+    };
+  }
+  return oneOrSeveral({
+    name,
+    async plan(named, call, io, id) {
+      const [decide, records] = [await decider(named, call, io, id), await readRecords(named)];
+      return { ...decide(records), object: records.object };
     },
+    run: async (named, call, io, id) => recordWord(named, io, await decider(named, call, io, id)),
+  });
+}
+
+/** A run may be faster than the request, so the result is printed only after the operator's answer. */
+async function recordWord(named: Cluster & Named, io: Io, decide: Decide): Promise<ExitCode> {
+  const read = (): Promise<Records> => readRecords(named);
+  const { object, text, body, isRecorded, fallsShort } = await writeDecided(
+    named.client,
+    io,
+    read,
+    decide,
   );
-  const isUnheard = await warnIfUnheard(cluster, [object], io, awaitsResolution);
+  const isUnheard = await warnIfUnheard(named, [object], io, awaitsResolution);
   if (isRecorded && !isUnheard && !isRecorded(await read()))
     throw new Refusal(
       `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
     );
   await io.out(`${objectKey(object)}: ${text}\n`);
-  if (body && object.status?.openTimes?.count)
-    await tellOpenFollowers({ ...cluster, name }, object, io);
+  if (body && object.status?.openTimes?.count) await tellOpenFollowers(named, object, io);
   return fallsShort ? 1 : 0;
 }

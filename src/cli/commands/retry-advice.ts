@@ -7,7 +7,7 @@ import type { Named } from "../cluster/cluster.ts";
 import type { Action } from "../../client/advice/actions.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { Refusal, refusalOf } from "../../domain/requests/change.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 
 /** Why `retry` would refuse the action, or repeat work; undefined if it would not, or if the history cannot be read. */
 export async function refusalOfRetry(

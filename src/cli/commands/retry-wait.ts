@@ -33,7 +33,7 @@ import type { Cluster, Named } from "../cluster/cluster.ts";
 import { readFollowers } from "../cluster/followers.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { ExitCode, Io } from "../framework/command.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { isAsked, blockedText, readBlockers, waitingIn, type Asked } from "./retry-blockers.ts";
 
 const LOOK_MS = 1_000;

@@ -1,7 +1,6 @@
 /** `lockedcron retry`: a backfill of the scheduled times whose runs did not succeed. */
-import { randomUUID } from "node:crypto";
 import { MOST_NAMED, retryAllRequested, type RetryAll } from "../../client/requests/retry-all.ts";
-import { retryRequested, type Retried } from "../../client/requests/retry.ts";
+import { retryRequested, type Retried, type Retry } from "../../client/requests/retry.ts";
 import { openText } from "../../client/advice/open-times.ts";
 import { needsLookup, pastTimes, runNamed } from "../../client/periods/named-run.ts";
 import type { Observed } from "../../client/view/awaited.ts";
@@ -13,20 +12,23 @@ import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { findRequest, isOpenRequest, reachedBy } from "../../domain/ledger/request-queue.ts";
 import { Refusal } from "../../domain/requests/change.ts";
+import { openCount } from "../../domain/requests/open-times-status.ts";
 import { selectedIn } from "../../domain/requests/open-times.ts";
 import { parseInstant } from "../../domain/schedule/index.ts";
 import { ASKING_DETAILS } from "../cluster/consent.ts";
-import { withCluster, type Cluster, type Named } from "../cluster/cluster.ts";
+import type { Cluster, Named } from "../cluster/cluster.ts";
+import { NAMES, SELECTION, selectionProblems } from "../cluster/selection.ts";
+import { oneOrSeveral, SEVERAL_DETAILS, type Planned } from "../cluster/several.ts";
 import { tellOpenFollowers } from "../cluster/followers.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
+import { CLUSTER, RUN } from "../framework/flags.ts";
 import { commandFor } from "../../client/text/reader.ts";
 import { awaitResult, WAIT, type Absence } from "../cluster/wait.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { blockedText, tellBlocked } from "./retry-blockers.ts";
 import { awaitFollowers, awaitOpenTimes } from "./retry-wait.ts";
-import { PLAN_FLAGS, requestRuns, readForRetry } from "./runs-again.ts";
+import { PLAN_FLAGS, requestRuns, readForRetry, withQuestion } from "./runs-again.ts";
 import { SPAN_FLAGS, spanProblems, TIME_DETAILS } from "./span-flags.ts";
 
 export const retry: CommandSpec = {
@@ -41,8 +43,10 @@ If a chosen time lacks the success of a job before this one, and no repair of th
 
 It asks first if a manual run whose work is not known has succeeded since the time was due, or has not ended, because that run may be a repair. ${ASKING_DETAILS}
 
+${SEVERAL_DETAILS} There, --yes leaves out each job that it would ask about, and --run leaves out a time that is done.
+
 ${TIME_DETAILS}`,
-  operand: NAME,
+  operand: NAMES,
   flags: [
     {
       ...RUN,
@@ -58,9 +62,11 @@ ${TIME_DETAILS}`,
     },
     WAIT,
     ...PLAN_FLAGS,
+    ...SELECTION,
     ...CLUSTER,
   ],
   problems: (call, now) => [
+    ...selectionProblems(call),
     ...spanProblems(call, now),
     (call.lists.run?.length ?? 0) > MOST_NAMED &&
       `--run is given more than ${MOST_NAMED} times. Use --from and --to.`,
@@ -71,30 +77,65 @@ ${TIME_DETAILS}`,
       call.switches.has("dry-run") &&
       "--wait does not go with --dry-run, which starts nothing. Remove one.",
   ],
-  run: withCluster(retryRun),
+  run: oneOrSeveral({ name: "retry", plan: planRetry, run: retryRun, forSeveral }),
 };
 
-async function retryRun(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
-  const [name = ""] = call.operands;
-  const named = { ...cluster, name };
-  const { from, to } = call.values;
-  const runs = call.lists.run && (await runsNamed(named, call.lists.run, io.now()));
+/** Three of forty customers lack Saturday. For the others, `--run` is then no mistake. */
+function forSeveral(call: Call): Call {
+  return call.lists.run ? { ...call, switches: new Set([...call.switches, "all"]) } : call;
+}
+
+/** @returns `all` if the call means the open times, and not one run */
+async function wantedIn(
+  named: Named,
+  { values: { from, to }, lists, switches }: Call,
+  now: number,
+  id: string,
+): Promise<{ wanted: Retry; all: RetryAll | undefined }> {
+  const runs = lists.run && (await runsNamed(named, lists.run, now));
   const wanted = {
-    id: randomUUID(),
+    id,
     run: runs?.[0],
-    hasDownstream: call.switches.has("downstream"),
-    isUnfinished: call.switches.has("unfinished"),
+    hasDownstream: switches.has("downstream"),
+    isUnfinished: switches.has("unfinished"),
   };
-  const before = await readSeen(cluster.client, named);
-  if (awaitsStop(before)) await warnIfUnheard(cluster, [before.object], io, awaitsStop);
-  if (call.switches.has("all") || (from ?? to ?? runs?.[1]) !== undefined)
-    return retryAll(named, call, io, { ...wanted, from, to, runs });
+  const isAll = switches.has("all") || (from ?? to ?? runs?.[1]) !== undefined;
+  return { wanted, all: isAll ? { ...wanted, from, to, runs } : undefined };
+}
+
+async function planRetry(named: Cluster & Named, call: Call, io: Io, id: string): Promise<Planned> {
+  const { wanted, all } = await wantedIn(named, call, io.now(), id);
+  const records = await readForRetry(named);
+  const change = all
+    ? retryAllRequested(records, all, io.now())
+    : retryRequested(records, wanted, io.now());
+  const { object, ledger } = records;
+  // A time that is open or waits needs a word, also if it gets no request.
+  const isIdle =
+    "hasNotes" in change &&
+    !change.hasNotes &&
+    !change.body &&
+    openCount(ledger) === 0 &&
+    !object.spec.after;
+  return { ...(await withQuestion(named, call, records, change)), object, isIdle };
+}
+
+async function retryRun(
+  named: Cluster & Named,
+  call: Call,
+  io: Io,
+  newId: string,
+): Promise<ExitCode> {
+  const { wanted, all } = await wantedIn(named, call, io.now(), newId);
+  const before = await readSeen(named.client, named);
+  if (awaitsStop(before)) await warnIfUnheard(named, [before.object], io, awaitsStop);
+  if (all !== undefined) return retryAll(named, call, io, all);
   const retried = await requestRuns(
     named,
     call,
     io,
     () => readForRetry(named),
-    (all) => retryRequested(all, wanted, io.now()),
+    (records) => retryRequested(records, wanted, io.now()),
   ).catch(async (error: unknown) => {
     const text =
       error instanceof Refusal && (await whyWaiting(named, before, wanted.run, io.now()));

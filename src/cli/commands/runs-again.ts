@@ -21,7 +21,7 @@ import { lookFor, tellWait } from "../cluster/request.ts";
 import { carryOutIfAgreed, YES } from "../cluster/consent.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import { questionOfRuns } from "../../client/requests/runs-question.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { isChosenWithoutCalendar, nameOf, repeatNotes } from "../../client/requests/stage.ts";
 
 /** They widen the plan, show it, or agree to it. */
@@ -83,6 +83,17 @@ export async function requestRuns<Read extends Seen, Result extends RunsChange>(
       `\n${plan}The operator does the rest. To cancel it: ${cancelCommand(object, asked.id)}\n`,
     );
   return done;
+}
+
+/** The change with its question, for the plan of several jobs. */
+export async function withQuestion(
+  named: Cluster & Named,
+  call: Call,
+  records: Records,
+  change: RunsChange,
+): Promise<AskingChange> {
+  const stages = needsPlan(call) ? await readPlan(named, records, change) : [];
+  return { ...change, question: questionOfRuns(records, change, stages.slice(1)) };
 }
 
 async function readPlan(

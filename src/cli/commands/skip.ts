@@ -4,12 +4,13 @@ import type { Word, WordChange } from "../../client/requests/close.ts";
 import { comingTime, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
 import { pastAndComingTimes } from "../../client/periods/named-run.ts";
 import type { Records } from "../../client/facts/records.ts";
-import { withCluster } from "../cluster/cluster.ts";
+import { NAMES, SELECTION } from "../cluster/selection.ts";
+import { SEVERAL_DETAILS, YES_FOR_SEVERAL } from "../cluster/several.ts";
 import { read } from "../cluster/request.ts";
 import { readSurroundings } from "../cluster/surroundings.ts";
-import type { CommandSpec } from "../framework/command.ts";
-import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
-import { NOTE, recordWord, wordProblems } from "./resolve.ts";
+import type { Call, Cluster, CommandSpec } from "../framework/command.ts";
+import { CLUSTER, RUN } from "../framework/flags.ts";
+import { NOTE, wordCommand, wordProblems, type WordCommand } from "./resolve.ts";
 import { SPAN_FLAGS, TIME_DETAILS } from "./span-flags.ts";
 
 export const skip: CommandSpec = {
@@ -22,14 +23,18 @@ In both cases, the jobs that have their times from this one skip it too. The his
 
 With --from and --to, it also gives up the time before the job's first period, in this job only. It exits with 1 if it leaves out an open time, as one whose run is active, or if the whole span is still to come.
 
+${SEVERAL_DETAILS}
+
 ${TIME_DETAILS}`,
-  operand: NAME,
+  operand: NAMES,
   flags: [
     RUN,
     { name: "next", help: "The next scheduled time." },
     ...SPAN_FLAGS,
     NOTE,
     { name: "undo", help: "Take back the skip of a coming time." },
+    YES_FOR_SEVERAL,
+    ...SELECTION,
     ...CLUSTER,
   ],
   problems(call, now) {
@@ -46,17 +51,16 @@ ${TIME_DETAILS}`,
         "--undo takes back one coming time. Use --run or --next.",
     ];
   },
-  run: withCluster(async (cluster, call, io) => {
-    const isUndo = call.switches.has("undo");
-    const { named } = isUndo
-      ? await readSurroundings(cluster.client, await read(cluster, call))
-      : {};
-    const changeOf = isUndo ? unskipRequested : skipRequested;
-    let next: string | undefined;
-    const withRun = (records: Records, word: Word, now: number): WordChange => {
-      if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
-      return changeOf(records, { ...word, run: next ?? word.run }, now, named);
-    };
-    return recordWord(cluster, call, io, withRun, pastAndComingTimes);
-  }),
+  run: wordCommand({ name: "skip", timesOf: pastAndComingTimes, changeFor }),
 };
+
+async function changeFor(cluster: Cluster, call: Call): ReturnType<WordCommand["changeFor"]> {
+  const isUndo = call.switches.has("undo");
+  const { named } = isUndo ? await readSurroundings(cluster.client, await read(cluster, call)) : {};
+  const changeOf = isUndo ? unskipRequested : skipRequested;
+  let next: string | undefined;
+  return (records: Records, word: Word, now: number): WordChange => {
+    if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
+    return changeOf(records, { ...word, run: next ?? word.run }, now, named);
+  };
+}

@@ -16,6 +16,10 @@ import { shownRequests } from "../../client/facts/requests.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { parseTime } from "../../base/text.ts";
+import { clusterPauseOf, ownPauses } from "../../client/facts/pauses.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { setterText } from "../../client/view/pauses.ts";
+import type { JobPause } from "../../domain/suspend/suspension.ts";
 import { table } from "../cluster/cluster.ts";
 import { whyStuck } from "./retry-advice.ts";
 
@@ -118,4 +122,25 @@ export function skipsSection(object: LockedCronJob): string {
     note,
   ]);
   return rows ? section("Skips", rows, ["SCHEDULED", "BY", "NOTE"]) : "";
+}
+
+const SET_FOR: Readonly<Record<JobPause["scope"], string>> = {
+  Manifest: "its spec",
+  Job: "this job",
+  Selection: "several jobs",
+  Cluster: "the cluster",
+};
+
+export function pausesSection(seen: Seen, now: number): string {
+  const time = (ms: number): string => (ms > 0 && ms < Infinity ? jobTime(seen.object, ms) : "-");
+  const rows = [...ownPauses(seen, now), clusterPauseOf(seen.object, now) ?? []]
+    .flat()
+    .map((pause) => [
+      time(pause.from),
+      time(pause.until),
+      SET_FOR[pause.scope],
+      setterText(pause) || "-",
+      pause.note ?? "-",
+    ]);
+  return rows.length === 0 ? "" : section("Pauses", rows, ["FROM", "UNTIL", "OF", "BY", "NOTE"]);
 }

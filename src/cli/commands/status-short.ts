@@ -161,7 +161,7 @@ function runsText(facts: JobFacts): string {
       shownJobTime(object, tick) +
       (isExternal({ replica })
         ? ` (Job ${job})`
-        : (KINDS[kindOfRun({ job }, object.metadata.name) ?? ""] ?? "")),
+        : (KINDS[kindOfRun({ job, replica }, object.metadata.name) ?? ""] ?? "")),
     isLostInRestore(reason) ? "Result unknown" : reason === Reason.Confirmed ? reason : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);

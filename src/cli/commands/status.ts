@@ -70,6 +70,7 @@ import {
   behindNote,
   nextRunText,
   openTimesSection,
+  pausesSection,
   requestsSection,
   section,
   skipsSection,
@@ -190,6 +191,7 @@ export function describe(
     openTimesSection(object),
     section("Next", nextRows(object, now)),
     back === undefined ? "" : `  This cluster starts none of them: ${back}.\n`,
+    pausesSection({ object, ledger }, now),
     skipsSection(object),
     section(
       "Conditions",
@@ -405,7 +407,8 @@ function nextRows(object: LockedCronJob, now: number): string[][] {
       movedFrom(object, moved[i]?.scheduledTime, time) +
       (skips.some(({ scheduledTime }) => scheduledTime === (moved[i]?.scheduledTime ?? time))
         ? ", skipped"
-        : ""),
+        : "") +
+      (suspensionOf(object, Date.parse(time)) ? ", during a pause" : ""),
   ]);
 }
 

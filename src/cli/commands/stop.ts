@@ -1,51 +1,80 @@
 /** `lockedcron stop`: writes an annotation, and the operator ends the run. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { stopRequested } from "../../client/requests/stop.ts";
+import { mayRunElsewhere, stopRequested, type Stop } from "../../client/requests/stop.ts";
 import { podTrouble } from "../../domain/job/pods.ts";
 import { ANSWER_MS, awaitsStop } from "../../client/view/presence.ts";
-import { openRuns } from "../../client/facts/runs.ts";
+import { openRuns, waitingTries } from "../../client/facts/runs.ts";
 import type { Seen } from "../../client/facts/records.ts";
 import { readCurrent, readSeen } from "../../client/cluster/ask.ts";
-import { withCluster, type Named } from "../cluster/cluster.ts";
-import type { CommandSpec, Io } from "../framework/command.ts";
+import type { Cluster, Named } from "../cluster/cluster.ts";
+import { NAMES, SELECTION, selectionProblems } from "../cluster/selection.ts";
+import {
+  oneOrSeveral,
+  SEVERAL_DETAILS,
+  YES_FOR_SEVERAL,
+  type Planned,
+} from "../cluster/several.ts";
+import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { podsOf } from "../cluster/pods.ts";
 import { warnIfUnheard } from "../cluster/presence.ts";
-import { CLUSTER, NAME, RUN } from "../framework/flags.ts";
+import { CLUSTER, RUN } from "../framework/flags.ts";
 import { carryOut } from "../cluster/write.ts";
-import { recordsOf } from "./history.ts";
+import { recordsOf } from "../cluster/records.ts";
 import { resultsIn } from "../../domain/formats/past-run.ts";
 
 export const stop: CommandSpec = {
   example: "lockedcron stop report --namespace team --wait",
   details: `The operator deletes the Job, waits until its pods are gone, and frees the locks of the run. The logs are deleted with the pods. It also ends a run that has no Job yet, and cancels a try of spec.retry that waits.
 
-The scheduled times do not change. If a later run waits, it starts at once. To prevent this, run suspend first.`,
-  operand: NAME,
+The scheduled times do not change. If a later run waits, it starts at once. To prevent this, run suspend first.
+
+${SEVERAL_DETAILS}`,
+  operand: NAMES,
   flags: [
     { ...RUN, fallback: "the only active run" },
-    { name: "all", help: "Stop all active runs of this LockedCronJob." },
+    { name: "all", help: "Stop all active runs of each LockedCronJob." },
     { name: "wait", help: "Wait until the run has ended." },
+    YES_FOR_SEVERAL,
+    ...SELECTION,
     ...CLUSTER,
   ],
-  problems: ({ values, switches }) =>
-    values.run !== undefined && switches.has("all")
-      ? ["--run and --all do not go together. Keep one of them."]
-      : [],
-  run: withCluster(async (cluster, { operands: [name = ""], values, switches }, io) => {
-    const named = { ...cluster, name };
-    const wanted = { run: values.run, all: switches.has("all") };
-    // Only the advice needs the history, so no error of it may prevent a stop.
-    const { past = [] } = (await recordsOf(named).catch(() => undefined)) ?? {};
-    const read = () => readCurrentSeen(named, io);
-    const { object, jobs } = await carryOut(named, io, read, (seen) =>
-      stopRequested({ ...seen, past }, wanted, io.now()),
-    );
-    // `lockedcron retry` may follow at once. It takes only a run that the operator has begun to stop.
-    await warnIfUnheard(cluster, [object], io, awaitsStop);
-    if (switches.has("wait")) await haveEnded(named, jobs, io);
-    return 0;
-  }),
+  problems: (call) => [
+    ...selectionProblems(call),
+    call.values.run !== undefined &&
+      call.switches.has("all") &&
+      "--run and --all do not go together. Keep one of them.",
+  ],
+  run: oneOrSeveral({ name: "stop", plan: planStop, run: stopRuns }),
 };
+
+const wantedIn = ({ values, switches }: Call): Stop => ({
+  run: values.run,
+  all: switches.has("all"),
+});
+
+/** Among several jobs, one without a run is no failure. In a fleet, its refusal names the cluster that may have one. */
+async function planStop(named: Named, call: Call, io: Io): Promise<Planned> {
+  const seen = await readCurrentSeen(named, io);
+  const { object } = seen;
+  const isIdle =
+    openRuns(seen).length + waitingTries(seen).length === 0 && !mayRunElsewhere(object);
+  return isIdle
+    ? { object, text: "", isIdle }
+    : { object, ...stopRequested(seen, wantedIn(call), io.now()) };
+}
+
+async function stopRuns(named: Cluster & Named, call: Call, io: Io): Promise<ExitCode> {
+  // Only the advice needs the history, so no error of it may prevent a stop.
+  const { past = [] } = (await recordsOf(named).catch(() => undefined)) ?? {};
+  const read = (): Promise<Seen> => readCurrentSeen(named, io);
+  const { object, jobs } = await carryOut(named, io, read, (seen) =>
+    stopRequested({ ...seen, past }, wantedIn(call), io.now()),
+  );
+  // `lockedcron retry` may follow at once. It takes only a run that the operator has begun to stop.
+  await warnIfUnheard(named, [object], io, awaitsStop);
+  if (call.switches.has("wait")) await haveEnded(named, jobs, io);
+  return 0;
+}
 
 async function readCurrentSeen(named: Named, io: Io): Promise<Seen> {
   const seen = await readSeen(named.client, named);

@@ -19,6 +19,8 @@ export interface Io {
   /** Only where a person is at the terminal. Resolves with the line that they type. */
   ask?: ((question: string) => Promise<string>) | undefined;
   error(text: string): void;
+  /** Only where a terminal shows the errors. Each text replaces the one before, and an empty one removes it. */
+  progress?: ((text: string) => void) | undefined;
   /** Wall clock, ms. */
   now(): number;
   env: Readonly<Record<string, string | undefined>>;

@@ -10,6 +10,7 @@ import { openAt } from "../../domain/ledger/open-times.ts";
 import { outcomeAt } from "../../domain/history/outcome.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
+import { storedPauses } from "../../domain/suspend/commanded.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { command, commandFor, fleetCommand } from "../text/reader.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
@@ -64,7 +65,8 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   switch (reason) {
     case Reason.Suspended: {
       const there = resumeCronJob(object);
-      return there.length === 0 || asWritten(object).spec.suspend ? [RESUME, ...there] : there;
+      const isOwn = asWritten(object).spec.suspend || storedPauses(status).length > 0;
+      return there.length === 0 || isOwn ? [RESUME, ...there] : there;
     }
     case Reason.PausedAfterFailures:
       return [RESUME];

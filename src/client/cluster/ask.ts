@@ -14,8 +14,7 @@ import { requestsOf } from "../../domain/requests/taken.ts";
 import { patchOf, type Change } from "../../domain/requests/change.ts";
 import { asWritten, withReference } from "../../domain/takeover/reference.ts";
 import type { Annotations } from "../requests/manual-runs.ts";
-import { deployedAnnotation } from "../requests/next-deploy.ts";
-import { refuseBeside } from "../requests/suspend.ts";
+import { refuseBeside } from "../requests/resume.ts";
 import type { Seen } from "../facts/records.ts";
 import { mayLag, startsOfJobs, withStarts } from "../view/starts.ts";
 import { hasReason, undefinedIfForbidden, undefinedIfGone } from "../../kube/errors.ts";
@@ -38,8 +37,7 @@ export async function writeChange(
   fieldManager: string,
 ): Promise<LockedCronJob> {
   refuseOlderOperator(object, await readLedger(client, object));
-  const asked = await withUser(client, body.annotations, object.metadata.uid);
-  const annotations = { ...asked, ...deployedAnnotation(object, body) };
+  const annotations = await withUser(client, body.annotations, object.metadata.uid);
   const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;
   return client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
 }

@@ -1,10 +1,12 @@
 /** What a job starts next, and when: for all views. status.nextScheduleTime has only the next time of the schedule. */
+import { RENAME_WAITS } from "../../domain/restore/renamed.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { RunSource, WaitingStatus } from "../../api/status.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, span } from "../../base/text.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
+import { pausesOf } from "../../domain/suspend/suspension.ts";
 import { skipsOf, type SeenNamed } from "../facts/coming-times.ts";
 import { standsBack } from "../advice/fleet.ts";
 import {
@@ -62,6 +64,7 @@ export function isOnSchedule(seen: Seen, now: number): boolean {
   return (
     (spec.after ?? status?.waiting ?? ledger?.retries ?? clusterPauseEnd(seen)) === undefined &&
     !isStopped(object, status, now) &&
+    pausesOf(object, now).length === 0 &&
     skipsOf(seen).length === 0 &&
     standsBack(object) === undefined
   );
@@ -123,7 +126,9 @@ export function forecastsIn(job: KnownJob, most: number): Forecast[] {
   return all.toSorted((a, b) => placeOf(a) - placeOf(b) || 0);
 }
 
-const BROKEN_PIPELINE: readonly (string | undefined)[] = [
+/** With these reasons, no time of the schedule starts, and nothing tells for how long. */
+const WITHOUT_RUNS: readonly (string | undefined)[] = [
+  ...RENAME_WAITS,
   Reason.UpstreamCycle,
   Reason.UpstreamNotFound,
   Reason.UpstreamUnusable,
@@ -131,8 +136,7 @@ const BROKEN_PIPELINE: readonly (string | undefined)[] = [
 
 function scheduledRuns(job: KnownJob, most: number): Prospect[] {
   const { object, schedule } = job;
-  if (standsBack(object) || BROKEN_PIPELINE.includes(conditionOf(object, "Ready")?.reason))
-    return [];
+  if (standsBack(object) || WITHOUT_RUNS.includes(conditionOf(object, "Ready")?.reason)) return [];
   const runs: Prospect[] = [];
   let [tick, free, isUnsure] = [schedule.next(job.countsFrom), 0, false];
   for (let steps = 0; tick !== null && runs.length < most && steps < most + MOST_STEPS; steps++) {

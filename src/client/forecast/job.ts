@@ -7,7 +7,8 @@ import type { Retry } from "../../domain/formats/ledger.ts";
 import { outcomesOf } from "../../domain/history/outcome.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
 import { MAX_FIXED_TIMES } from "../../domain/ledger/request-queue.ts";
-import { conditionOf } from "../../domain/objects/conditions.ts";
+import { pausesOf, suspensionOf } from "../../domain/suspend/suspension.ts";
+import { clusterPauseOf } from "../facts/pauses.ts";
 import { stoppedUntil } from "../../domain/suspend/pause.ts";
 import {
   knownTimes,
@@ -135,11 +136,31 @@ function factsOf(
   };
 }
 
-/** Only the wait of a run tells when the pause ends. */
-export function clusterPauseEnd({ object }: Seen): number | undefined {
-  const wait = object.status?.waiting?.find(({ reason }) => reason === Reason.ClusterPaused);
-  const isPaused = (wait ?? conditionOf(object, "Ready"))?.reason === Reason.ClusterPaused;
-  return isPaused ? parseTime(wait?.until) || Infinity : undefined;
+/** As the status has it, also if that end has just passed. */
+export const clusterPauseEnd = ({ object }: Seen): number | undefined =>
+  clusterPauseOf(object, 0)?.until;
+
+/** A scheduled run or a try that would start during a planned pause waits for its end. */
+export function afterPlannedPause<T extends Start>({ object, ledger, now }: KnownJob, start: T): T {
+  const { until } = (start.at > now && suspensionOf(object, start.at, ledger)) || {};
+  if (until === undefined || start.needsPerson) return start;
+  const end = until === Infinity ? { needsPerson: true } : { at: until };
+  return { ...start, ...end, waitsFor: { kind: "Resume" } };
+}
+
+/** onResume FromNow drops each time that has not started when a pause ends. */
+export const isDroppedByPause = (job: KnownJob, at: number): boolean =>
+  job.object.spec.onResume === "FromNow" &&
+  at > job.now &&
+  suspensionOf(job.object, at, job.ledger) !== undefined;
+
+/** 02:00 waits for another job until 06:00, and a pause is planned for 03:00 to 04:00. With FromNow, that ends the wait at 04:00. */
+export function droppedWhileWaiting(job: KnownJob, run: Prospect): Prospect | undefined {
+  const { object, ledger, now, schedule } = job;
+  if (object.spec.onResume !== "FromNow" || run.is === "leftOut") return undefined;
+  const [since, end] = [Math.max(now, schedule.dueAt(run.tick)), run.givesUpAt ?? run.at];
+  const pause = pausesOf(object, now, ledger).find(({ from }) => since < from && from <= end);
+  return pause && afterPlannedPause(job, { tick: run.tick, is: "leftOut", at: pause.from });
 }
 
 /** During a suspension, the status does not tell when the delay of a try ends. */

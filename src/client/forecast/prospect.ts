@@ -20,7 +20,15 @@ import { scheduledWait, skipsOf } from "../facts/coming-times.ts";
 import type { OpenBackfill } from "../facts/requests.ts";
 import { hasCalendar } from "../facts/schedule.ts";
 import { openRuns } from "../facts/runs.ts";
-import { latest, type KnownJob, type Prospect, type Start } from "./job.ts";
+import {
+  afterPlannedPause,
+  droppedWhileWaiting,
+  isDroppedByPause,
+  latest,
+  type KnownJob,
+  type Prospect,
+  type Start,
+} from "./job.ts";
 import { periodBySchedule } from "../../domain/periods/period.ts";
 
 type After = NonNullable<LockedCronJobSpec["after"]>[number];
@@ -69,9 +77,12 @@ function newerTime(job: KnownJob, tick: number, at: number): number | undefined 
 
 /** What the schedule does with a time that is not decided. */
 export function scheduledProspect(job: KnownJob, tick: number): Prospect {
-  const known = job.prospects.get(tick) ?? decide(job, tick);
-  job.prospects.set(tick, known);
-  return known;
+  const known = job.prospects.get(tick);
+  if (known !== undefined) return known;
+  const run = decide(job, tick);
+  const prospect = droppedWhileWaiting(job, run) ?? run;
+  job.prospects.set(tick, prospect);
+  return prospect;
 }
 
 /** A calendar or a skip may make a period longer, and then its run needs more times of another job. */
@@ -82,10 +93,8 @@ const mayNeedMore = (job: KnownJob, tick: number): boolean =>
 /** When the schedule comes to a time. In a queue, that is after the oldest ones have started or are given up. */
 function turnOf(job: KnownJob, tick: number): Start {
   const { schedule, countsFrom, resumed } = job;
-  const own = latest<Start>(
-    { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || mayNeedMore(job, tick) },
-    resumed,
-  );
+  const due = { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || mayNeedMore(job, tick) };
+  const own = afterPlannedPause(job, latest<Start>(due, resumed));
   let isUnsure = own.isUnsure === true;
   let older = (job.object.spec.after && startsAll(job) && schedule.next(countsFrom)) || tick;
   for (let steps = 0; older < tick && steps < MOST_STEPS; steps++) {
@@ -107,7 +116,11 @@ function decide(job: KnownJob, tick: number): Prospect {
   // The skip of an earlier job is in its prospect, because a backfill there may start the time all the same.
   if (tick <= job.countsFrom || skipsOf(job).includes(tick)) return { ...own, tick, is: "leftOut" };
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
-  const start = { ...startAfter(before, own), tick };
+  const ready = startAfter(before, own);
+  const start = { ...afterPlannedPause(job, ready), tick };
+  const isDropped = [job.schedule.dueAt(tick), ready.at].some((at) => isDroppedByPause(job, at));
+  // Without an end, the first time stands for all, as during a suspension that holds.
+  if (isDropped && !start.needsPerson) return { ...start, is: "leftOut" };
   const [lost] = before.filter(({ is }) => is !== "starts").toSorted((a, b) => a.at - b.at);
   const newer = newerTime(job, tick, lost ? own.at : start.at);
   if (lost?.is === "leftOut" || newer !== undefined) {
@@ -162,7 +175,7 @@ function expiryOf(job: KnownJob, tick: number): number {
 
 /** undefined if a newer time takes its place. */
 export function tryProspect(job: KnownJob, retry: KnownJob["tries"][number]): Prospect | undefined {
-  const start = latest<Start>(retry, job.resumed);
+  const start = afterPlannedPause(job, latest<Start>(retry, job.resumed));
   const newer = dueAfter(job.schedule, Math.max(job.countsFrom, retry.tick)) ?? Infinity;
   const isReplaced = isOfSchedule(retry) && !startsAll(job) && newer <= start.at;
   return isReplaced ? undefined : { ...start, tick: retry.tick, is: "starts" };

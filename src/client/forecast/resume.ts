@@ -4,6 +4,7 @@ import { duration } from "../../base/text.ts";
 import { backlogRuleOf, catchUpOf } from "../../domain/gates/lateness.ts";
 import { MAX_COUNTED, rangeOf } from "../../domain/ledger/backlog.ts";
 import { isOfSchedule } from "../../domain/ledger/retries.ts";
+import type { JobPause } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
 import { delayText, forecastsIn, type Forecast } from "./forecast.ts";
 import type { KnownJob } from "./job.ts";
@@ -12,12 +13,26 @@ import { startsAll } from "./prospect.ts";
 /** @param job as if it was suspended already */
 export function suspensionSentences(job: KnownJob): string[] {
   if (job.resumed.needsPerson) return openEndSentences(job);
-  const { object, schedule, from, resumed } = job;
-  const held = rangeOf(schedule, from, schedule.lastDue(from, resumed.at - 1) ?? from);
+  return [heldSentence(job, job.from, job.resumed.at), ...startSentences(job, "on resume")];
+}
+
+/** For a pause that begins later. The runs before it decide what starts at its end, so only the rule is known. */
+export function plannedSentences(job: KnownJob, { from, until }: JobPause): string[] {
+  const rule = `On resume, ${missedRule(job.object.spec)}.`;
+  const before = job.schedule.lastDue(job.from, from - 1) ?? job.from;
+  if (until === Infinity) return [rule];
+  const isEmpty = job.schedule.lastDue(before, until - 1) === null;
+  return [heldSentence(job, before, until), ...(isEmpty ? [] : [rule])];
+}
+
+/** Of the times after `from` that are due before `end`. */
+function heldSentence(job: KnownJob, from: number, end: number): string {
+  const { object, schedule } = job;
+  const held = rangeOf(schedule, from, schedule.lastDue(from, end - 1) ?? from);
   const doubt = held && !job.isSure(held.last) ? ", unless a calendar says otherwise" : "";
   const runs = held ? runsText(object, held) : "No scheduled run";
   const fall = (held?.count ?? 1) === 1 ? "falls" : "fall";
-  return [`${runs} ${fall} into the suspension${doubt}.`, ...startSentences(job, "on resume")];
+  return `${runs} ${fall} into the suspension${doubt}.`;
 }
 
 /** @param when the moment of `job.resumed` */

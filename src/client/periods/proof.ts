@@ -184,20 +184,14 @@ export function isSpanOpen(object: LockedCronJob, { to }: Span, now: number): bo
   return to < Infinity && (told > now ? told : next) <= to;
 }
 
-/** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
-export function periodsSummary(
-  records: Records,
+/** The count of each state, and whether the proof passes. */
+export function verdictText(
+  object: LockedCronJob,
   rows: readonly PeriodRow[],
   span: Span,
   now: number,
 ): string {
-  if (rows.length === 0) return "No scheduled time of this span has come.\n";
-  const { object } = records;
-  const manual = manualRunsIn(records, rows, span);
-  const dated = manual.flatMap(({ job, told }) =>
-    told ? `${job} (${spansText(object, [told])})` : [],
-  );
-  const undated = manual.flatMap(({ job, told, outcome }) => (told ? [] : `${job} (${outcome})`));
+  if (rows.length === 0) return "No scheduled time of this span has come.";
   const counts = [...Map.groupBy(rows, ({ state }) => state)].map(
     ([state, some]) => `${some.length} ${state}`,
   );
@@ -206,6 +200,24 @@ export function periodsSummary(
     left === 0
       ? "Each is done once or closed"
       : `${left} ${left === 1 ? "is" : "are"} neither done once nor closed`;
+  return `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`;
+}
+
+/** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
+export function periodsSummary(
+  records: Records,
+  rows: readonly PeriodRow[],
+  span: Span,
+  now: number,
+): string {
+  const { object } = records;
+  const verdict = verdictText(object, rows, span, now);
+  if (rows.length === 0) return `${verdict}\n`;
+  const manual = manualRunsIn(records, rows, span);
+  const dated = manual.flatMap(({ job, told }) =>
+    told ? `${job} (${spansText(object, [told])})` : [],
+  );
+  const undated = manual.flatMap(({ job, told, outcome }) => (told ? [] : `${job} (${outcome})`));
   const periods = merged(rows.filter(({ previous }) => previous !== undefined).map(spanOf));
   const repeated = merged(rows.flatMap((row) => row.repeated ?? []));
   const early = rows.filter(isEarlyUnknown).map(spanOf);
@@ -213,7 +225,7 @@ export function periodsSummary(
     .filter(({ line }) => line?.outcome === "Succeeded" && (line.podFailures ?? 0) > 0)
     .map(({ line }) => `${line?.job} (${line?.podFailures})`);
   const lines = [
-    `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`,
+    verdict,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
     storedText(object, rows),
     early.length > 0 &&

@@ -64,6 +64,8 @@ export interface RetriedAll extends RunsChange {
   leftOut: number;
   /** How many of the chosen times get no run because they are not open, although they are not known to be done. */
   notOpen: number;
+  /** The text says more than what is requested. */
+  hasNotes: boolean;
 }
 
 /** @throws Refusal if the list says nothing of a named time */
@@ -93,7 +95,6 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
   const left = leftOut(records, selection, periods, now);
   const doubts = times ? [] : unlistedDoubts(records, span, now);
   const notOpen = unlisted.filter(({ row }) => !needsNoRun(row)).length + doubts.length;
-  const result = { selection, span, leftOut: left.count, notOpen };
   const notes = [
     ...unlisted.map(({ tick, row }) => notOpenText(records, tick, row)),
     ...left.notes,
@@ -101,6 +102,8 @@ export function retryAllRequested(stored: Records, wanted: RetryAll, now: number
     times ? "" : notKnownText(records, span),
     times ? "" : movedInNote(records, span),
   ].filter(Boolean);
+  const hasNotes = times ? notOpen + left.notes.length > 0 : notes.length > 0;
+  const result = { selection, span, leftOut: left.count, notOpen, hasNotes };
   const [first, last] = [periods[0]?.tick, periods.at(-1)?.tick];
   if (first === undefined || last === undefined)
     return {

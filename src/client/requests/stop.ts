@@ -185,9 +185,11 @@ function choose(object: LockedCronJob, open: readonly OpenRun[], { run, all }: S
 const mayRunBeside = (object: LockedCronJob): boolean =>
   isInFleet(object) && isUnlimited(object.spec);
 
+export const mayRunElsewhere = (object: LockedCronJob): boolean =>
+  (activeIn(object) ?? outsider(object)) !== undefined || mayRunBeside(object);
+
 function elsewhere(object: LockedCronJob): string {
-  const hasTurn = (activeIn(object) ?? outsider(object)) !== undefined;
-  if (!hasTurn && !mayRunBeside(object)) return "";
+  if (!mayRunElsewhere(object)) return "";
   const newest = newestRun(object);
   return newest === undefined
     ? `${here(object)}. For another cluster of the fleet, add --context`

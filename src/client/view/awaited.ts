@@ -54,7 +54,7 @@ export function lastTryOf(
     const { end, number } = last;
     if (isConfirmed(object, end)) return { ...last, end: { ...end, outcome: "Succeeded" } };
     if (mayHaveFinished(end)) return last;
-    const next = stateOf(jobOfTry(object.metadata.name, first, number + 1, end.tick), number + 1);
+    const next = stateOf(jobOfTry(first, number + 1, end.tick), number + 1);
     if (next.isOpen || next.end !== undefined) last = next;
     else if (ledger !== undefined || number > (object.spec.retry?.limit ?? 0)) return last;
     // The status lists only the first of the tries that wait.

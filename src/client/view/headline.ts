@@ -13,15 +13,15 @@ import { writtenTimes } from "../facts/schedule.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { NO_WAIT } from "../../domain/status/oldest-waiting.ts";
-import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
-import { isHeldBack, suspendedCronJob, withReference } from "../../domain/takeover/reference.ts";
+import { isHeldBack, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import type { Readable } from "../facts/records.ts";
 import { shownJobTime } from "../time/local.ts";
-import { actionsFor, TRIGGER, whileActive, type Action } from "../advice/actions.ts";
+import { TRIGGER, whileActive, type Action } from "../advice/actions.ts";
 import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "../advice/fleet.ts";
 import type { SeenNamed } from "../forecast/forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../periods/rows.ts";
 import { isUnderWay } from "../periods/row.ts";
+import { furtherPauseStatements, heldStatements } from "./pauses.ts";
 import { blockersFor } from "./held-up.ts";
 import { causeOfWait } from "./waiting.ts";
 import { isLeftByChoice, toldBy } from "./problem.ts";
@@ -76,7 +76,11 @@ export function headlineOf(
   const [result, ready] = [lastResult(facts, isQuiet, unproven), readiness(facts, isQuiet)];
   const { tone, title } = current[0] ?? (ready.statements.length > 0 ? ready : result);
   const parts = [...current, ...(tone === "Problem" ? [] : [result]), ready];
-  const statements = [...parts.flatMap((part) => part.statements), ...inFleet(facts)];
+  const statements = [
+    ...parts.flatMap((part) => part.statements),
+    ...furtherPauseStatements(facts, now),
+    ...inFleet(facts),
+  ];
   return {
     tone,
     title,
@@ -168,22 +172,16 @@ function running(facts: JobFacts): Headline {
   return { tone: "Running", title: runs[0]?.isEnding ? "Stopping" : "Running", statements };
 }
 
-function suspended({ object, now }: JobFacts): Headline {
-  const [reason, suspension] = [Reason.Suspended, suspensionOf(withReference(object), now)];
+function suspended(facts: JobFacts): Headline {
+  const { object, now } = facts;
   const title = goesOnElsewhere(object) ? "Suspended here" : "Suspended";
   const ready = conditionOf(object, "Ready");
   // To resume a template would start its work, such as a restore.
-  if (suspension === undefined || isHeldBack(object) || ready?.reason === Reason.OnRequest)
+  if (isHeldBack(object) || (ready?.reason === Reason.OnRequest && suspendedCronJob(object)))
     return { tone: "Idle", title, statements: [] };
-  const cronJob = suspendedCronJob(object);
-  const subject = cronJob === undefined ? "The job" : `Its CronJob ${cronJob}`;
-  const sentence = `${subject} is suspended${here(object)}${untilAndWhy(suspension, (ms) => shownJobTime(object, ms))}.`;
-  const details = ready?.reason === reason ? ready.message : undefined;
-  return {
-    tone: "Idle",
-    title,
-    statements: [{ reason, sentence, details, actions: actionsFor(object, { reason }) }],
-  };
+  const [first, ...others] = heldStatements(facts, now);
+  const details = ready?.reason === Reason.Suspended ? ready.message : undefined;
+  return { tone: "Idle", title, statements: first ? [{ ...first, details }, ...others] : [] };
 }
 
 const isProblem = ({ state }: JobFacts, reason: string): boolean =>

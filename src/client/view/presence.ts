@@ -13,6 +13,7 @@ import {
   processOf,
   runsIn,
 } from "../../domain/replicas/replica.ts";
+import { pauseRequests } from "../../domain/suspend/commanded.ts";
 import { openBackfills } from "../facts/requests.ts";
 import { hasCalendar } from "../facts/schedule.ts";
 import { openRuns, stopNameOf } from "../facts/runs.ts";
@@ -58,7 +59,7 @@ export function awaitsAnswer(seen: Seen): boolean {
   const { generation = 0, deletionTimestamp } = seen.object.metadata;
   if (deletionTimestamp !== undefined) return false;
   if ((seen.object.status?.observedGeneration ?? 0) < generation) return true;
-  return awaitsStop(seen) || awaitsStart(seen);
+  return awaitsStop(seen) || awaitsStart(seen) || pauseRequests(seen.object).length > 0;
 }
 
 /** Only the ledger tells a stop that no one has seen from pods that end slowly. */

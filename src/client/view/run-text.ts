@@ -8,7 +8,7 @@ import type { Try } from "../../domain/history/tries.ts";
 import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
 import type { Manual } from "../../domain/formats/run.ts";
 import { isLostInRestore } from "../../domain/ledger/lines.ts";
-import { shownNote } from "../../domain/suspend/suspension.ts";
+import { shownNote } from "../../domain/suspend/note.ts";
 import { shownJobTime } from "../time/local.ts";
 import { evictionAdvice, exitText, wasEvicted } from "../text/exit.ts";
 import { clauseOf } from "../text/meaning.ts";

@@ -6,6 +6,7 @@ import { anySlotOf } from "../../domain/ledger/slots.ts";
 import { pauseOf, type Suspension } from "../../domain/suspend/suspension.ts";
 import { createMutexStore, type MutexStore } from "../mutexes/store.ts";
 import { calendarUsers, createCalendars, type Calendars } from "./calendars.ts";
+import { createNames, type NameCache } from "./names.ts";
 import type { ScheduleCache } from "./schedules.ts";
 import { createWatches, type Watches } from "./watches.ts";
 import type { MutexBook } from "../context.ts";
@@ -34,6 +35,7 @@ export interface Caches {
   mutexes: MutexBook;
   mutexSweep: MutexSweep;
   marks: MarkBook;
+  names: NameCache;
   markRefusals: MarkRefusals;
   markSweep: MarkSweep;
   calendars: Calendars;
@@ -85,6 +87,7 @@ export function createCaches(
     on.changed(key);
     takeovers.jobChanged(key);
   });
+  const names = createNames({ owners, ledgers, marks, jobs });
   const members = membersOf(o, own, ledgers, on.changed);
   const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs, relations }, waiters);
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });
@@ -118,7 +121,7 @@ export function createCaches(
   const known = { ledgers, jobs, members, calendars, clusterPause };
   const takeovers: Takeovers = createTakeovers(o, unresolved, known, ownerChanged);
   const { watches } = takeovers;
-  const kept = { jobState, mutexes, marks, markRefusals, takeovers, relations };
+  const kept = { jobState, mutexes, marks, names, markRefusals, takeovers, relations };
   return { ...known, ...kept, mutexSweep, markSweep, watches, declaredAt: orders.declaredAt };
 }
 

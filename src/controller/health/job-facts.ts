@@ -3,6 +3,7 @@ import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
 import type { Context } from "../context.ts";
 import type { Caches } from "../caches/caches.ts";
+import { renameWaitFor } from "../ledger/predecessor.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import { fairly } from "../queue/priority-queue.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
@@ -10,7 +11,7 @@ import type { StatusExtensions } from "../status/writer.ts";
 
 /** What the metrics say of the LockedCronJobs for which this replica ranks first. `--job-metrics` takes the first ones. */
 export function* jobFacts(
-  { correctedClock }: Pick<Context, "correctedClock">,
+  context: Pick<Context, "correctedClock" | "names">,
   { watches, jobs, ledgers, members, clusterPause }: Caches,
   schedules: ScheduleCache,
   hasPods: (key: Key) => boolean,
@@ -20,14 +21,16 @@ export function* jobFacts(
     const owner = watches.owners.cached(key);
     if (!isAlive(owner) || !watches.knows(key) || members.rank(key) > 0) continue;
     const known = jobs.cached(key);
+    const ledger = ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key)) });
     const here = {
       owner,
       schedule: schedules.of(key, owner),
-      ledger: ledgerOf({ ledger: ledgerFor(owner, ledgers.cached(key)) }),
+      ledger,
+      renameWait: renameWaitFor(context, key, owner, ledger),
       jobs: known,
       hasPods: hasPods(key),
       clusterPause: clusterPause(),
-      now: correctedClock.now(),
+      now: context.correctedClock.now(),
     };
     yield { ...here, ...extensions?.factsOf(key, here) };
   }

@@ -6,13 +6,13 @@ import type { Stamp } from "../../base/clock.ts";
 import { splitKey, type Key } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
 import { addLogs } from "../../domain/history/failed-log.ts";
-import type { FailedLog } from "../../domain/formats/history.ts";
+import type { FailedLog, HistoryContents } from "../../domain/formats/history.ts";
 import { addRuns, MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { keptJobs, triesOf, type Tries } from "../../domain/history/tries.ts";
 import { parseLedger } from "../../domain/formats/ledger-json.ts";
 import { hasLostPast, type PastOf } from "../../domain/restore/restore.ts";
-import { resources, undefinedIfGone } from "../../kube/index.ts";
+import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { historyIn, isOwnedBy, objectWith, owningItself } from "../../kube/history.ts";
 import { withInferredPeriods } from "../../domain/migrations/history.ts";
 import type { HistoryBook, PeriodSource } from "../context.ts";
@@ -134,6 +134,8 @@ export function createHistoryBook(
       if (keeper !== undefined)
         add(key, batchOf(o, ledger, [{ job: run.job, read: keeper.of(key, run) }]), 0);
     },
+    continueFrom: async (key, former, { metadata: { namespace, uid } }) =>
+      copyHistory(o, key, former, { owner: uid, isSwept: await sweep.isPossible(namespace) }),
     flush(key) {
       const { since } = batches.get(key) ?? {};
       if (since === undefined || localAgeMs(since, o.localClock) > FLUSH_MS) return false;
@@ -204,7 +206,6 @@ async function write(
   { before, lines, logs, periods }: Addition,
   { owner, isSwept, most }: Keeping,
 ) {
-  const { client } = o;
   const kept = await historyIn(before);
   const isWanted = owner !== undefined && lines.length + logs.length > 0;
   if (!isWanted && (before === undefined || kept.problem !== undefined)) return;
@@ -214,6 +215,37 @@ async function write(
   const history = { runs: periods ? withInferredPeriods(runs, periods) : runs, days };
   const tries = triesIn(o, key, history.runs, kept.logs.length + logs.length);
   const next = { ...history, logs: addLogs(kept.logs, logs, o.keepFailedLogs, tries) };
+  await store(o, key, next, before, { owner, isSwept });
+}
+
+/** A replica that copies late finds newer runs there, and leaves them. A History that cannot be copied holds up no run. */
+async function copyHistory(
+  o: HistoryOptions,
+  key: Key,
+  former: Key,
+  keeping: Omit<Keeping, "most">,
+): Promise<void> {
+  const newestToken = ({ runs }: HistoryContents): number =>
+    Math.max(0, ...runsOfLines(runs).map(({ token = 0 }) => token));
+  try {
+    const [source, before] = [await historyIn(await stored(o, former)), await stored(o, key)];
+    const own = await historyIn(before);
+    const isNews =
+      source.runs.length > 0 && (own.runs.length === 0 || newestToken(own) < newestToken(source));
+    if (isNews && own.problem === undefined) await store(o, key, source, before, keeping);
+  } catch (error) {
+    if (!hasReason(error, "Forbidden", "Invalid")) throw error;
+    o.hooks.historyFailed(key, error);
+  }
+}
+
+async function store(
+  { client }: HistoryOptions,
+  key: Key,
+  next: HistoryContents,
+  before: HistoryObject | undefined,
+  { owner, isSwept }: Omit<Keeping, "most">,
+): Promise<void> {
   const object = await objectWith(next, key, owner, before);
   const how = { priority: "low", fieldValidation: "Ignore", metadataOnly: true } as const;
   if (before === undefined) {

@@ -10,6 +10,8 @@ import { isAlive } from "../../domain/decide/types.ts";
 import { MAX_CLOCK_SKEW_MS } from "../../domain/replicas/clock.ts";
 import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { apartFromBackfill } from "../../domain/gates/backfill.ts";
+import { orNone, present } from "../../base/present.ts";
+import { afterRequests } from "../../domain/suspend/commanded.ts";
 import { parseTime } from "../../base/text.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
@@ -79,7 +81,8 @@ export async function resume(
   // A deploy may have resumed the CronJob of a copy before any replica could guard it.
   const ranUntil = context.extensions.ranUntil(input.key, owner);
   if (ranUntil === undefined) return againIn(context, 200, "its CronJob is not known yet");
-  const { suspended: _, ...marked } = input.ledger;
+  const { suspended: _, pauses = [], ...rest } = input.ledger;
+  const marked = { ...rest, ...present({ pauses: orNone(afterRequests(pauses, [], now)) }) };
   const movedAt = parseTime(owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION]);
   const doneUntil = Math.max(movedAt, ranUntil);
   // Our clock may be behind the one that wrote the time.

@@ -1,10 +1,12 @@
 /** How a ledger is created: for a new LockedCronJob, for one that had a deleted namesake, and after a loss. */
-import { ORIGINAL_ANNOTATION } from "../../api/names.ts";
+import type { RestoreFacts } from "../../domain/restore/facts.ts";
+import { keyOf, ORIGINAL_ANNOTATION, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { ledgerOf, type LedgerState } from "../../domain/decide/types.ts";
 import { ledgerTroubleOf, withProblem } from "../../domain/decide/ledger.ts";
-import { firstLedger } from "../../domain/restore/first.ts";
+import { firstLedgerAfter } from "../../domain/restore/renamed.ts";
+import { readPredecessor } from "./predecessor.ts";
 import { isOutdated, type Ledger } from "../../domain/formats/ledger.ts";
 import { LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
@@ -36,6 +38,7 @@ type Makes =
   | Schedules
   | "jobs"
   | "owners"
+  | "names"
   | "locks"
   | "declaredAt"
   | "lockPrefix"
@@ -71,8 +74,8 @@ function markFor(
   context: Needs<"ledgers" | "marks">,
   key: string,
   { uid }: LedgerRecord,
+  mark: Mark | undefined,
 ): Mark | undefined {
-  const mark = context.marks.of(key);
   if (mark === undefined || context.ledgers.isWatched(key, uid)) return mark;
   const { endedAt: _, ...open } = mark;
   return open;
@@ -100,12 +103,21 @@ async function fill(
     warn(context, { owner }, EventReason.LedgerUnreadable, trouble.message);
     return againIn(context, TROUBLE_MS, "the ledger is corrupt while a POST may be in flight");
   }
+  const predecessor = await readPredecessor(context, key, owner);
+  if (typeof predecessor === "string") return againIn(context, 1_000, predecessor);
+  const { name, namespace } = owner.metadata;
+  const formerName = predecessor?.name === name ? undefined : predecessor?.name;
+  if (formerName !== undefined)
+    await context.history.continueFrom(key, keyOf(namespace, formerName), owner);
   const jobs = await context.jobs.list(key);
-  const mark = markFor(context, key, current);
+  const mark = markFor(context, key, current, predecessor?.mark);
   const pods = await context.jobs.livePods(key);
+  if (formerName !== undefined)
+    pods.push(...(await context.jobs.livePods(keyOf(namespace, formerName))));
   const scene = sceneOf(context, key, owner, jobs);
   const own = last?.ledger.owner === uid && old === undefined ? last.ledger : undefined;
-  const first = firstLedger(
+  const first = firstLedgerAfter(
+    formerName,
     {
       last: own,
       namesake: old,
@@ -132,7 +144,18 @@ async function fill(
     warn(context, { owner }, EventReason.LedgerUnreadable, withProblem(REBUILT, contents));
   }
   if (isRestored) warn(context, { owner }, EventReason.Restored, restoredText(ledger, scene));
-  const before: Pick<Mark, "past"> = own ?? old ?? mark ?? {};
+  afterFill(context, key, scene, { ledger, old, before: own ?? old ?? mark ?? {} });
+  return decideAgain("created");
+}
+
+/** @param old the ledger of a namesake, which `ledger` has replaced */
+function afterFill(
+  context: Needs<Makes>,
+  key: Key,
+  scene: RestoreFacts,
+  { ledger, old, before }: { ledger: Ledger; old: Ledger | undefined; before: Pick<Mark, "past"> },
+): void {
+  const { owner } = scene;
   reportPast(context, key, owner, before, { ledger, results: newIn(before.past, ledger.past) });
   if (old !== undefined && isOutdated(old))
     context.history.storePeriods(key, {
@@ -148,7 +171,6 @@ async function fill(
     if (run.lockKey !== "")
       void context.locks.release(run.lockKey, run.lockValue, LONGEST_LEASE_MS);
   }
-  return decideAgain("created");
 }
 
 /** Of the times in the gap before the new ledger, and of the manual runs that the lost one had claimed. */

@@ -12,14 +12,12 @@ import {
   MARK_TTL_MS,
   markOf,
 } from "../../domain/restore/mark.ts";
-import { markText, parseMark, parseToken, tokenText } from "../../domain/formats/mark-json.ts";
+import { parseMark, parseToken, tokenText } from "../../domain/formats/mark-json.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
 import { rfc3339 } from "../../base/text.ts";
-import type { CorrectedClock } from "../clocks.ts";
 import type { Context, Marks } from "../context.ts";
 import { recordEvent } from "../events.ts";
-import type { MarkStore } from "../interfaces.ts";
-import type { Memory } from "./memory.ts";
+import { createMarkWriter, type MarkWriterOptions } from "./writer.ts";
 
 /** One version of a ledger. */
 export interface Version {
@@ -38,19 +36,13 @@ export interface MarkBook extends Marks {
   renew(key: Key, mark: Mark): Promise<void>;
 }
 
-export interface MarkBookOptions {
-  markStore?: MarkStore | undefined;
-  memory: Memory;
-  correctedClock: CorrectedClock;
-  lockPrefix: string;
+export interface MarkBookOptions extends MarkWriterOptions {
   /** A person chose the id of this cluster, so another one may have it, too. */
   mayHaveTwin?: boolean;
   /** The newest version that the cache has had. */
   last(key: Key): Version | undefined;
   /** A mark has this time, which lies in the future. */
   onIgnored(key: Key, time: number): void;
-  /** See `answered` of MarkStore. */
-  onAnswer?(key: Key, refusal: string | undefined): void;
 }
 
 /** After a restore, Redis may start as late as the operator. What is late already waits so long for it, ms. */
@@ -75,8 +67,7 @@ function beforeRestore(last: Version): Mark {
 
 export function createMarkBook(o: MarkBookOptions): MarkBook {
   const { markStore: store, memory, correctedClock } = o;
-  const nameOf = (key: Key): string => `${o.lockPrefix}:mark:${key}`;
-  const answerTo = (key: Key) => (refusal?: string) => o.onAnswer?.(key, refusal);
+  const { nameOf, keep, raise, renew } = createMarkWriter(o);
   /** Texts in Redis that count for nothing here. They would keep our marks out. */
   const ignored = new Map<Key, string>();
 
@@ -99,12 +90,6 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     return isSure;
   }
 
-  async function renew(key: Key, mark: Mark): Promise<void> {
-    const ttlMs = MARK_TTL_MS - Math.max(0, correctedClock.now() - (mark.endedAt ?? Infinity));
-    if (ttlMs < 1) return;
-    await store?.raise(nameOf(key), markText(mark), Math.floor(ttlMs), undefined, answerTo(key));
-  }
-
   return {
     renew,
     of: memory.get,
@@ -115,8 +100,7 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       if (contents.state !== "present") return;
       const replaces = ignored.get(key);
       ignored.delete(key);
-      const text = markText(markOf(contents.ledger, generation));
-      await store.raise(nameOf(key), text, MARK_TTL_MS, replaces, answerTo(key));
+      await raise(key, markOf(contents.ledger, generation), MARK_TTL_MS, replaces);
     },
     awaitsRedis(dueAt) {
       if (store === undefined || memory.isInformed) return false;
@@ -134,13 +118,14 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       // A person has put an older copy in its place.
       if (last !== undefined && last.ledger.token > ledger.token)
         memory.keep(key, remembered(last));
+      if (ledger.formerNames !== undefined) keep(key, remembered({ ledger, generation }));
       const mark = memory.get(key);
       if (mark !== undefined && !isAhead(mark, ledger, generation)) memory.forget(key);
     },
     deleted(key, last, isFinal) {
       const mark = isFinal ? ended(last, correctedClock.now()) : remembered(last);
       ignored.delete(key);
-      memory.keep(key, mark);
+      keep(key, mark);
       if (isFinal) void renew(key, mark);
     },
     keep(ledgers) {
@@ -148,7 +133,7 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
       memory.mostAtRestore = Math.max(memory.mostAtRestore, all.length);
       for (const [key] of all) {
         const last = o.last(key);
-        if (last !== undefined) memory.keep(key, beforeRestore(last));
+        if (last !== undefined) keep(key, beforeRestore(last));
       }
     },
   };

@@ -61,6 +61,7 @@ const FIELDS = {
     unknownSpan: true,
   } satisfies Record<keyof OpenTimesStatus, true>,
   skips: true,
+  pauses: true,
   backfill: { id: true, cursor: true },
   restore: { time: true, problem: true, mayHaveRun: true },
   cronJob: {

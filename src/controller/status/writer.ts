@@ -20,12 +20,15 @@ import { nextLossAt } from "../../domain/status/lost-node.ts";
 import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus, type ExtendedFacts, type AddedFacts } from "../../domain/wiring/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
+import { nextPauseChange } from "../../domain/suspend/suspension.ts";
 import { versionOf } from "../../domain/job/provider.ts";
 import { undefinedIf } from "../../kube/errors.ts";
 import { resources, type KubeClient } from "../../kube/index.ts";
 import type { Context } from "../context.ts";
 import type { Jobs, LedgerRecord, Ledgers, Members, PodEnds } from "../interfaces.ts";
 import type { JobState } from "../job-state.ts";
+import { lastingWait } from "../../domain/restore/renamed.ts";
+import { renameWaitFor } from "../ledger/predecessor.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { Agenda } from "../queue/agenda.ts";
@@ -51,7 +54,14 @@ export interface StatusExtensions {
   reportHealth(key: Key, why: Reason | undefined): Promise<number>;
 }
 
-type Needed = "owners" | "correctedClock" | "clusterPause" | "relations" | "events" | "onStep";
+type Needed =
+  | "owners"
+  | "correctedClock"
+  | "clusterPause"
+  | "relations"
+  | "events"
+  | "onStep"
+  | "names";
 
 export interface WriterContext extends Pick<Context, Needed | "replica" | "sharedMutexNamespaces"> {
   ledgers: Pick<Ledgers, "cached" | "read">;
@@ -180,7 +190,8 @@ export function createStatusWriter(
 function changesAt(facts: ExtendedFacts): number {
   const calendarsAt = calendarHealth(facts.schedule, facts.now)?.changesAt ?? Infinity;
   const successAt = checkSuccess(facts).changesAt;
-  return Math.min(successAt, firstWaitAt(facts), calendarsAt, nextLossAt(facts));
+  const pausesAt = nextPauseChange(facts.owner, facts.now, facts.ledger);
+  return Math.min(successAt, firstWaitAt(facts), calendarsAt, nextLossAt(facts), pausesAt);
 }
 
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */
@@ -205,7 +216,10 @@ function factsOf(
 ): ExtendedFacts {
   const { owner } = known;
   const schedule = options.schedules.of(key, owner);
-  const here = { ...known, clusterPause: context.clusterPause(), schedule };
+  const renameWait =
+    renameWaitFor(context, key, owner, known.ledger) ??
+    (known.ledger ? undefined : lastingWait(owner));
+  const here = { ...known, clusterPause: context.clusterPause(), schedule, renameWait };
   return {
     ...here,
     replicas: context.members.live(owner.metadata.namespace),

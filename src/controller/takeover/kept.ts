@@ -1,5 +1,5 @@
 /** What is kept of a CronJob. */
-import { isToCover, type CronJob } from "../../api/cron-job.ts";
+import { IGNORE_HEALTH_ANNOTATION, isToCover, type CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION, TAKEOVER_LABEL } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
@@ -40,6 +40,7 @@ export function keptOfCronJob(
         : packed({ ...spec, schedule: clipped(spec.schedule, MAX_KEPT_SCHEDULE) }),
     status: present({ lastScheduleTime, lastSuccessfulTime, active }),
     ...present({ ttlSeconds }),
+    ...(metadata.annotations?.[IGNORE_HEALTH_ANNOTATION] && { hasHealthAnnotation: true as const }),
     images: cut(imagesOf({ spec })),
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);

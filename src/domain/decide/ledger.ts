@@ -1,4 +1,5 @@
 /** Decides about a ledger that is missing, or cannot be used. */
+import { formerNameOf } from "../objects/formerly.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isFromVelero } from "../objects/velero.ts";
@@ -34,6 +35,11 @@ const LEDGER_HEAD_START_MS = 10_000;
 /** Velero does not replace what exists. So it gets this time to restore the Ledger, the History and the Jobs, ms. */
 const AWAIT_VELERO_MS = 20_000;
 
+/** What it waits for has another key, so no watch wakes it. A look reads only caches, ms. */
+const RENAME_LOOK_MS = 2_000;
+/** Creation times have whole seconds. After this time, each job exists that rename.ts takes for the earlier one, ms. */
+const SAME_DEPLOY_MS = 2_000;
+
 /** The step `initLedger`, or `nothing` while Velero or a replica of an earlier rank may still create the ledger. */
 export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision {
   // Any replica may do it. Each rank waits longer, because the next one would only meet AlreadyExists. Thousands may be new.
@@ -41,6 +47,13 @@ export function initLedger(input: DecisionInput, owner: LockedCronJob): Decision
   if (isFromVelero(owner) && !isTime(input, createdAt + AWAIT_VELERO_MS)) {
     return nothing(Reason.Restored, "Velero may still restore its records");
   }
+  const { renameWait } = input;
+  if (renameWait !== undefined && renameWait.leftOver === undefined) {
+    input.wait(input.now + RENAME_LOOK_MS);
+    return nothing(renameWait.reason, renameWait.message);
+  }
+  if (formerNameOf(owner) !== undefined && !isTime(input, createdAt + SAME_DEPLOY_MS))
+    return nothing(Reason.StandBy, "the job that it continues may be created in the same second");
   // A predecessor may have left a time that is due already.
   const isSuccessor =
     input.mark !== undefined ||

@@ -4,11 +4,12 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { whileStopped } from "../gates/pauses.ts";
-import { isMarked, resumeOf } from "../suspend/pause.ts";
+import { isMarked, resumeOf, stoppedUntil } from "../suspend/pause.ts";
+import { nextPauseChange } from "../suspend/suspension.ts";
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import type { PolicyInput } from "./types.ts";
 import { isOurTurn } from "./timing.ts";
-import type { Decision } from "./steps.ts";
+import { nothing, type Decision } from "./steps.ts";
 
 /** The step `resetFailures`, `resume` or `noteSuspend`; undefined when the ledger is up to date, or another rank goes first. */
 export function decidePause({ input, owner, ledger }: PolicyInput): Decision | undefined {
@@ -19,8 +20,14 @@ export function decidePause({ input, owner, ledger }: PolicyInput): Decision | u
     return { do: "resetFailures", request, reason: Reason.Resumed, message };
   }
   const stopped = whileStopped({ owner, ledger, now: input.now });
+  const changeAt = nextPauseChange(owner, input.now, ledger);
+  input.wait(changeAt);
   if (stopped.is !== "wait") {
     if (ledger.suspended !== true) return undefined;
+    // A pause is planned for 01:00, and a replica whose clock is ahead has set the flag already.
+    const coming =
+      changeAt - input.now <= MAX_CLOCK_SKEW_MS && stoppedUntil(owner, ledger, changeAt);
+    if (coming && isMarked(ledger, coming)) return nothing(Reason.Suspended, "a pause begins");
     const then =
       owner.spec.onResume === "FromNow"
         ? "runs count from now on"
@@ -37,7 +44,8 @@ export function decidePause({ input, owner, ledger }: PolicyInput): Decision | u
     until - input.now <= MAX_CLOCK_SKEW_MS;
   if (hasEnded || isMarked(ledger, until)) return undefined;
   // The first rank has its head start again for each edit that suspends, and for each new pause.
-  const version = reason === Reason.Suspended ? owner.metadata.generation : ledger.lastFailure;
+  const edit = `${owner.metadata.generation} ${ledger.token} ${until}`;
+  const version = reason === Reason.Suspended ? edit : ledger.lastFailure;
   return isOurTurn(input, `${reason} ${version}`)
     ? { do: "noteSuspend", until, reason, message }
     : undefined;

@@ -1,5 +1,5 @@
 /**
- * Decides the changes of the queue of backfills and retries, and of the list of open times. Each rank makes them at once, so that no
+ * Decides the changes of the queue of backfills and retries, of the list of open times, and of the pauses. Each rank makes them at once, so that no
  * replica decides a scheduled time without knowing what is asked for: a skip that arrives at 01:59:59 must stop the run of 02:00. In a
  * fleet these steps need no ownership.
  */
@@ -13,6 +13,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { hasEnded, needsNoAcceptance } from "../requests/taken.ts";
 import type { Backfill } from "../formats/request.ts";
 import { replacedIn } from "../requests/replaced.ts";
+import { newPauseRequests } from "../requests/pauses.ts";
 import { nextResolution } from "../requests/resolve.ts";
 import { newRequest } from "../requests/accept.ts";
 import { isReadyToAdopt, offeredRequest } from "../after/adopt.ts";
@@ -62,11 +63,17 @@ export function decideQueue(
     replacedIn(owner).length === 0;
   if (hasNothingToChange) return undefined;
   if (isClockWrong(input) || ledgerTroubleOf(input.ledger)) return undefined;
-  for (const decideOne of [resolve, endElsewhere, cancel, extend, accept, adopt]) {
+  for (const decideOne of [notePause, resolve, endElsewhere, cancel, extend, accept, adopt]) {
     const step = decideOne({ input, owner, ledger });
     if (step !== undefined && unlessPaused(input, step)) return step;
   }
   return undefined;
+}
+
+function notePause({ owner, ledger }: Known): Decision | undefined {
+  const [asked] = newPauseRequests(owner, ledger);
+  const reason = asked?.begins ? Reason.Suspended : Reason.Resumed;
+  return asked && { do: "notePause", asked, reason, message: `request ${asked.id} is new` };
 }
 
 /** Records a confirmation or a skip that a person has asked for. */

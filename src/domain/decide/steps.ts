@@ -1,5 +1,6 @@
 /** Declares the steps that a decision can ask for, and their traits. controller/effects.ts carries the steps out. */
 import { Reason, type EventReason } from "../../api/reasons.ts";
+import type { PauseRequest } from "../formats/pause.ts";
 import type { Upstream } from "../after/progress.ts";
 import type { OutdatedClaim } from "../gates/outdated.ts";
 import type { JobView } from "../job/job.ts";
@@ -48,6 +49,8 @@ export type Action =
   | { do: "replaceJob"; job: JobView }
   /** Removes our finalizer from a Ledger that is being deleted. */
   | { do: "releaseLedger" }
+  /** Records a request of `suspend` or `resume`. */
+  | { do: "notePause"; asked: PauseRequest }
   /** Sets the ledger's flag `suspended`. */
   | { do: "noteSuspend"; until: number }
   /** Removes that flag. `keepsTimes`: missed times stay due, whatever onResume says. `since`: the latest end of the suspension, ms. */
@@ -202,6 +205,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   skipRun: ["misses"],
   replaceJob: [],
   releaseLedger: [],
+  notePause: ["misses"],
   noteSuspend: [],
   resume: ["misses"],
   resetFailures: ["isEdit"],

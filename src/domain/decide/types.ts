@@ -1,4 +1,5 @@
 /** Declares what a decision is given and where fleets and takeovers join it, with the small functions that all decisions share. */
+import type { RenameWait } from "../restore/rename.ts";
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { OutsideFacts } from "../gates/types.ts";
@@ -67,6 +68,8 @@ export interface Snapshot extends OutsideFacts {
   generation?: number | undefined;
   /** A checkpoint that was ahead of the cached ledger. */
   mark?: Mark | undefined;
+  /** Why it must not get a ledger yet. Only without one. */
+  renameWait?: RenameWait | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt?: number | undefined;
   /** The Jobs with our label that belong to this LockedCronJob, as the cache has them. */

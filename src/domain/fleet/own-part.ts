@@ -28,7 +28,7 @@ export interface Here {
 
 function isOff({ owner, ledger, schedule, clusterPause, now }: Here): boolean {
   if (schedule?.ok !== true || clusterPause !== undefined) return true;
-  if (suspensionOf(owner, now) !== undefined) return true;
+  if (suspensionOf(owner, now, ledger) !== undefined) return true;
   return schedule.schedule.next(Math.min(now, ticksFrom(ledger))) === null;
 }
 

@@ -3,6 +3,7 @@ import * as v from "valibot";
 import { parseJson } from "../../base/json.ts";
 import { DNS_LABEL } from "../../api/names.ts";
 import type { Reason } from "../../api/reasons.ts";
+import { PAUSE } from "./pause.ts";
 import { OPEN_TIMES, REQUESTED } from "./open-times-json.ts";
 import { MAX_LISTED_TIMES } from "./open-times.ts";
 import { CURSOR } from "./cursor-json.ts";
@@ -211,6 +212,7 @@ export const LEDGER = openObject<Omit<Ledger, "unbooked">>()({
   version: number,
   owner: text,
   formerOwners: v.optional(texts),
+  formerNames: v.optional(texts),
   schedule: text,
   anchor: number,
   lastTick: number,
@@ -252,6 +254,7 @@ export const LEDGER = openObject<Omit<Ledger, "unbooked">>()({
       span: text,
     }),
   ),
+  pauses: v.optional(v.array(PAUSE)),
   suspended: v.optional(v.boolean()),
   suspendedUntil: v.optional(number),
   missed: number,

@@ -11,6 +11,7 @@ import type { FleetPart } from "./turn.ts";
 import type { RequestQueue } from "./request.ts";
 import type { Past, PastRun } from "./past-run.ts";
 import type { PeriodCursor } from "./cursor.ts";
+import type { Pause } from "./pause.ts";
 import type { OpenTimes } from "./open-times.ts";
 
 /** The format of a ledger's JSON. A replica writes only this one, reads each older one, and leaves a newer one alone. */
@@ -42,6 +43,8 @@ export interface Identity {
   owner: string;
   /** The start of the uids of its newest predecessors, oldest first. */
   formerOwners?: string[];
+  /** The other names of its newest predecessors, oldest first: see restore/renamed.ts. */
+  formerNames?: string[];
 }
 
 /**
@@ -67,7 +70,7 @@ export interface ScheduleState {
  * ledger/retries.ts writes the tries, and ledger/external-jobs.ts the external Jobs.
  */
 export interface OpenRuns {
-  /** The newest fencing token. A line that confirms or gives up a time takes one, too (requests/resolve.ts, periods/given-up.ts). */
+  /** The newest fencing token. A change of the pauses takes one too, and so does a line that confirms or gives up a time. */
   token: number;
   runs: Run[];
   /** The active ones, and the newest that have ended. */
@@ -132,6 +135,8 @@ export interface TakenRequests {
  * fields, and controller/ledger/change.ts carries them out.
  */
 export interface SuspensionState {
+  /** Those of `lockedcron suspend`. requests/pauses.ts writes them, and they may have ended since. */
+  pauses?: Pause[];
   /** The job is suspended or paused, or was not resumed yet. */
   suspended?: boolean;
   /**

@@ -1,4 +1,5 @@
 /** This file reads and writes the form in which Redis stores a checkpoint. */
+import { isJobName } from "../../api/names.ts";
 import { CURSOR } from "./cursor-json.ts";
 import { type Past, type PastRun, runOfLine } from "./past-run.ts";
 import { integer, openObject, number, texts, text, fits } from "./schema.ts";
@@ -7,15 +8,23 @@ import { OPEN_TIMES } from "./open-times-json.ts";
 import { migrateMark } from "../migrations/mark.ts";
 import { parseJson } from "../../base/json.ts";
 import { isRecord } from "../../base/is-record.ts";
+import { PAUSE, unverified } from "./pause.ts";
+import { present } from "../../base/present.ts";
 import type { Mark } from "./mark.ts";
 
 /** From this bound a token can still go on counting exactly, and each time up to it is a valid date. */
 const safeInteger = integer(0, 2 ** 52);
 
+/** Of a job in the same namespace. */
+const name = v.pipe(text, v.check(isJobName));
+const names = v.array(name);
+
 const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
   token: safeInteger,
   generation: number,
   owners: texts,
+  formerNames: v.optional(names),
+  continuedBy: v.optional(name),
   schedule: text,
   settled: safeInteger,
   gaps: v.optional(openObject<Mark["gaps"]>()({ until: safeInteger, open: v.array(safeInteger) })),
@@ -24,6 +33,7 @@ const MARK = openObject<Omit<Mark, "isHere" | "active">>()({
   succeeded: v.optional(safeInteger),
   failures: safeInteger,
   suspended: v.optional(v.boolean()),
+  pauses: v.optional(v.array(PAUSE)),
   moved: v.optional(v.boolean()),
   movedTimes: v.optional(v.array(v.tuple([number, number]))),
   taken: texts,
@@ -52,7 +62,9 @@ export function parseMark(text: string): Mark | undefined {
     { ...stored, token: Number(token), generation: Number(generation) },
     MARK,
   );
-  return mark?.past === undefined ? mark : { ...mark, past: withoutVerifiedNames(mark.past) };
+  if (mark === undefined) return undefined;
+  const past = mark.past && withoutVerifiedNames(mark.past);
+  return { ...mark, ...present({ past, pauses: mark.pauses?.map(unverified) }) };
 }
 
 /** Whoever can write to Redis must not put a checked name into the history. Such lines go to the History at once, so few are lost. */

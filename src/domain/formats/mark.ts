@@ -5,6 +5,7 @@
 import type { MovedTime } from "./ledger.ts";
 import type { OpenTimes } from "./open-times.ts";
 import type { PeriodCursor } from "./cursor.ts";
+import type { Pause } from "./pause.ts";
 import type { Past } from "./past-run.ts";
 import type { Manual } from "./run.ts";
 
@@ -17,6 +18,10 @@ export interface Position {
 export interface Mark extends Position {
   /** The start of the uid of the LockedCronJob, after those of its newest predecessors. */
   owners: string[];
+  /** As in the ledger. The checkpoint is also kept under each of these names, where it has `continuedBy`. */
+  formerNames?: string[];
+  /** The name of the job that it was made from. */
+  continuedBy?: string;
   /** The schedule as the ledger has it, or the hash of a long schedule. */
   schedule: string;
   /** Each scheduled time up to this one got its Job, or was recorded as missed, ms. */
@@ -32,6 +37,7 @@ export interface Mark extends Position {
   failures: number;
   suspended?: boolean;
   /** As in the ledger. */
+  pauses?: Pause[];
   moved?: boolean;
   movedTimes?: MovedTime[];
   /** Digests of the requests that were carried out. */

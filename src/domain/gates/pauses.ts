@@ -32,6 +32,9 @@ export function whileStopped({
   if (until === undefined) return OPEN;
   const [reason, message] = isPaused(owner.spec, ledger)
     ? [Reason.PausedAfterFailures, pausedText(owner)]
-    : [Reason.Suspended, `it is suspended${untilAndWhy(suspensionOf(owner, now) ?? { until })}`];
+    : [
+        Reason.Suspended,
+        `it is suspended${untilAndWhy(suspensionOf(owner, now, ledger) ?? { until })}`,
+      ];
   return waitOn(itself(owner), reason, message, until);
 }

@@ -1,7 +1,7 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
 import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
 import { jobOfTry } from "../ledger/retries.ts";
-import { kindOfRun } from "../ledger/run-kind.ts";
+import { kindOfRun, type RunRecord } from "../ledger/run-kind.ts";
 
 export interface Try {
   /** The Job of try 1, which names the run. */
@@ -12,8 +12,7 @@ export interface Try {
 /** By the name of the Job. A run with only one try is left out. */
 export type Tries = ReadonlyMap<string, Try>;
 
-export interface JobAndTime {
-  readonly job?: string | undefined;
+export interface JobAndTime extends RunRecord {
   /** The scheduled time, ms. */
   readonly tick?: number | undefined;
 }
@@ -25,16 +24,16 @@ export interface JobAndTime {
  */
 export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
   const tries = new Map<string, Try>();
-  const isFurther = (job = ""): boolean => kindOfRun({ job }, name) === "retry";
-  if (!runs.some(({ job }) => isFurther(job))) return tries;
+  const isFurther = (run: JobAndTime): boolean => kindOfRun(run, name) === "retry";
+  if (!runs.some(isFurther)) return tries;
   for (const [tick = 0, same] of Map.groupBy(runs, (run) => run.tick)) {
     const jobs = same.flatMap(({ job }) => job ?? []);
-    const open = new Set(jobs.filter(isFurther));
+    const open = new Set(same.filter(isFurther).map(({ job }) => job));
     const scheduled = [true, false].map((isFine) => jobName(name, tick, isFine));
     const firsts = new Set([...jobs.filter((job) => !open.has(job)), ...scheduled]);
     for (let number = 2; open.size > 0 && number <= MAX_RETRY_LIMIT + 1; number++) {
       for (const first of firsts) {
-        const job = jobOfTry(name, first, number, tick);
+        const job = jobOfTry(first, number, tick);
         if (open.delete(job)) tries.set(job, { first, number }).set(first, { first, number: 1 });
       }
     }

@@ -230,7 +230,7 @@ function deadlineOf(spec: Record<string, unknown>, { lock }: Run): object {
 const timeEnv = (name: string, ms: number | undefined): EnvVar[] =>
   ms === undefined ? [] : [{ name, value: new Date(ms).toISOString() }];
 
-function runEnv(
+export function runEnv(
   run: Run,
   { timestamp, formerDate, names, previous, lastSuccess, moved, previousMoved }: Occasion,
 ): EnvVar[] {

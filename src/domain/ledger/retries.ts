@@ -22,11 +22,13 @@ export const manualOfTry = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retr
 
 /**
  * The Job of the second try, or of a later one.
- * @param name of the LockedCronJob
- * @param first the Job of try 1
+ * @param first the Job of try 1. It begins with the name that the LockedCronJob had then
  */
-export const jobOfTry = (name: string, first: string, number: number, tick: number): string =>
-  manualJobName(name, manualOfTry({ id: `${first.slice(name.length + 1)}-${number}` }), tick);
+export function jobOfTry(first: string, number: number, tick: number): string {
+  const end = first.lastIndexOf("-");
+  const id = `${first.slice(end + 1)}-${number}`;
+  return manualJobName(first.slice(0, end), manualOfTry({ id }), tick);
+}
 
 /** The number of a run's try. Its first Job is try 1. */
 export const tryOf = (request: Manual | undefined): number =>
@@ -36,7 +38,7 @@ export const tryOf = (request: Manual | undefined): number =>
 export function jobBeforeTry(name: string, retry: Pick<Retry, "id" | "tick">): string {
   const first = `${name}-${retry.id.slice(0, retry.id.lastIndexOf("-"))}`;
   const number = tryOf(manualOfTry(retry)) - 1;
-  return number === 1 ? first : jobOfTry(name, first, number, retry.tick);
+  return number === 1 ? first : jobOfTry(first, number, retry.tick);
 }
 
 /** Whether try 1 was a run of the schedule. The id begins with the end of that Job's name, and only a scheduled Job has a digit there. */
@@ -85,7 +87,7 @@ export function jobsOfTriggers(
     if (kindOfRun({ job, replica }, name) === "trigger") tries.set(job, { first: job, number: 1 });
     const { first, number = 0 } = tries.get(job) ?? {};
     if (first === undefined) continue;
-    const next = jobOfTry(name, first, number + 1, tick);
+    const next = jobOfTry(first, number + 1, tick);
     tries.set(next, { first, number: number + 1 });
   }
   return new Set(tries.keys());

@@ -44,7 +44,9 @@ export const isExternal = ({ replica }: RunRecord): boolean => replica === FROM_
 export function kindOfRun(run: RunRecord, name?: string): Manual["kind"] | undefined {
   if (isExternal(run)) return "trigger";
   const { job = "" } = run;
-  const suffix = job.slice(name?.length ?? job.lastIndexOf("-"));
+  // The history of a renamed job also has Jobs with its former name.
+  const isOwnName = name !== undefined && run.replica === undefined && job.startsWith(`${name}-`);
+  const suffix = job.slice(isOwnName ? name.length : job.lastIndexOf("-"));
   const letter = /^-([a-z])[0-9a-z]{9}$/.exec(suffix)?.[1];
   return MANUAL_KINDS.find((kind) => LETTERS[kind] === letter);
 }

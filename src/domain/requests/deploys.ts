@@ -4,16 +4,12 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
 import { present } from "../../base/present.ts";
-import { deployerOf, hasFieldsToDisown, isApplier, LAST_APPLIED } from "./managers.ts";
+import { hasFieldsToDisown, isApplier, LAST_APPLIED } from "./managers.ts";
 import { managersOf, owns, type Path } from "../objects/managed-fields.ts";
 
 export interface DeployFacts {
   /** A deploy could conflict with what a person has written: see managers.ts. */
   hasFieldsToDisown?: true;
-  /** spec.suspend is true, and no deploy has written it. */
-  isSuspendedByHand?: true;
-  /** The field manager of the deploy that has written false into spec.suspend. */
-  resumedBy?: string;
   /** The job has a cronJobRef, and its concurrencyPolicy Forbid is known to come from its author. */
   statesPolicy?: true;
 }
@@ -28,13 +24,8 @@ export const deploysOf = (owner: CopyWithDeploys | undefined): DeployFacts => ow
  * @param object with its managedFields
  */
 export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deploys"> {
-  const isSuspended = object.spec.suspend === true;
-  const hasManagers = managersOf(object).length > 0;
-  const deployer = deployerOf(object, ["spec", "suspend"]);
   const deploys: DeployFacts = present({
     hasFieldsToDisown: hasFieldsToDisown(object) || undefined,
-    isSuspendedByHand: (hasManagers && isSuspended && deployer === undefined) || undefined,
-    resumedBy: isSuspended ? undefined : deployer,
     statesPolicy: statesPolicy(object) || undefined,
   });
   return Object.keys(deploys).length === 0 ? {} : { deploys };

@@ -6,22 +6,14 @@
 import { PERSON_MANAGERS } from "../../api/managers.ts";
 import {
   BACKFILL_BY_ANNOTATION,
-  DEPLOYED_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
   QUEUED_REQUEST_PREFIX,
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_BY_ANNOTATION,
 } from "../../api/names.ts";
 import { isRecord, valueAt } from "../../base/is-record.ts";
-import { fieldsOf } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
-import {
-  type ManagedFields,
-  type Path,
-  managersOf,
-  owns,
-  annotationPath,
-} from "../objects/managed-fields.ts";
+import { type ManagedFields, managersOf, owns } from "../objects/managed-fields.ts";
 
 export const LAST_APPLIED = "kubectl.kubernetes.io/last-applied-configuration";
 
@@ -36,12 +28,6 @@ export const isApplier = ({ operation, subresource }: ManagedFields): boolean =>
 
 /** Whether the manager uses server-side apply, or is Helm 3, whose release Helm 4 may continue with it. */
 const mayApply = (entry: ManagedFields): boolean => isApplier(entry) || entry.manager === "helm";
-
-/** The tool that has written a field from a manifest; undefined if none has. */
-export const deployerOf = (object: Annotated, path: Path): string | undefined =>
-  managersOf(object).find(
-    (entry) => owns(entry, path) && (mayApply(entry) || owns(entry, annotationPath(LAST_APPLIED))),
-  )?.manager;
 
 /** No manifest has these annotations. Their manager tells the history which program has made a request. */
 const staysOwned = (field: string): boolean =>
@@ -67,29 +53,13 @@ export function hasFieldsToDisown(object: Annotated): boolean {
 }
 
 /** The managedFields in which no deploy conflicts with a person. */
-function releasedFields(object: Annotated): ManagedFields[] {
-  const entries = managersOf(object);
-  const deployed = annotationPath(DEPLOYED_ANNOTATION);
-  // The annotation `deployed` names a tool. That tool becomes its manager, so that its next deploy removes the annotation.
-  const nextManager = entries.some((entry) => isPerson(entry) && owns(entry, deployed))
-    ? fieldsOf(object.metadata.annotations?.[DEPLOYED_ANNOTATION] ?? "")?.["manager"]
-    : undefined;
-  return entries.flatMap((entry) => {
-    const owned = ownedAnnotations(entry);
-    if (isPerson(entry)) {
-      const kept = Object.entries(owned).filter(([field]) => staysOwned(field));
-      const fieldsV1 = { "f:metadata": { "f:annotations": Object.fromEntries(kept) } };
-      return kept.length === 0 ? [] : { ...entry, fieldsV1 };
-    }
-    if (nextManager === undefined || !isApplier(entry) || entry.manager !== nextManager)
-      return entry;
-    const metadata = {
-      ...(valueAt(entry.fieldsV1, "f:metadata") as object | undefined),
-      "f:annotations": { ...owned, [`f:${DEPLOYED_ANNOTATION}`]: {} },
-    };
-    return { ...entry, fieldsV1: { ...entry.fieldsV1, "f:metadata": metadata } };
+const releasedFields = (object: Annotated): ManagedFields[] =>
+  managersOf(object).flatMap((entry) => {
+    if (!isPerson(entry)) return entry;
+    const kept = Object.entries(ownedAnnotations(entry)).filter(([field]) => staysOwned(field));
+    const fieldsV1 = { "f:metadata": { "f:annotations": Object.fromEntries(kept) } };
+    return kept.length === 0 ? [] : { ...entry, fieldsV1 };
   });
-}
 
 /** The merge patch that releases the fields; undefined when there are none. It applies only to this version. */
 export function disownPatch(

@@ -1,6 +1,6 @@
 /**
  * This file parses the annotations `request.*`. Each holds one thing that a command or the page has asked for: a backfill or a retry, a
- * cancellation, a person's word on times, or the name of the person who stops Jobs. Pure.
+ * cancellation, a person's word on times, a change of the pauses, or the name of the person who stops Jobs. Pure.
  */
 import * as v from "valibot";
 import {
@@ -12,7 +12,12 @@ import {
   text as anyText,
   texts,
 } from "../formats/schema.ts";
-import { BACKFILL_ANNOTATION, QUEUED_REQUEST_PREFIX } from "../../api/names.ts";
+import { PAUSE_REQUEST, type PauseRequest } from "../formats/pause.ts";
+import {
+  BACKFILL_ANNOTATION,
+  PAUSE_REQUEST_PREFIX,
+  QUEUED_REQUEST_PREFIX,
+} from "../../api/names.ts";
 import type { TimeSpan } from "../formats/span.ts";
 import { backfillOfFields, fieldsOf, type Parsed } from "./annotations.ts";
 import type { Annotated } from "../objects/annotations.ts";
@@ -64,7 +69,7 @@ export interface Cancellation {
   user?: string;
 }
 
-export type AnyQueued = QueuedBackfill | Cancellation | Resolution | Stopper;
+export type AnyQueued = QueuedBackfill | Cancellation | Resolution | Stopper | PauseRequest;
 
 export interface QueuedRequest {
   annotation: string;
@@ -123,6 +128,8 @@ function parseRequest(annotation: string, text: string): QueuedRequest["parsed"]
   const fields = fieldsOf(text) ?? {};
   const { uid, user, cancel, schedule, retry, downstream, onlyOpen, times, unfinished, ...range } =
     fields;
+  if (annotation.startsWith(PAUSE_REQUEST_PREFIX) && fits(PAUSE_REQUEST, fields))
+    return { ok: true, value: v.parse(PAUSE_REQUEST, fields) };
   if (fits(RESOLUTION, fields)) return { ok: true, value: v.parse(RESOLUTION, fields) };
   if (fits(STOPPER, fields)) return { ok: true, value: v.parse(STOPPER, fields) };
   if (typeof uid === "string" && typeof cancel === "string")

@@ -204,6 +204,7 @@ function hasStopped(owner: LockedCronJob, ledger: Ledger, { uid, stop, token }: 
 
 /** Whether an annotation `request.*` has done its work, and can be removed. */
 function isCarriedOut(owner: LockedCronJob, ledger: Ledger, asked: AnyQueued): boolean {
+  if ("ends" in asked) return hasDigest(owner, ledger, asManual(asked));
   if ("action" in asked) return isResolved(owner, ledger, asked);
   if ("stop" in asked) return hasStopped(owner, ledger, asked);
   if ("id" in asked) return needsNoAcceptance(owner, ledger, asked);

@@ -46,6 +46,8 @@ export interface Origins extends Omit<Remains, "owner" | "jobs" | "schedule"> {
   pods: readonly Trace[];
   /** When an administrator has last declared a restore, ms. */
   declaredAt: number | undefined;
+  /** A predecessor of which nothing is left may have started runs until then, ms. */
+  unknownUntil?: number;
 }
 
 /** The contents for the Ledger object. Its token is above all earlier ones, even if those are lost. */
@@ -88,7 +90,7 @@ export function firstLedger(o: Origins, found: RestoreFacts): Ledger {
   const { declaredAt = 0 } = o;
   // Tokens begin at the clock. So a token above the declaration shows that a ledger has handled that restore.
   const isDeclared = Math.max(created, newestToken, mark?.token ?? 0) < declaredAt;
-  const unknownUntil = isDeclared ? declaredAt : mayLackStarts ? created : undefined;
+  const unknownUntil = isDeclared ? declaredAt : mayLackStarts ? created : o.unknownUntil;
   const isOnlyMark = o.last === undefined && !hasLiveNamesake;
   const newerMark = mark && (isOnlyMark || isAhead(mark, ledger, Infinity)) ? mark : undefined;
   if (newerMark !== undefined || unknownUntil !== undefined) {

@@ -80,6 +80,8 @@ export function markOf(ledger: Ledger, generation: number): Mark {
       openRequests: openRequestsIn(ledger),
       backfill: newestBackfillIn(ledger, unsent),
       movedTimes: ledger.movedTimes,
+      pauses: ledger.pauses,
+      formerNames: ledger.formerNames,
       openTimes: listForMark(ledger),
       past: ledger.past,
       cursor: cursor.at === undefined ? undefined : cursor,

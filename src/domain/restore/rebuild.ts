@@ -23,7 +23,9 @@ import { newLedger, type Entry, type Ledger } from "../formats/ledger.ts";
 import type { Run, LockTerms } from "../formats/run.ts";
 import { mayUse, queuesOf, runLockKey } from "../ledger/lock-terms.ts";
 import { resumeOf } from "../suspend/pause.ts";
-import { present } from "../../base/present.ts";
+import { storedPauses } from "../suspend/commanded.ts";
+import { unverified } from "../formats/pause.ts";
+import { orNone, present } from "../../base/present.ts";
 import { specText, type Schedule } from "../schedule/index.ts";
 import { parseTime } from "../../base/text.ts";
 import { reachedBy, withReached } from "../ledger/request-queue.ts";
@@ -73,6 +75,7 @@ export function rebuildLedger(remains: Remains): Ledger {
         lastFailure: parseTime(status?.lastFailureTime) || undefined,
         consecutiveFailures: status?.consecutiveFailures,
         past: remains.mark?.past,
+        pauses: orNone(storedPauses(status).map(unverified)),
       }),
       decisions: entriesIn(status),
       // The annotation of Monday's resume is still there. Taken as a new request, it would end a pause that began on Wednesday.

@@ -17,6 +17,7 @@ import { withoutRetries, manualOfTry, withoutFurtherTry } from "../ledger/retrie
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { withEndIfExhausted } from "../requests/end.ts";
 import { shortSchedule, type Loss } from "./mark.ts";
+import type { Pause } from "../formats/pause.ts";
 import type { Mark } from "../formats/mark.ts";
 import { digestOf, withDigests } from "../requests/taken.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -210,7 +211,7 @@ export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: RestoreFac
 function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
   const { token, failures, launched, tried, succeeded = 0 } = mark;
   return {
-    ...withDigests(before, mark.taken),
+    ...withDigests(withPausesOfMark(before, mark), mark.taken),
     ...present({
       cursor: mark.cursor
         ? mergedCursor(mark.cursor, before.cursor)
@@ -225,6 +226,14 @@ function withFactsOfMark(before: Ledger, mark: Mark): Ledger {
     ...(token >= before.token &&
       failures !== (before.consecutiveFailures ?? 0) && { consecutiveFailures: failures }),
   };
+}
+
+/** Each change of the pauses raises the token. A pause that the ledger has too keeps its verified name. */
+function withPausesOfMark(before: Ledger, { token, pauses }: Mark): Ledger {
+  if (token < before.token) return before;
+  const { pauses: known = [], ...ledger } = before;
+  const own = (pause: Pause): Pause => known.find(({ id }) => id === pause.id) ?? pause;
+  return { ...ledger, ...present({ pauses: pauses?.map(own) }) };
 }
 
 export type PastOf = Pick<Ledger, "owner" | "past" | "restore">;

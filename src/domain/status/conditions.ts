@@ -23,7 +23,12 @@ import type { LostPod } from "../job/evidence.ts";
 import { providerOf, type Provided } from "../job/provider.ts";
 import type { RedisNode } from "../replicas/replica.ts";
 import { describeClockChange, doubtsIn, type Schedule } from "../schedule/index.ts";
-import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
+import {
+  clusterPausedMessage,
+  pausesOf,
+  suspensionOf,
+  untilAndWhy,
+} from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { withSuspendedJob } from "./suspended-job.ts";
 import { checkSuccess, exemptUntil, type SuccessCheck } from "./success.ts";
@@ -104,15 +109,17 @@ export function conditions(
     template,
     hopeless,
     facts.upstream?.ok === false ? facts.upstream : undefined,
+    facts.renameWait,
     ...added.blocks,
     waiting(facts, lock, runs),
     nodeLost(facts, runs),
     podsPending(facts, runs),
     standsStill(facts),
     ...added.risks,
-  ];
+  ].filter((one) => !isOfFormerJob(facts, one));
   const health =
     troubles.find((one) => one?.ok === false) ??
+    facts.renameWait ??
     withSuspendedJob(asScheduled(facts, runs, waits, schedule), runs, facts.jobs);
   // Runs still start, so Ready keeps its news, such as a suspension.
   const degraded = health.ok ? refusedMark(facts) : health;
@@ -146,6 +153,10 @@ export function conditions(
     ...(mistake ? [toCondition(facts, kstatusOf(mistake), { ...mistake, ok: true })] : []),
   ];
 }
+
+/** While the old job has the CronJob, that is no mistake of the new one. A deploy may delete the old one only when the new one is Ready. */
+const isOfFormerJob = ({ renameWait }: StatusFacts, trouble: Verdict | undefined): boolean =>
+  renameWait !== undefined && trouble?.reason === Reason.CronJobInUse;
 
 const refusedMark = ({ markRefusal }: StatusFacts): Verdict | undefined =>
   markRefusal === undefined ? undefined : no(Reason.CheckpointRefused, markRefusal);
@@ -238,14 +249,16 @@ function suspended({ owner, ledger, now }: StatusFacts): Verdict {
   if (ledger?.suspended !== true) {
     return no(Reason.NotSuspended, "the operator has still to record that it is suspended");
   }
-  const suspension = suspensionOf(owner, now);
+  const suspension = suspensionOf(owner, now, ledger);
   if (suspension === undefined) return yes(Reason.PausedAfterFailures, pausedText(owner));
   const { kind, object } = providerOf(owner) ?? {};
   const where = object?.spec.suspend === true ? ` in ${kind} ${object.metadata.name}` : "";
   const { written = owner.spec }: Provided = owner;
   const isByTwin = kind === undefined && written.suspend !== owner.spec.suspend;
   const ownWay = isByTwin ? "Suspend the CronJob of the same name" : `Set suspend to false${where}`;
-  const wayOut = owner.spec.suspend === true ? ownWay : "Remove suspendUntil";
+  const inSpec = owner.spec.suspend === true ? ownWay : "Remove suspendUntil";
+  const isCommanded = pausesOf(owner, now, ledger).some(({ id, from }) => id && from <= now);
+  const wayOut = isCommanded ? `Run ${commandFor(owner.metadata, "resume")}` : inSpec;
   return yes(
     Reason.Suspended,
     `no scheduled run starts${untilAndWhy(suspension)}. ${wayOut} to resume`,
@@ -334,7 +347,7 @@ function asScheduled(
   schedule: Verdict,
 ): Verdict {
   const { owner, ledger, now, clusterPause } = facts;
-  const suspension = suspensionOf(owner, now);
+  const suspension = suspensionOf(owner, now, ledger);
   if (suspension !== undefined) {
     if (schedule.reason === Reason.OnRequest && providerOf(owner)?.object?.spec.suspend === true)
       return schedule;

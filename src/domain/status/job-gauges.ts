@@ -197,10 +197,12 @@ function nextRun({
   schedule,
   ledger,
   clusterPause,
+  renameWait,
   sharing,
   now,
 }: JobFacts): number | undefined {
-  if (!schedule.ok || clusterPause !== undefined || isStopped(owner, ledger, now)) return undefined;
+  if (!schedule.ok || (clusterPause ?? renameWait) !== undefined || isStopped(owner, ledger, now))
+    return undefined;
   if (sharing?.left !== undefined) return schedule.schedule.dueAt(sharing.left.tick);
   const created = schedule.schedule.unmovedAt(Date.parse(owner.metadata.creationTimestamp));
   const { lastLaunched = 0, anchor } = ledger ?? { anchor: created };
@@ -242,7 +244,7 @@ function activeSince(job: JobFacts): number | undefined {
 /** A run whose Job is deleted stays in the ledger until its pods are gone. */
 function isLastRunStopped(job: JobFacts): boolean {
   const { owner, ledger, jobs, hasPods, now } = job;
-  if (suspensionOf(owner, now) !== undefined) return false;
+  if (suspensionOf(owner, now, ledger) !== undefined) return false;
   const isJobDeleted = ({ jobUID, ended, manual }: Run): boolean =>
     isCounted(job, manual) &&
     jobUID !== undefined &&

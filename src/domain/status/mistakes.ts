@@ -31,6 +31,7 @@ const OF_WHAT_IT_NAMES: readonly Reason[] = [
   Reason.CronJobNotHeld,
   Reason.CronJobActive,
   Reason.NoFleet,
+  Reason.RenameRefused,
 ];
 
 /** What the API server says when it would refuse any Job. The status keeps only the message, and other replicas judge by that. */

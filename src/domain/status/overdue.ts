@@ -2,6 +2,7 @@
  * The rule for all causes that nothing else names: a run that is due, and that no policy holds back, has its Job within 30 s.
  * It judges by Jobs, pods and Mutexes, and never asks the gates. So a gate that waits without a cause raises the alarm. Pure.
  */
+import type { RenameWait } from "../restore/rename.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { ConcurrencyPolicy } from "../../api/types.ts";
 import { backlogOf, dueIn, isOffRhythm } from "../ledger/backlog.ts";
@@ -40,6 +41,8 @@ export interface RunFacts extends OutsideFacts, Pick<GateInput, "owner" | "now">
   jobs: readonly JobView[];
   /** The Job of a run has ended or is deleted, and a pod of this LockedCronJob has not ended. */
   hasPods?: boolean;
+  /** Why it has no ledger yet. */
+  renameWait?: RenameWait | undefined;
   /** Absent: its runs start only here. */
   sharing?: Sharing | undefined;
   /** What `awaitedRequest` names, and since when it does, ms. */
@@ -56,7 +59,7 @@ export interface Awaited {
 /** The run that has to get the next Job; undefined while a policy or a person holds all of them back. */
 export function awaitedRun(facts: RunFacts): Awaited | undefined {
   const { owner, ledger, schedule, clusterPause, sharing, now } = facts;
-  if (!schedule.ok || clusterPause !== undefined) return undefined;
+  if (!schedule.ok || (clusterPause ?? facts.renameWait) !== undefined) return undefined;
   const isOff = isStopped(owner, ledger, now) || ledger?.suspended === true;
   const here = awaitedHere(facts, schedule.schedule, isOff);
   if (isOff || sharing?.left === undefined) return here;

@@ -18,7 +18,7 @@ import { triggerOf } from "../requests/annotations.ts";
 import { isPaused } from "../suspend/pause.ts";
 import { orNone, present } from "../../base/present.ts";
 import { tzdataVersion, type Schedule } from "../schedule/index.ts";
-import { suspensionOf } from "../suspend/suspension.ts";
+import { pausesStatus, suspensionOf } from "../suspend/suspension.ts";
 import { cut, rfc3339 } from "../../base/text.ts";
 import { restoreStatus } from "../restore/review.ts";
 import { waitingRuns, waitingStatus, type WaitingRun } from "./waiting.ts";
@@ -54,13 +54,15 @@ export function statusWith(additions: StatusAdditions, facts: StatusFacts): Lock
   const runs = ledger === undefined ? [] : activeRuns(ledger);
   const waits = waitingRuns(facts, additions.gates);
   const lastSuccess = lastSuccessOf(facts);
-  const ticks = schedule.ok ? nextTicks(owner, schedule.schedule, ledger, facts.now) : [];
+  const ticks =
+    schedule.ok && !facts.renameWait ? nextTicks(owner, schedule.schedule, ledger, facts.now) : [];
   const next = ticks.map((tick) => rfc3339(dueAtOf(facts, tick)));
   return present({
     observedGeneration: owner.metadata.generation ?? 0,
     conditions: conditions(facts, runs, waits, additions),
     waiting: orNone(waits.map((one) => waitingStatus(one, facts))),
     ...(ledger === undefined ? keptFrom(owner) : factsOf(facts, ledger, runs)),
+    pauses: pausesStatus(facts, facts.clusterPause),
     lastSuccessfulTime: lastSuccess === 0 ? undefined : rfc3339(lastSuccess),
     lastResult: lastResultOf(facts),
     usualRunSeconds: usualRunSecondsOf(facts),
@@ -81,7 +83,7 @@ function nextTicks(
   ledger: Ledger | undefined,
   now: number,
 ): number[] {
-  const begin = Math.max(now, suspensionOf(owner, now)?.until ?? 0);
+  const begin = Math.max(now, suspensionOf(owner, now, ledger)?.until ?? 0);
   if (begin === Infinity || isPaused(owner.spec, ledger)) return [];
   const from = ledger === undefined ? schedule.unmovedAt(now) : ticksFrom(ledger);
   const first = schedule.next(schedule.lastDue(from, begin) ?? from);

@@ -81,20 +81,29 @@ export function checkSuccess(facts: RunFacts): SuccessCheck {
 }
 
 /** No success is expected. The status is Unknown, so that its next transition records when the times count again. */
-function exemptionOf({ owner, clusterPause, sharing, now }: RunFacts): SuccessCheck | undefined {
+function exemptionOf({
+  owner,
+  ledger,
+  clusterPause,
+  renameWait,
+  sharing,
+  now,
+}: RunFacts): SuccessCheck | undefined {
   const exempt = (reason: Reason, why: string, changesAt: number): SuccessCheck => ({
     status: "Unknown",
     reason,
     message: `no success is expected while ${why}`,
     changesAt,
   });
-  const suspension = suspensionOf(owner, now);
+  const suspension = suspensionOf(owner, now, ledger);
   if (suspension !== undefined) {
     return exempt(Reason.Suspended, "the job is suspended", suspension.until);
   }
   if (clusterPause !== undefined) {
     return exempt(Reason.ClusterPaused, "the cluster is paused", clusterPause.until);
   }
+  if (renameWait?.ok === true)
+    return exempt(renameWait.reason, "a job of another name has its runs", Infinity);
   if (sharing?.standsBack === true) {
     return exempt(Reason.OtherCluster, "only other clusters start its runs", Infinity);
   }

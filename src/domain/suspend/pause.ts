@@ -3,10 +3,11 @@ import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { suspensionOf } from "./suspension.ts";
+import type { PauseRecord } from "./commanded.ts";
+import { suspensionOf, type Pausable } from "./suspension.ts";
 
-/** Where the failures are counted: the ledger, and the status. */
-interface Failures {
+/** Where the failures are counted and the pauses listed: the ledger, and the status. */
+interface Failures extends PauseRecord {
   consecutiveFailures?: number;
 }
 
@@ -30,11 +31,11 @@ export function pausedText({ metadata, spec }: LockedCronJob): string {
  * undefined: runs start.
  */
 export function stoppedUntil(
-  owner: Pick<LockedCronJob, "metadata" | "spec">,
+  owner: Pausable,
   failures: Failures | undefined,
   now: number,
 ): number | undefined {
-  return isPaused(owner.spec, failures) ? Infinity : suspensionOf(owner, now)?.until;
+  return isPaused(owner.spec, failures) ? Infinity : suspensionOf(owner, now, failures)?.until;
 }
 
 /** No scheduled run starts: a person has suspended it, or it is paused. */

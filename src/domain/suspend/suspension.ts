@@ -1,9 +1,12 @@
-/** How people stop new runs: of one LockedCronJob by its spec, or of the whole cluster by the pause Lease. */
+/** How people stop new runs: of one LockedCronJob by its spec or by a command, or of the whole cluster by the pause Lease. */
 import { SUSPEND_NOTE_ANNOTATION, SUSPEND_UNTIL_ANNOTATION } from "../../api/names.ts";
+import type { PauseStatus } from "../../api/status.ts";
 import type { Lease, LockedCronJob, ObjectMeta } from "../../api/types.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { parseInstant } from "../schedule/index.ts";
-import { rfc3339 } from "../../base/text.ts";
+import { parseTime, rfc3339 } from "../../base/text.ts";
+import { commandedPauses, endOfPause, type PauseRecord } from "./commanded.ts";
+import { shownNote } from "./note.ts";
 
 export interface Suspension {
   /** When it ends by itself, ms; Infinity: never. */
@@ -11,23 +14,62 @@ export interface Suspension {
   note?: string;
 }
 
-export const MAX_NOTE = 200;
+/** One of the pauses of a job. `Manifest` stands for spec.suspend and spec.suspendUntil. */
+export interface JobPause extends Suspension, Pick<PauseStatus, "id" | "user" | "verified"> {
+  scope: PauseStatus["scope"] | "Manifest";
+  /** When it begins, ms; 0: it holds, and its beginning is not known. */
+  from: number;
+}
 
-/** Line ends, control characters, and those that turn the text behind them around. Scripts and emoji need the other invisible ones. */
-const UNSAFE = /[\p{Cc}\p{Cs}\p{Zl}\p{Zp}\u202a-\u202e\u2066-\u2069]+/gu;
+export type Pausable = Pick<LockedCronJob, "metadata" | "spec" | "status">;
 
-/** The note as people get to see it. */
-export const shownNote = (text: string): string =>
-  Array.from(text.slice(0, 2 * MAX_NOTE))
-    .slice(0, MAX_NOTE)
-    .join("")
-    .replaceAll(UNSAFE, " ");
+export const asJobPause = (pause: PauseStatus): JobPause => ({
+  ...pause,
+  from: parseTime(pause.from),
+  until: endOfPause(pause),
+});
 
-/** undefined while its runs start. */
-export function suspensionOf(
-  { metadata, spec }: Pick<LockedCronJob, "metadata" | "spec">,
+/**
+ * The pauses of a job that hold or are planned, by their beginning.
+ * @param record the operator has to pass the ledger, because the status follows later
+ */
+export function pausesOf(
+  owner: Pausable,
   now: number,
+  record: PauseRecord | undefined = owner.status,
+): JobPause[] {
+  const pauses = commandedPauses(owner, record, now).map(asJobPause);
+  const own = manifestPause(owner, now);
+  if (own !== undefined) pauses.unshift({ ...own, scope: "Manifest", from: 0 });
+  return pauses.sort((a, b) => a.from - b.from);
+}
+
+/**
+ * Whether a person has paused the job at this instant; undefined if not. Pauses that overlap count as one: with 01:00 to 02:00 and
+ * 01:30 to 03:00, the answer at 01:10 ends at 03:00. It has the note of the pause that ends last.
+ */
+export function suspensionOf(
+  owner: Pausable,
+  at: number,
+  record?: PauseRecord,
 ): Suspension | undefined {
+  let last: Suspension | undefined;
+  for (const { from, until, note } of pausesOf(owner, at, record)) {
+    const end = last?.until ?? at;
+    if (from <= end && until > end) last = present({ until, note });
+  }
+  return last;
+}
+
+/** Only a person can start its runs again. */
+export const isSuspendedForGood = (...facts: Parameters<typeof suspensionOf>): boolean =>
+  suspensionOf(...facts)?.until === Infinity;
+
+/** When the next pause begins or ends, ms. */
+export const nextPauseChange = (...[owner, now, record]: Parameters<typeof pausesOf>): number =>
+  Math.min(...pausesOf(owner, now, record).map(({ from, until }) => (from > now ? from : until)));
+
+function manifestPause({ metadata, spec }: Pausable, now: number): Suspension | undefined {
   const { suspendUntil } = spec;
   const until = suspendUntil === undefined ? 0 : (parseInstant(suspendUntil) ?? Infinity);
   if (spec.suspend !== true) return until > now ? suspension(until, metadata) : undefined;
@@ -47,6 +89,18 @@ export function pauseOf(lease: Lease | undefined, now: number): Suspension | und
 function suspension(until: number, { annotations = {} }: Pick<ObjectMeta, "annotations">) {
   const note = shownNote(annotations[SUSPEND_NOTE_ANNOTATION] ?? "");
   return present({ until, note: note === "" ? undefined : note });
+}
+
+/** status.pauses. Tenants may not read the Lease, so they learn of the cluster's pause here. */
+export function pausesStatus(
+  { owner, ledger, now }: { owner: Pausable; ledger: PauseRecord | undefined; now: number },
+  clusterPause: Suspension | undefined,
+): PauseStatus[] | undefined {
+  const own = commandedPauses(owner, ledger ?? owner.status, now);
+  if (clusterPause === undefined) return orNone(own);
+  const { until, note } = clusterPause;
+  const end = until === Infinity ? undefined : rfc3339(until);
+  return [...own, present({ scope: "Cluster" as const, until: end, note })];
 }
 
 export const clusterPausedMessage = (pause: Suspension): string =>

@@ -32,6 +32,8 @@ export interface Hold {
   settled: number;
   /** The admission policy keeps the controller from the times after `until`, so they are not written early. */
   byPolicy: boolean;
+  /** The operator has told Argo CD to ignore the health of the CronJob, and takes that back when this flag goes: see keep.ts. */
+  hidesHealth?: true;
 }
 
 /** As a replica keeps it. */
@@ -42,6 +44,8 @@ export interface HeldCronJob extends CronJob {
   images?: string;
   /** ttlSecondsAfterFinished of its Jobs. */
   ttlSeconds?: number;
+  /** It has Argo CD's annotation `ignore-healthcheck`, with any value. */
+  hasHealthAnnotation?: true;
 }
 
 /** People may write the annotation, and so disturb only their own runs. */
@@ -62,12 +66,22 @@ export function holdIn({ metadata }: CronJob): Hold | undefined {
     lapsed: time(lapsed),
     settled: time(settled),
     byPolicy: value.byPolicy === true,
+    ...(value.hidesHealth === true && { hidesHealth: true }),
   };
 }
 
 export const timeOrNone = (ms: number): string | undefined => (ms > 0 ? rfc3339(ms) : undefined);
 
-export const holdText = ({ by, uid, until, after, lapsed, settled, byPolicy }: Hold): string =>
+export const holdText = ({
+  by,
+  uid,
+  until,
+  after,
+  lapsed,
+  settled,
+  byPolicy,
+  hidesHealth,
+}: Hold): string =>
   JSON.stringify(
     present({
       by,
@@ -77,6 +91,7 @@ export const holdText = ({ by, uid, until, after, lapsed, settled, byPolicy }: H
       lapsed: timeOrNone(lapsed),
       settled: timeOrNone(settled),
       byPolicy: byPolicy || undefined,
+      hidesHealth,
     }),
   );
 

@@ -6,10 +6,20 @@ import type { JobView } from "../job/job.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
-import { expiryOf, holdOf, lastTimeOf, LEAD_MS, nextHold, openTimeOf, type Hold } from "./hold.ts";
+import {
+  expiryOf,
+  holdIn,
+  holdOf,
+  lastTimeOf,
+  LEAD_MS,
+  nextHold,
+  openTimeOf,
+  type HeldCronJob,
+  type Hold,
+} from "./hold.ts";
 import { leaseFor, leaseIn, mustListFirst, nextLeadOf, nextLease, RENEW_MS } from "./lease.ts";
 import { passedTime } from "./passed.ts";
-import { namesCollide, ownRuleOf } from "./rules.ts";
+import { namesCollide, ownRuleOf, pauseRuleOf } from "./rules.ts";
 import { isListed, statusNews, type StatusNews } from "./true-status.ts";
 
 /** A start by the CronJob controller would break no rule. */
@@ -35,13 +45,34 @@ export function keep(f: TakeoverFacts, owner: LockedCronJob, cronJob: CronJob): 
   if (lease.do !== "nothing") return lease;
   const byPolicy = isPolicyEnough(f, owner, cronJob);
   if (byPolicy === undefined) return { do: "probe", by, time: openTimeOf(cronJob, f.now) ?? 0 };
-  const hold = nextHold(owner, cronJob, f.now, byPolicy);
-  if (hold !== undefined) {
+  const next = nextHold(owner, cronJob, f.now, byPolicy);
+  if (next !== undefined) {
+    const hold = withHealth(f, owner, cronJob, next);
     return { do: "status", by, news: { lastScheduleTime: hold.until }, hold, isNew: !current };
   }
+  const hold = current && withHealth(f, owner, cronJob, current);
+  if (hold?.hidesHealth !== current?.hidesHealth)
+    return { do: "status", by, news: {}, hold, isNew: false };
   const job = refers(f, owner) ? f.jobsOf(by).find((one) => isToAdopt(one, owner)) : undefined;
   if (job !== undefined) return { do: "adopt", by, owner, job };
   return { do: "nothing", at: Math.min(lease.at, nextLeadOf(cronJob, f.now)) };
+}
+
+/**
+ * During a pause, the hold passes Saturday 02:00, and no run succeeds. Argo CD takes a lastScheduleTime after the last success for a
+ * failure. So it is told to ignore the CronJob until a run has started for the held time, or for a later one. An author's annotation stays.
+ */
+function withHealth(
+  f: TakeoverFacts,
+  owner: LockedCronJob,
+  cronJob: HeldCronJob,
+  given: Hold,
+): Hold {
+  const { hidesHealth: _, ...hold } = given;
+  const [ledger, hides] = [f.ledgerOf(owner), holdIn(cronJob)?.hidesHealth];
+  const isAhead = hold.until > Math.max(ledger?.lastLaunched ?? 0, hold.after);
+  const begins = !cronJob.hasHealthAnnotation && pauseRuleOf(owner, { ...f, ledger }) !== undefined;
+  return isAhead && (hides ?? begins) ? { ...hold, hidesHealth: true } : hold;
 }
 
 /** Whether the next time needs no early hold; undefined until a dry run has told. */

@@ -4,7 +4,7 @@ import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { suspensionOf } from "../suspend/suspension.ts";
+import { pausesOf } from "../suspend/suspension.ts";
 import { labelledUidOf } from "./reference.ts";
 import { isGoingBack } from "./takeover.ts";
 
@@ -49,7 +49,8 @@ export function decideLabel({
     return isOver ? { do: "delete", reference } : undefined;
   }
   // The CronJob would start the runs that a person has suspended.
-  if (!isWanted) return suspensionOf(reference, now) ? undefined : { do: "giveBack", reference };
+  if (!isWanted)
+    return pausesOf(reference, now).length > 0 ? undefined : { do: "giveBack", reference };
   const [from = {}, to = {}] = [cronJob.metadata.labels, reference.metadata.labels];
   const changed = ALERT_LABELS.filter((name) => from[name] !== to[name]);
   const labels = Object.fromEntries(changed.map((name) => [name, from[name] ?? null]));

@@ -6,7 +6,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import { variablesOf } from "../objects/variables.ts";
 import { statesPolicy } from "../requests/deploys.ts";
 import { isPaused } from "../suspend/pause.ts";
-import { suspensionOf } from "../suspend/suspension.ts";
+import { pausesOf } from "../suspend/suspension.ts";
 import { scheduleOf, type HeldCronJob } from "./hold.ts";
 import { asWritten } from "./reference.ts";
 
@@ -25,13 +25,17 @@ const firstOf = (rules: readonly Rule[]): string | undefined =>
 
 /** The first rule of this reference that the CronJob controller does not know; undefined if its starts would be right. */
 export function ownRuleOf(owner: LockedCronJob, facts: RuleFacts): string | undefined {
-  const { metadata, spec } = asWritten(owner);
-  const pauses: Rule[] = [
-    ["its suspension", suspensionOf({ metadata, spec }, facts.now) !== undefined],
-    ["its pause after failures", isPaused(spec, facts.ledger)],
+  return lastingRuleOf(owner, facts.cronJob) ?? pauseRuleOf(owner, facts);
+}
+
+/** A planned pause counts too, because the operator may be down when it begins. */
+export function pauseRuleOf(owner: LockedCronJob, facts: RuleFacts): string | undefined {
+  const written = asWritten(owner);
+  return firstOf([
+    ["its suspension", pausesOf(written, facts.now, facts.ledger).length > 0],
+    ["its pause after failures", isPaused(written.spec, facts.ledger)],
     ["the pause of the cluster", facts.isClusterPaused],
-  ];
-  return lastingRuleOf(owner, facts.cronJob) ?? firstOf(pauses);
+  ]);
 }
 
 /** The same without pauses. */

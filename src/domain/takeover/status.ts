@@ -1,4 +1,5 @@
 /** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
+import { isSuspendedForGood } from "../suspend/suspension.ts";
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isGuarded } from "./guard.ts";
@@ -58,9 +59,15 @@ function inOutage({ owner, ledger, clusterPause, now }: RunFacts): string {
 
 /** @param twin the CronJob with the name of this LockedCronJob */
 export function twinVerdict(
-  { metadata: { name, namespace }, spec, movedTo, written }: MovedBack,
+  { owner, ledger, now }: RunFacts,
   twin: Reference | undefined,
 ): Verdict | undefined {
+  const {
+    metadata: { name, namespace },
+    spec,
+    movedTo,
+    written,
+  }: MovedBack = owner;
   if (movedTo !== undefined && written !== undefined) {
     const message =
       `no scheduled run starts, because this copy was moved back to CronJob ${name}, which is active. ` +
@@ -74,7 +81,7 @@ export function twinVerdict(
     return { ok: false, reason: Reason.CronJobActive, message };
   }
   const isTaken = twin.holder === name;
-  if (spec.suspend === true && !isTaken) return undefined;
+  if (isSuspendedForGood(owner, now, ledger) && !isTaken) return undefined;
   const risk = isTaken
     ? "it starts runs as soon as the operator and its admission policy are away"
     : "a time can run twice";

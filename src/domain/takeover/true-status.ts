@@ -1,11 +1,11 @@
 /** What the status of a CronJob lacks of the runs of the operator (docs/design/extensions.md#takeovers). Pure. */
-import type { CronJob } from "../../api/cron-job.ts";
+import { IGNORE_HEALTH_ANNOTATION, type CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION } from "../../api/names.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
 import { activeReference, jobOf, type JobView } from "../job/job.ts";
 import type { Run } from "../formats/run.ts";
-import { countsFrom, holdText, LEAD_MS, timeOrNone, type Hold } from "./hold.ts";
+import { countsFrom, holdIn, holdText, LEAD_MS, timeOrNone, type Hold } from "./hold.ts";
 
 /** All times are in ms. */
 export interface StatusNews {
@@ -63,7 +63,11 @@ export function statusPatch(cronJob: CronJob, news: StatusNews, hold?: Hold | nu
   const { namespace, resourceVersion } = cronJob.metadata;
   const { lastScheduleTime, lastSuccessfulTime = 0, active } = news;
   const all = active && [...(cronJob.status?.active ?? []), ...active];
-  const annotations = hold === undefined ? {} : { [HOLD_ANNOTATION]: hold && holdText(hold) };
+  const ignored = hold?.hidesHealth ? "true" : holdIn(cronJob)?.hidesHealth && null;
+  const annotations =
+    hold === undefined
+      ? {}
+      : present({ [HOLD_ANNOTATION]: hold && holdText(hold), [IGNORE_HEALTH_ANNOTATION]: ignored });
   return {
     metadata: { resourceVersion, annotations },
     status: present({

@@ -25,7 +25,7 @@ function addedVerdicts(facts: ExtendedFacts, template: Verdict | undefined): Add
   const taken = takenVerdict(facts, template);
   return {
     blocks: [taken, noFleetVerdict(owner, sharing)],
-    risks: [twinVerdict(owner, twin)],
+    risks: [twinVerdict(facts, twin)],
     conditions: [
       [ConditionType.FleetInSync, sharing?.sync],
       [ConditionType.CronJobTaken, taken],

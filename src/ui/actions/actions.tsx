@@ -6,9 +6,6 @@ import { skipsOf } from "../../client/facts/coming-times.ts";
 import { findPeriodRow } from "../../client/periods/rows.ts";
 import { isLeftToLaterRun } from "../../client/periods/row.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
-import { isPaused } from "../../domain/suspend/pause.ts";
-import { suspensionOf } from "../../domain/suspend/suspension.ts";
-import { asWritten } from "../../domain/takeover/reference.ts";
 import { isLostInRestore } from "../../domain/ledger/lines.ts";
 import { jobsToStop } from "../../domain/requests/annotations.ts";
 import { openRuns, stopNameOf } from "../../client/facts/runs.ts";
@@ -25,7 +22,7 @@ import { Backfill } from "./backfill.tsx";
 import { RunNow } from "./run-now.tsx";
 import { tryOut } from "./steps.ts";
 import { Stop } from "./stop.tsx";
-import { Resume, Suspend } from "./suspend.tsx";
+import { notesToResume, Resume, Suspend } from "./suspend.tsx";
 import { isBroken } from "../runs/run.ts";
 
 /** For one LockedCronJob: run now, skip, suspend, resume, backfill. */
@@ -37,13 +34,12 @@ export function JobActions({ object }: { object: LockedCronJob }) {
     <span class="actions">
       {askButton("Run now", <RunNow object={object} />)}
       <SkipNext object={object} />
-      {canResume(object, now.value) ? (
+      {notesToResume({ objects: [object] }, now.value).length > 0 && (
         <button type="button" class="resume" onClick={() => ask(<Resume objects={[object]} />)}>
           Resume
         </button>
-      ) : (
-        !object.spec.suspend && askButton("Suspend", <Suspend objects={[object]} />)
       )}
+      {askButton("Suspend", <Suspend objects={[object]} />)}
       {!isManual(object.spec) && askButton("Backfill", <Backfill object={object} />)}
     </span>
   );
@@ -59,10 +55,6 @@ function SkipNext({ object }: { object: LockedCronJob }) {
     ? resolveButton(object, "Unskip", [tick])
     : askButton("Skip next", <Resolve object={object} kind="Skip" ticks={[tick]} />);
 }
-
-/** Resume does not change a CronJob. */
-const canResume = (object: LockedCronJob, now: number): boolean =>
-  suspensionOf(asWritten(object), now) !== undefined || isPaused(object.spec, object.status);
 
 /** A time that a skip or an edit has left to a later run may be unable to get a run of its own. */
 function useOffered(object: LockedCronJob, tick: number): { retry: boolean; backfill: boolean } {
@@ -121,26 +113,3 @@ export function RunActions({
     <WithLaterJobs object={object} ticks={[tick]} alone={alone} isRetry={false} />,
   );
 }
-
-/** For all that the filter of the grid shows: suspend, resume. */
-export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) {
-  const { client } = useCluster();
-  const now = useSlowNow();
-  const allowed = objects.filter(({ metadata }) => mayChange(client, metadata.namespace));
-  const idle = allowed.filter((object) => canResume(object, now));
-  const others = allowed.filter((object) => suspensionOf(object, now) === undefined);
-  if (allowed.length === 0) return null;
-  return (
-    <details class="bulk">
-      <summary>Bulk actions</summary>
-      <div class="actions">
-        {others.length > 0 &&
-          askButton(`Suspend ${theseJobs(others)}`, <Suspend objects={others} />)}
-        {idle.length > 0 && askButton(`Resume ${theseJobs(idle)}`, <Resume objects={idle} />)}
-      </div>
-    </details>
-  );
-}
-
-const theseJobs = ({ length }: readonly LockedCronJob[]): string =>
-  length === 1 ? "this job" : `these ${length} jobs`;

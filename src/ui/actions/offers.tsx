@@ -80,8 +80,8 @@ function questionFor(object: LockedCronJob, action: Action): VNode | undefined {
     ) : (
       <Retry {...{ object, tick }} />
     );
+  if (verb === "resume") return <Resume objects={[object]} note={words?.[1]} />;
   if (words !== undefined && action.ticks === undefined) return undefined;
-  if (verb === "resume") return <Resume objects={[object]} />;
   if (verb === "trigger") return <RunNow object={object} />;
   if (verb === "stop" && job !== undefined) return <Stop object={object} job={job} />;
   if (verb === "confirm")

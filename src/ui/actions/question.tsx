@@ -47,6 +47,8 @@ interface QuestionProps {
   /** On the button that closes it instead. */
   dismissal?: string;
   steps: readonly Step[];
+  /** Follows the last step, unless the person has stopped them. @returns what happened */
+  finish?: () => string;
   /** Why it cannot be done with what the person has entered. */
   refusal?: string | undefined;
   object?: LockedCronJob;
@@ -63,6 +65,7 @@ export function Question(props: QuestionProps) {
   const { title, verb, steps, refusal, object, job, request, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
   const [progress, setProgress] = useState<Progress>();
+  const [lastWord, setLastWord] = useState<string>();
   const consent = useConsent(props.repeats);
   const [id, option] = [useId(), useContext(QuestionOption)];
   const run = object && job && toJob(object.metadata, job);
@@ -81,7 +84,7 @@ export function Question(props: QuestionProps) {
     };
     const isWanted = (): boolean => dialog.current?.open === true;
     void carryOut(steps, tell, isWanted, consent.agreed).then((repeats) => {
-      if (repeats === undefined) return;
+      if (repeats === undefined) return setLastWord(isWanted() ? props.finish?.() : undefined);
       consent.askAbout(repeats);
       setProgress(undefined);
     });
@@ -115,6 +118,7 @@ export function Question(props: QuestionProps) {
         </form>
       ) : (
         <Result progress={progress} run={run} close={close}>
+          {lastWord && <p role="status">{lastWord}</p>}
           {object && request && <Refused object={object} id={request} />}
         </Result>
       )}

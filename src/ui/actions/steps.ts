@@ -82,7 +82,7 @@ export const changing =
       if (question?.repeats.some((one) => !agreed.includes(one)))
         throw new Unanswered(question.repeats);
       if (body !== undefined) await writeChange(client, newest, body, PERSON_MANAGERS.page);
-      const warning = deployWarning(newest, body, Date.now());
+      const warning = body && deployWarning(newest, body);
       return `${key}: ${text}${warning === undefined ? "" : `\nWarning: ${warning}`}`;
     };
     try {

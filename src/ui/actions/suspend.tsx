@@ -1,15 +1,12 @@
 import { useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import {
-  isNote,
-  NOTE_FORM,
-  resumed,
-  suspended,
-  suspensionEnd,
-} from "../../client/requests/suspend.ts";
+import { hasSeveralPauses, ownPauses } from "../../client/facts/pauses.ts";
+import { isEndedBy, resumed } from "../../client/requests/resume.ts";
+import { isNote, NOTE_FORM, suspended } from "../../client/requests/suspend.ts";
+import { readWindow, refuseSeveralWindows } from "../../client/time/window.ts";
+import { isPaused } from "../../domain/suspend/pause.ts";
 import { clockOf } from "../../client/time/local.ts";
 import { refusalOf } from "../../domain/requests/change.ts";
-import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { stillRunning } from "../../client/advice/fleet.ts";
 import { refuseBesideCronJob } from "../../client/cluster/ask.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -24,23 +21,29 @@ import { followersOf } from "../pipeline/followers.ts";
 
 interface Props {
   objects: readonly LockedCronJob[];
+  /** They are what a filter shows, and not one job by its name. */
+  isBulk?: boolean;
 }
 
-export function Suspend({ objects }: Props) {
+const FIELDS = { from: "From", until: "Until" };
+
+export function Suspend({ objects, isBulk = false }: Props) {
   const cluster = useCluster();
   const { client, now, jobs } = cluster;
+  const [from, setFrom] = useState("");
   const [until, setUntil] = useState("");
   const [note, setNote] = useNote(`Suspend ${nameOf(objects)}`);
-  const endFor = (object: LockedCronJob): number =>
-    until === "" ? Infinity : suspensionEnd("Until", until, clockOf(object, now.peek()));
-  const changeOf = (object: LockedCronJob) =>
-    suspended(
-      object,
-      { until: endFor(object), ...(note !== "" && { note }) },
-      now.peek(),
-      surroundingsIn(cluster, object),
-    );
-  const mistake = refusalOf(() => objects.map(endFor));
+  const texts = { from: from || undefined, until: until || undefined };
+  const changeOf = (object: LockedCronJob) => {
+    const window = readWindow(texts, clockOf(object, now.peek()), FIELDS);
+    const wanted = { ...window, note, isBulk, id: newId() };
+    return suspended(object, wanted, now.peek(), surroundingsIn(cluster, object));
+  };
+  const mistake = refusalOf(() => {
+    const clocks = objects.map((object) => clockOf(object, now.peek()));
+    for (const clock of clocks) readWindow(texts, clock, FIELDS);
+    refuseSeveralWindows(texts, clocks, FIELDS);
+  });
   const end = until === "" ? "you resume them" : "the end below";
   const followers = followersOf(objects, jobs.found.value.objects.values());
   const elsewhere = stillRunning(objects);
@@ -69,6 +72,7 @@ export function Suspend({ objects }: Props) {
         Note (optional)
         <input value={note} onInput={({ currentTarget }) => setNote(currentTarget.value)} />
       </label>
+      <TimeField label="From (optional)" text={from} change={setFrom} />
       <TimeField label="Until (optional)" text={until} change={setUntil} />
       <TimeHint objects={objects} />
       {mistake === undefined && <Preview objects={objects} changeOf={changeOf} />}
@@ -76,16 +80,33 @@ export function Suspend({ objects }: Props) {
   );
 }
 
-export function Resume({ objects }: Props) {
+/** The notes by which a person can choose what to end. Empty stands for none. */
+export function notesToResume({ objects, isBulk }: Props, now: number): string[] {
+  const notes = objects.flatMap((object) => [
+    ...ownPauses({ object }, now)
+      .filter(({ scope }) => !isBulk || scope === "Selection")
+      .map(({ note = "" }) => note),
+    ...(!isBulk && isPaused(object.spec, object.status) ? [""] : []),
+  ]);
+  return [...new Set(notes)];
+}
+
+export function Resume({
+  objects,
+  isBulk = false,
+  note: given,
+}: Props & { note?: string | undefined }) {
   const cluster = useCluster();
   const { client, now } = cluster;
-  const [note, setNote] = useState<string>();
-  const notes = new Set(objects.map((object) => suspensionOf(object, now.peek())?.note));
+  const notes = notesToResume({ objects, isBulk }, now.peek());
+  const mustChoose = isBulk || objects.some((object) => hasSeveralPauses({ object }, now.peek()));
+  const [note, setNote] = useState(given ?? (mustChoose ? notes[0] : undefined));
   const chosen = objects.filter(
-    (object) => note === undefined || suspensionOf(object, now.peek())?.note === note,
+    (object) =>
+      !isBulk || ownPauses({ object }, now.peek()).some((one) => isEndedBy(one, { note, isBulk })),
   );
   const changeOf = (object: LockedCronJob) =>
-    resumed(object, { note, id: newId() }, now.peek(), surroundingsIn(cluster, object));
+    resumed(object, { note, isBulk, id: newId() }, now.peek(), surroundingsIn(cluster, object));
   return (
     <Question
       title={`Resume ${nameOf(chosen)}`}
@@ -93,21 +114,22 @@ export function Resume({ objects }: Props) {
       steps={chosen.map((object) =>
         changing(client, object, async (newest) => {
           const change = changeOf(newest);
-          if (change.body !== undefined) await refuseBesideCronJob(client, newest);
+          if (change.body !== undefined && !change.staysPaused)
+            await refuseBesideCronJob(client, newest);
           return change;
         }),
       )}
     >
-      <p>Scheduled runs start again. No run is repeated.</p>
-      {notes.size > 1 && (
+      <p>Scheduled runs start again, unless another pause holds. No run is repeated.</p>
+      {notes.length > 1 && (
         <label>
-          Only those with the note
-          <select
-            value={note ?? ""}
-            onChange={({ currentTarget }) => setNote(currentTarget.value || undefined)}
-          >
-            <option value="">any, or none</option>
-            {[...notes].map((one) => one !== undefined && <option key={one}>{one}</option>)}
+          End the pause with the note
+          <select value={note} onChange={({ currentTarget }) => setNote(currentTarget.value)}>
+            {notes.map((one) => (
+              <option key={one} value={one}>
+                {one || "(no note)"}
+              </option>
+            ))}
           </select>
         </label>
       )}

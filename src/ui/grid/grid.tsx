@@ -1,7 +1,7 @@
 /** One row for each LockedCronJob, with a cell for each run, the newest at the right. */
 import { useMemo, useRef } from "preact/hooks";
 import { blocksOf } from "../../domain/job/pods.ts";
-import { ManyActions } from "../actions/actions.tsx";
+import { ManyActions } from "../actions/many.tsx";
 import { setQuery, view } from "../address.ts";
 import { currentOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Boundary } from "../parts/boundary.tsx";

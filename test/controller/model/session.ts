@@ -4,6 +4,7 @@
  * reconciler is real too (ledger and job stores, attempt book, mark book); only the client, Redis and membership are not. No
  * replica waits for another one.
  */
+import { namesWith } from "../../builders/context.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
 import { createJobState } from "../../../src/controller/job-state.ts";
 import { createClocks } from "../../../src/controller/clocks.ts";
@@ -171,6 +172,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
         marks,
       ),
       marks,
+      names: namesWith(marks),
       declaredAt: () => start.declaredAt,
       locks,
       mutexes,
@@ -191,6 +193,7 @@ export function begin(process: string, start: Start, scenario: Scenario, tamper:
         addAfterRestart: () => undefined,
         storePeriods: () => undefined,
         addFailed: () => undefined,
+        continueFrom: () => Promise.resolve(),
         flush: () => false,
         check: () => Promise.resolve(undefined),
         stop: () => Promise.resolve(),

@@ -12,7 +12,7 @@ import type { JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { troublesOf } from "../../../src/client/facts/troubles.ts";
 import { aClient, conflict, notFound, rejected } from "../../builders/client.ts";
-import { aRecord } from "../../builders/context.ts";
+import { aRecord, namesWith, NO_MARKS } from "../../builders/context.ts";
 import {
   aJobView,
   aLedger,
@@ -69,6 +69,7 @@ function setUp(
     createStatusWriter(
       {
         sharedMutexNamespaces: [],
+        names: namesWith(NO_MARKS),
         owners: { cached: () => world.owner, read: async () => world.owner },
         ledgers: {
           cached: () => o.ledger && aRecord(o.ledger),

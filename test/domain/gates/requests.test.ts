@@ -214,6 +214,6 @@ describe("people are told", () => {
   it("of no run that continues, if a suspension stops it before its Job", () => {
     const waiting = [{ source: "Schedule", job: "report-1", reason: "MutexBusy" }];
     const object = { ...aLockedCronJob(), status: { activeCount: 1, waiting } } as LockedCronJob;
-    expect(suspended(object, { until: Infinity }, NOON).text).toBe("suspended");
+    expect(suspended(object, { until: Infinity, id: "a" }, NOON).text).toBe("suspended");
   });
 });

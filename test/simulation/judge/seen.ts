@@ -12,6 +12,8 @@ export interface Seen {
   errors: string[];
   /** What programs have really done, which Kubernetes may never learn. Only in the simulation of one cluster. */
   programs?: { job: string; what: "finished" | "quit" | "lost"; at: number }[];
+  /** All warning events, as `name reason: message`. Only for tests that ask for them. */
+  warnings?: string[];
   /** When an administrator had paused all runs. */
   clusterPauses?: Span[];
   /** What had been seen when etcd went down for a restore. */

@@ -94,7 +94,8 @@ it("a suspension lasts to the end of its day in the zone of each job", () =>
     async (w) => {
       expect((await w.run("suspend east --until 2027-01-14T12:30")).error).toContain("has passed");
       await w.ask("suspend --all --until today");
-      expect(["east", "west"].map((name) => w.get(name).spec.suspendUntil)).toEqual([
+      await w.wait(5);
+      expect(["east", "west"].map((name) => w.get(name).status!.pauses![0]!.until)).toEqual([
         "2027-01-14T23:00:00Z",
         "2027-01-15T05:00:00Z",
       ]);

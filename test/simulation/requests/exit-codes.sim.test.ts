@@ -243,9 +243,9 @@ describe("a command that changes nothing", () => {
 
   it.each([
     ["suspend load", "already suspended"],
-    ["suspend --all", "Each is suspended already"],
+    ["suspend --all", "1 had this pause already"],
     ["resume load", "not suspended"],
-    ["resume --all", "nothing to resume"],
+    ["resume --all", "Resumed: 0 of 1"],
     [`suspend ${CLUSTER}`, "Already paused"],
     [`resume ${CLUSTER}`, "Nothing to resume"],
     ["skip load --next", "skipped already"],
@@ -278,7 +278,7 @@ describe("a command that changes nothing", () => {
   it("leaves a template alone, unless it is named", () =>
     withJobs({}, async (w) => {
       await takeOver(w, true);
-      expect(await answer(w, "resume --all")).toEqual(says(0, "nothing to resume"));
+      expect(await answer(w, "resume --all")).toEqual(says(0, "Resumed: 0 of 1"));
       expect(await answer(w, "resume load")).toEqual(says(1, "still suspended"));
     }));
 
@@ -289,7 +289,7 @@ describe("a command that changes nothing", () => {
       await w.wait();
       for (const line of ["resume load", "resume --all"])
         expect(await answer(w, line)).toEqual(says(1, "still suspended, because CronJob load is"));
-      await w.ask("suspend load --note upgrade");
+      await w.ask("suspend --all --note upgrade");
       expect(await answer(w, "resume --all --note upgrade")).toEqual(says(0, "still suspended"));
     }));
 

@@ -207,7 +207,8 @@ it("require All does not wait for a dropped time that a person has confirmed in 
     await skipTo(w, "2027-01-18T13:00Z");
     w.create("close", { schedule: "0 12 * * 1", after });
     await w.wait();
-    await w.ask("suspend load");
+    w.edit("load", { suspend: true });
+    await w.wait();
     await skipTo(w, "2027-01-19T09:00Z");
     w.edit("load", { schedule: "0 2 * * 1", suspend: false });
     await w.wait();

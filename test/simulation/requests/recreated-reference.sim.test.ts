@@ -14,7 +14,7 @@ function withDeleted(play: (w: World) => Promise<unknown>) {
     w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec } as never);
     w.create("bill", REFERENCE);
     await w.until("12:01:30");
-    await w.ask("suspend bill");
+    w.edit("bill", { suspend: true });
     await w.until("12:03:30");
     w.api.delete("lockedcronjobs", w.keyOf("bill"));
     await w.wait(15);

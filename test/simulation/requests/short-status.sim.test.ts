@@ -193,7 +193,8 @@ it("a run names the holder of its mutex, and a stop and a suspension are told", 
     await w.ask("suspend load --until 2027-01-16T06:00 --note upgrade");
     await w.wait();
     expect(await top(w, "load")).toBe(`team/load: Suspended
-  The job is suspended until Sat 16 Jan, 06:00 (note: "upgrade").
+  The job is suspended until Sat 16 Jan, 06:00 (note: "upgrade"), set by admin
+  (unverified).
     To resume: lockedcron resume load -n team
   The run of Fri 15 Jan, 00:30 was stopped by admin (unverified).`);
   });

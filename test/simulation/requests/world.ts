@@ -72,6 +72,7 @@ function worldOf(cluster: Simulated, work: Record<string, Pods>) {
     periods: (name: string) => starts.filter((one) => one.name === name).map((one) => one.period),
     movedPeriods: (name: string) =>
       starts.filter((one) => one.name === name).map((one) => one.moved),
+    warnings: () => cluster.seen.warnings!,
     requests: (name: string) => get(name).status!.requests!,
     outcomes: async (name: string): Promise<string[]> =>
       JSON.parse((await run(`history ${name} -o json`)).out).map(

@@ -96,7 +96,7 @@ function createSimulated({
   mostTimers,
 }: SimulatedOptions) {
   const stage = createStage(seed, tell, createTime(mostTimers));
-  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [] };
+  const seen: Seen = { end: 0, subjects: [], faults: [], errors: [], warnings: [] };
   const person = personAt(stage, namespace);
   const nodes = startNodes(stage, workOf);
   return { ...person, stage, seen, nodes, replicas: createReplicas(stage, seen) };

@@ -185,6 +185,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
         event({ metadata }, type, reason, message) {
           if (type !== "Warning") return;
           say?.(`    ${host.name} warns ${reason}: ${message.slice(0, 110)}`);
+          seen.warnings?.push(`${metadata.name} ${reason}: ${message}`);
           const subject = seen.subjects.find(({ uid }) => uid === metadata.uid);
           subject?.warnings.push({ at: time.now, reason });
         },

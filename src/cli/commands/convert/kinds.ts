@@ -4,7 +4,6 @@ import {
   API_VERSION,
   BACKFILL_ANNOTATION,
   BACKFILL_BY_ANNOTATION,
-  DEPLOYED_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
   HOLD_ANNOTATION,
   KIND,
@@ -16,12 +15,14 @@ import {
   TRIGGER_BY_ANNOTATION,
 } from "../../../api/names.ts";
 import { isNativePolicy } from "../../../api/native-policy.ts";
-import type { LockedCronJobSpec } from "../../../api/types.ts";
+import { PAUSE } from "../../../domain/formats/pause.ts";
+import { fits } from "../../../domain/formats/schema.ts";
+import { suspensionOf } from "../../../domain/suspend/suspension.ts";
+import type { LockedCronJobSpec, ObjectMeta } from "../../../api/types.ts";
 import { isRecord, valueAt } from "../../../base/is-record.ts";
 import {
   comparePolicies,
   DST_POLICIES,
-  parseInstant,
   parseSchedule,
   parseSpec,
   type DstPolicy,
@@ -72,7 +73,6 @@ const SERVER_ANNOTATIONS = [
   BACKFILL_ANNOTATION,
   BACKFILL_BY_ANNOTATION,
   RESUME_ANNOTATION,
-  DEPLOYED_ANNOTATION,
   DONE_UNTIL_ANNOTATION,
   MOVED_BACK_ANNOTATION,
   HOLD_ANNOTATION,
@@ -144,7 +144,10 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
   }
   const schedule = scheduleOver(source, own);
   const policies = policiesOver(own);
-  const isSuspended = (parseInstant(own.suspendUntil ?? "") ?? 0) > now;
+  // An export from the cluster has the pauses of the commands in its status.
+  const pauses = [valueAt(source, "status.pauses")].flat().filter((one) => fits(PAUSE, one));
+  const isSuspended =
+    suspensionOf({ metadata: {} as ObjectMeta, spec: own }, now, { pauses }) !== undefined;
   const suspend = isSuspended ? { suspend: true } : {};
   const all = {
     ...spec,

@@ -1,8 +1,8 @@
 /** `lockedcron list`: every LockedCronJob with what it does now and next. */
+import { awaitsBooks } from "../../../domain/restore/renamed.ts";
 import { GROUP, keyOf, KIND } from "../../../api/names.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { jobTime } from "../../../client/time/local.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
 import { blocksOf } from "../../../domain/job/pods.ts";
@@ -11,26 +11,16 @@ import { namesOf } from "../../../client/advice/repairs.ts";
 import type { Blocker } from "../../../client/facts/blockers.ts";
 import { allBlockers } from "../../../client/view/held-up.ts";
 import { problemOf, blockIn } from "../../../client/view/problem.ts";
-import { suspensionOf, untilAndWhy } from "../../../domain/suspend/suspension.ts";
-import { ago, messageOf, span } from "../../../base/text.ts";
+import { suspensionOf } from "../../../domain/suspend/suspension.ts";
+import { ago, span } from "../../../base/text.ts";
 import { activeIn, goesOnElsewhere, standsBack, withoutUs } from "../../../client/advice/fleet.ts";
 import { imagesOf, withReference } from "../../../domain/takeover/reference.ts";
-import { hasReason } from "../../../kube/errors.ts";
 import { readStarts } from "../../../client/cluster/ask.ts";
-import {
-  withCluster,
-  lockedCronJobs,
-  scheduleText,
-  table,
-  type Cluster,
-} from "../../cluster/cluster.ts";
-import {
-  quote,
-  type Call,
-  type CommandSpec,
-  type ExitCode,
-  type Io,
-} from "../../framework/command.ts";
+import { withCluster, scheduleText, table, type Cluster } from "../../cluster/cluster.ts";
+import { type Call, type CommandSpec, type ExitCode, type Io } from "../../framework/command.ts";
+import { listSelected } from "../../cluster/selection.ts";
+import { clusterPauseOf, ownPauses } from "../../../client/facts/pauses.ts";
+import { spanAndWhy } from "../../../client/view/pauses.ts";
 import { objectList } from "./object-list.ts";
 import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
@@ -69,14 +59,8 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const { client, namespace } = cluster;
   const all = switches.has("all-namespaces");
   const within = all ? undefined : namespace;
-  const [{ items }, found, working] = await Promise.all([
-    client
-      .list(lockedCronJobs, { namespace: within, labelSelector: selector })
-      .catch((error: unknown) => {
-        if (selector === undefined || !hasReason(error, "BadRequest")) throw error;
-        const wrong = `--selector: ${quote(selector)} is not a selector such as team=billing or "tier in (a,b)"`;
-        throw new Error(`${wrong}: ${messageOf(error)}`, { cause: error });
-      }),
+  const [items, found, working] = await Promise.all([
+    listSelected(cluster, call),
     findBlocks(client, within),
     workingReplicas(cluster),
   ]);
@@ -190,8 +174,9 @@ function noteOf({ item, next, blockers }: Listed, now: number): string {
     : kind === "Retry" || kind === "ClusterResume" || (kind === "Resume" && name !== undefined);
   const isNamed = isExplained && kind === "Retry" && namesOf(blockers) === name;
   return [
-    suspension && untilAndWhy(suspension, (ms) => jobTime(item, ms)).trim(),
+    ...pauseNotes(item, now),
     suspension && goesOnElsewhere(item) && withoutUs(item),
+    awaitsBooks(item) && conditionOf(item, "Ready")?.message,
     other && `active in cluster ${other}`,
     ...(item.status?.waiting ?? []).map(({ reason, on, until }) => {
       if (reason === Reason.RetryDelay) return `next try ${ago(until, now)}`;
@@ -206,9 +191,20 @@ function noteOf({ item, next, blockers }: Listed, now: number): string {
     .join("; ");
 }
 
+/** NEXT says "suspended" already, so the only pause of a job needs no word of its own. */
+function pauseNotes(object: LockedCronJob, now: number): string[] {
+  const [pauses, cluster] = [ownPauses({ object }, now), clusterPauseOf(object, now)];
+  const notes = pauses.map((pause) => {
+    const lead = pauses.length === 1 && pause.from <= now ? "" : "suspended";
+    return (lead + spanAndWhy(object, pause, now)).trim();
+  });
+  return cluster ? [...notes, `cluster paused${spanAndWhy(object, cluster, now)}`] : notes;
+}
+
 function nextOf({ item, next }: Listed, now: number): string {
   if (suspensionOf(item, now) !== undefined) return "suspended";
   if (isPaused(item.spec, item.status)) return "paused";
+  if (awaitsBooks(item)) return "waiting";
   if (conditionOf(item, "Ready")?.reason === Reason.NeverFires) return "never";
   if (conditionOf(item, "ScheduleValid")?.reason === Reason.OnRequest) return "on request";
   if (standsBack(item) !== undefined) return "not here";

@@ -36,7 +36,7 @@ import {
   type ExitCode,
   type Io,
 } from "../../framework/command.ts";
-import { historyOf } from "../history.ts";
+import { historyOf } from "../../cluster/records.ts";
 import { followLogs, printLogs, whyLogIsGone, whyNoLog } from "./output.ts";
 import { CLUSTER, NAME, RUN } from "../../framework/flags.ts";
 import { commandFor } from "../../../client/text/reader.ts";

@@ -1,6 +1,8 @@
 /** The losses of the way back that cost work, and so need --yes. */
 import type { LockedCronJob } from "../../../api/types.ts";
 import { commandFor } from "../../../client/text/reader.ts";
+import { spanAndWhy } from "../../../client/view/pauses.ts";
+import { pausesOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../../domain/takeover/move.ts";
 import type { Loss } from "../convert/fields.ts";
 
@@ -27,10 +29,22 @@ function lostSkips({ status }: LockedCronJob): Loss[] {
   return [{ field: "status.skips", message, needsYes: true }];
 }
 
+/** A pause that holds suspends the CronJob. A planned one would be forgotten. */
+function lostPauses(locked: LockedCronJob, now: number): Loss[] {
+  return pausesOf(locked, now)
+    .filter(({ from }) => from > now)
+    .map((pause) => ({
+      field: "status.pauses",
+      message: `a CronJob would start runs during the pause${spanAndWhy(locked, pause, now)}`,
+      needsYes: true,
+    }));
+}
+
 /** What only the LockedCronJob knows of its times. */
-export const lostTimes = (locked: LockedCronJob): Loss[] => [
+export const lostTimes = (locked: LockedCronJob, now: number): Loss[] => [
   ...lostOpenTimes(locked),
   ...lostSkips(locked),
+  ...lostPauses(locked, now),
 ];
 
 /**

@@ -1,7 +1,7 @@
 /** From a LockedCronJob that has its own schedule and Job template to CronJob. */
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { suspensionOf } from "../../../domain/suspend/suspension.ts";
+import { isSuspendedForGood, suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/advice/fleet.ts";
 import {
@@ -29,11 +29,15 @@ export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Pr
   // So it is after a reference was given back.
   if (found === undefined && cronJob !== undefined) return [];
   const locked = found ?? (await move.client.get(lockedCronJobs, move));
-  if (cronJob !== undefined && cronJob.spec.suspend !== true && locked.spec.suspend === true) {
+  if (
+    cronJob !== undefined &&
+    cronJob.spec.suspend !== true &&
+    isSuspendedForGood(locked, move.io.now())
+  ) {
     if (doneUntilOf(locked) > 0)
       return [...keepTimeLimit(move, locked, cronJob), letRun(move, locked, cronJob)];
     if (isUnderWay(locked)) return [unmark(move, lockedCronJobs)];
-    return isMovedBack(locked) ? [] : [keepBack(move)];
+    return isMovedBack(locked) && locked.spec.suspend === true ? [] : [keepBack(move)];
   }
   // The CronJob may have a newer template by now.
   if (cronJob !== undefined && cronJob.spec.suspend !== true && isMovedBack(locked))
@@ -58,7 +62,7 @@ function wholeMove(
   const annotations = isActive ? markOf("back") : MOVED_BACK;
   const native = asOther(locked, io.now());
   if (native.object.kind !== cronJobs.kind) throw new Error(native.notes.join("; "));
-  const times = lostTimes(locked);
+  const times = lostTimes(locked, move.io.now());
   const sourceNow = (): Promise<LockedCronJob> => client.get(lockedCronJobs, move);
   const owner = existing && ownerOf(existing);
   return [
@@ -134,7 +138,7 @@ const keepBack = (move: Move): Step => ({
 /** The CronJob was resumed after the move, and the operator still refuses its Jobs. */
 function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
   const { name } = move;
-  const lost = [...lostVariables(cronJob.spec), ...lostTimes(locked)];
+  const lost = [...lostVariables(cronJob.spec), ...lostTimes(locked, move.io.now())];
   return {
     text: `CronJob ${name} is active, and LockedCronJob ${name} is suspended. Let the CronJob start runs, as it is. It continues after the last run of the LockedCronJob.`,
     effect: "let the CronJob start runs",
@@ -145,7 +149,7 @@ function letRun(move: Move, locked: LockedCronJob, cronJob: CronJob): Step {
       await isSuspended(move);
       await haveEnded(move, () => activeRunsOf(move));
       await continueAfter(move, await decidedUntil(move));
-      await edit(move, lockedCronJobs, { metadata: { annotations: MOVED_BACK } });
+      await keepBack(move).act();
     },
   };
 }

@@ -28,6 +28,11 @@ import {
   type Step,
 } from "./state.ts";
 import { failIfRefused, refuseOtherZone, tryJob } from "./trial.ts";
+import { randomUUID } from "node:crypto";
+import { pauseAnnotation } from "../../../client/requests/pause-request.ts";
+import { pauseText } from "../../../client/view/pauses.ts";
+import { isSuspendedForGood, pausesOf, type JobPause } from "../../../domain/suspend/suspension.ts";
+import { writeAsked } from "../../cluster/write.ts";
 import { commandFor } from "../../../client/text/reader.ts";
 
 /** The controller of CronJobs may just be starting a run. Nothing tells when it has seen that the CronJob is suspended. */
@@ -49,7 +54,7 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   if (mark === "over" && found === undefined) return [startAlone(move)];
   const cronJob = found ?? (await client.get(cronJobs, move));
   const standsBack = locked !== undefined && isMovedBack(locked) && !isStopped;
-  const runs = locked !== undefined && locked.spec.suspend !== true && !standsBack;
+  const runs = locked !== undefined && !isSuspendedForGood(locked, move.io.now()) && !standsBack;
   const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (isStopped && (runs || hasMoved)) return isUnderWay(cronJob) ? [unmark(move, cronJobs)] : [];
   if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, cronJob, locked)];
@@ -67,11 +72,21 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
 const isRefused = async (move: Move): Promise<boolean> =>
   (await undefinedIfGone(move.client.get(resources.takeovers, move))) !== undefined;
 
+/** What a plain `lockedcron suspend NAME` sets, as this command advises while both start runs. */
+const isForMove = ({ scope, note, until }: JobPause): boolean =>
+  scope === "Job" && note === undefined && until === Infinity;
+
 function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undefined): Step[] {
   const { client, name, io } = move;
   const isActive = cronJob.spec.suspend !== true || isUnderWay(existing) || isUnderWay(cronJob);
   const annotations = isActive ? markOf("over") : {};
-  const notes = existing === undefined ? asOther(cronJob, io.now()).notes : [];
+  const pauses = existing === undefined ? [] : pausesOf(existing, io.now()).filter(({ id }) => id);
+  const notes =
+    existing === undefined
+      ? asOther(cronJob, io.now()).notes
+      : pauses
+          .filter((pause) => !isForMove(pause))
+          .map((pause) => `It stays suspended${pauseText(existing, pause, io.now())}.`);
   return [
     {
       text:
@@ -98,6 +113,15 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
         const spec = { suspend: true, suspendUntil: null };
         await edit(move, lockedCronJobs, { metadata: { annotations }, spec });
         await isSuspended(move);
+        // The spec holds it now. Any other pause has a reason of its own, and stays.
+        const ends = pauses.filter(isForMove).flatMap(({ id }) => id ?? []);
+        if (existing !== undefined && ends.length > 0)
+          await writeAsked(
+            client,
+            existing,
+            { annotations: pauseAnnotation({ id: randomUUID(), ends }) },
+            io,
+          );
       },
     },
     {
@@ -142,7 +166,10 @@ function suspendAgain(move: Move, cronJob: CronJob, locked: LockedCronJob): Step
   return {
     text: `CronJob ${name} is active again. Suspend it. The LockedCronJob keeps its own schedule and Job template.`,
     effect: "suspend the CronJob again",
-    notes: [...deployWarning(move, cronJob), ...(locked.spec.suspend === true ? [stays] : [])],
+    notes: [
+      ...deployWarning(move, cronJob),
+      ...(isSuspendedForGood(locked, move.io.now()) ? [stays] : []),
+    ],
     check: () => may(move, ["patch"], cronJobs),
     async act() {
       await edit(move, cronJobs, { metadata: { annotations: UNMARKED }, spec: { suspend: true } });

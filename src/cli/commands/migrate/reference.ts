@@ -134,7 +134,7 @@ export function giveBack(
         ),
     );
   }
-  const lost = lostBy(locked, cronJob);
+  const lost = lostBy(locked, cronJob, move.io.now());
   // The CronJob belongs to another LockedCronJob, whose runs must go on.
   const isSecond = conditionOf(locked, TAKEN)?.reason === Reason.CronJobInUse;
   if (isSecond) return [remove(move, uid, "Another LockedCronJob keeps the CronJob.")];
@@ -162,13 +162,13 @@ export function giveBack(
   ];
 }
 
-function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined): Loss[] {
+function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined, now: number): Loss[] {
   const policy = "the policy of the CronJob counts again, and it is not Forbid";
   return [
     ...(overridesPolicy(locked, cronJob) ? [lossOf("concurrencyPolicy", policy)] : []),
     ...lostByReference(locked.spec),
     ...lostVariables(cronJob?.spec ?? {}),
-    ...lostTimes(locked),
+    ...lostTimes(locked, now),
   ];
 }
 

@@ -5,7 +5,9 @@ import type { Input } from "../../manifests/input.ts";
 import { readConfigMap, type GivenCalendar } from "../lint/calendars.ts";
 import { findingText, type PlacedFinding } from "../lint/finding.ts";
 import { resultOf } from "../lint/given-calendars.ts";
-import { judgeFiles } from "../lint/judge.ts";
+import { splitKey } from "../../../api/names.ts";
+import { envText } from "./env.ts";
+import { judgeFiles, type GivenJob } from "../lint/judge.ts";
 import { MAX_JOBS, MAX_RUNS } from "./limits.ts";
 import { nameOf, printPreviews } from "./output.ts";
 import { previewOf, type Preview, type PreviewOptions } from "./preview.ts";
@@ -22,13 +24,14 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
   const options: PreviewOptions = {
     jobs: new Map(verdict.jobs.map((job) => [job.key, job])),
     calendarsAt: calendarReader(verdict.calendars, now),
-    after: values.after,
-    count: Number(values.count ?? DEFAULT_COUNT),
+    after: values.run ?? values.after,
+    count: values.run === undefined ? Number(values.count ?? DEFAULT_COUNT) : 1,
     now,
   };
   refuseManyRuns(options);
-  async function* previews(): AsyncGenerator<Preview> {
-    for (const job of verdict.jobs) {
+  const jobs = values.run === undefined ? verdict.jobs : chosenJob(verdict.jobs, values.name);
+  async function* previews(): AsyncGenerator<Preview, undefined> {
+    for (const job of jobs) {
       const say = (severity: PlacedFinding["severity"], text: string): undefined =>
         void findings.push({ place: job.place, severity, message: `${nameOf(job)} ${text}` });
       const last = options.jobs.get(job.key) ?? job;
@@ -37,10 +40,16 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
         continue;
       }
       const preview = await previewOf(job, options, say);
-      if (preview !== undefined && preview.runs.length > 0) yield preview;
+      if (preview !== undefined && (values.run ?? preview.runs[0]) !== undefined) yield preview;
     }
   }
-  await printPreviews(io, previews(), values.output === "json");
+  if (values.run === undefined) await printPreviews(io, previews(), values.output === "json");
+  else {
+    const { value: preview } = await previews().next();
+    if (preview !== undefined) await io.out(envText(preview, values.run, now));
+    else if (jobs.length > 0)
+      findings.push({ place: "--run", severity: "error", message: "the job has no scheduled run" });
+  }
   for (const finding of findings) io.error(findingText(finding));
   if (findings.some(({ severity }) => severity === "error")) return 1;
   if (verdict.jobs.length > 0) return 0;
@@ -48,6 +57,21 @@ export async function previewFiles({ operands, values }: Call, io: Io): Promise<
     "lockedcron next: these files have no LockedCronJob. For a CronJob: lockedcron convert FILE | lockedcron next -f -\n",
   );
   return 1;
+}
+
+/** The one job for --run, or none if the files have none. */
+function chosenJob(jobs: readonly GivenJob[], name: string | undefined): GivenJob[] {
+  const meant = jobs.filter(
+    ({ key }) => name === undefined || name === key || name === splitKey(key).name,
+  );
+  const keys = new Set(meant.map(({ key }) => key));
+  if (keys.size === 1 || jobs.length === 0) return meant.slice(-1);
+  const some = jobs.slice(0, 3).map(nameOf).join(", ");
+  throw new Error(
+    keys.size === 0
+      ? `--name: these files have no job ${name}. They have, for example, ${some}`
+      : `these files have ${keys.size} jobs. Choose one with --name, such as ${some}`,
+  );
 }
 
 /** Counts in the text, because parsing so many manifests is what takes minutes. */

@@ -16,6 +16,7 @@ import {
   type Mistake,
 } from "../../framework/command.ts";
 import { FILENAME } from "../../framework/flags.ts";
+import { notATime } from "../span-flags.ts";
 import { readAfter } from "./after.ts";
 import { MAX_JOBS, MAX_RUNS } from "./limits.ts";
 import {
@@ -30,7 +31,7 @@ import { present } from "../../../base/present.ts";
 import { MAX_OFFSET, type BusinessDaysSpec } from "../../../api/spec/schedule.ts";
 
 const CHOICES = ["only", "except"];
-const ONLY_WITH_FILES = ["namespace", "output"];
+const ONLY_WITH_FILES = ["namespace", "output", "run"];
 const WITH_FILES = new Set(["after", "count", ...ONLY_WITH_FILES]);
 const MAX_LINE = 1024 * 1024;
 
@@ -39,6 +40,8 @@ export const next: CommandSpec = {
   details: `Prints the next scheduled times in UTC, one per line. With a time zone, a second column has the local time. With business days, these are the times at which the runs start. It prints fewer lines when the schedule ends within five years. It reads no cluster: list and status show what a job starts next, with its suspensions, skips and waits.
 
 With -f it reads LockedCronJobs and calendars from files, folders or - for standard input. For each run, it prints the scheduled time, the moved time and the start of the period in the zone of the job. The errors and warnings of lint go to standard error, and the exit code is 1 if there is an error. It takes up to ${MAX_JOBS} jobs, and prints up to ${MAX_RUNS} runs in all.
+
+With -f, --run and -o env it prints the LOCKEDCRON_ variables of that run, for a test without a cluster. It assumes that the run before it has succeeded. The token is 0, and the run id and the lock key are made up.
 
 With --jsonl it answers many questions. Each line of the input is a JSON object with schedule, and optionally timeZone, after, count, seconds, dstPolicy, hashSeed, businessDays and excludes. Each line of the output is {"next": [...]} or {"error": "..."}. There, dstPolicy is Kubernetes by default, as for a CronJob, but RunOnce with businessDays.`,
   operand: { value: "FILE", many: true, optional: true, suggest: "file" },
@@ -54,7 +57,19 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
       help: "With -f: the namespace of jobs that name none. H in a field depends on it.",
       fallback: "default",
     },
-    { name: "output", short: "o", value: "json", help: "With -f: print JSON.", oneOf: ["json"] },
+    {
+      name: "output",
+      short: "o",
+      value: "json|env",
+      help: "With -f: print JSON, or the variables of --run.",
+      oneOf: ["json", "env"],
+    },
+    {
+      name: "run",
+      selects: true,
+      value: "TIME",
+      help: "With -f and -o env: the day or the scheduled time of one run, in the job's zone.",
+    },
     {
       name: "schedule",
       value: "EXPRESSION",
@@ -85,7 +100,7 @@ With --jsonl it answers many questions. Each line of the input is a JSON object 
     {
       name: "name",
       value: "NAMESPACE/NAME",
-      help: "The LockedCronJob that the schedule is for. H in a field depends on it.",
+      help: "The LockedCronJob that the schedule is for. H in a field depends on it. With --run, it chooses one job of the files, and needs no namespace.",
     },
     {
       name: "hash-seed",
@@ -191,11 +206,17 @@ function problemsWithFiles({ values, lists, switches }: Call, now: number): Mist
   const after = readAfter(values.after, "UTC", now);
   return [
     ...given
-      .filter((name) => !WITH_FILES.has(name))
+      .filter((name) => !WITH_FILES.has(name) && !(name === "name" && values.run))
       .map(
         (name) =>
           `--${name} does not go with -f, which takes schedules and calendars from the manifests.`,
       ),
+    (values.output === "env") !== (values.run !== undefined) &&
+      "--run and -o env go together. Add the other one.",
+    values.run !== undefined &&
+      (values.after ?? values.count) !== undefined &&
+      "--run does not go with --after or --count. Remove one.",
+    notATime("run", values.run, now),
     !after.ok && after.message,
     readCount(count) === undefined && `--count: ${quote(count)} is not ${COUNT_FORM}`,
   ];

@@ -33,7 +33,7 @@ import {
 import { carryOut } from "../../cluster/write.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { ownLedger } from "../../../client/cluster/ask.ts";
-import { recordsOf } from "../history.ts";
+import { recordsOf } from "../../cluster/records.ts";
 import { YES } from "../../cluster/consent.ts";
 import { readForRetry, requestRuns } from "../runs-again.ts";
 import { tellBlocked } from "../retry-blockers.ts";

@@ -1,45 +1,20 @@
-/** `lockedcron suspend` and `lockedcron resume`: for some LockedCronJobs by their spec, for the whole cluster by a switch. */
-import { randomUUID } from "node:crypto";
-import type { LockedCronJob } from "../../../api/types.ts";
-import { timeZoneOf } from "../../../client/time/local.ts";
-import { Refusal, refusalOf, type PartialChange } from "../../../domain/requests/change.ts";
-import {
-  isNote,
-  NOTE_FORM,
-  resumed,
-  suspended,
-  suspensionEnd,
-} from "../../../client/requests/suspend.ts";
-import { stillRunning } from "../../../client/advice/fleet.ts";
-import { isTemplate } from "../../../domain/ledger/scheduled-runs.ts";
-import { isStopped } from "../../../domain/suspend/pause.ts";
-import type { Suspension } from "../../../domain/suspend/suspension.ts";
-import { isKubeError } from "../../../kube/errors.ts";
-import { readCurrent, refuseBesideCronJob } from "../../../client/cluster/ask.ts";
-import { withCluster, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
-import {
-  quote,
-  type Mistake,
-  type Call,
-  type CommandSpec,
-  type ExitCode,
-  type Flag,
-  type Io,
-} from "../../framework/command.ts";
-import { TIME_DETAILS } from "../span-flags.ts";
-import { pauseCluster, resumeCluster } from "./pause.ts";
-import { warnIfUnheard } from "../../cluster/presence.ts";
-import { readSurroundings } from "../../cluster/surroundings.ts";
-import { writeAsked } from "../../cluster/write.ts";
+/** `lockedcron suspend` and `lockedcron resume`: their flags, for some LockedCronJobs or for the whole cluster. */
+import { isNote, NOTE_FORM } from "../../../client/requests/suspend.ts";
+import { readWindow } from "../../../client/time/window.ts";
+import { refusalOf } from "../../../domain/requests/change.ts";
+import { withCluster } from "../../cluster/cluster.ts";
+import { NAMES } from "../../cluster/selection.ts";
+import type { Mistake, Call, CommandSpec, Flag } from "../../framework/command.ts";
 import {
   ALL_NAMESPACES,
   CLUSTER,
-  NAME,
   NO_OPERATOR_NAMESPACE,
   ofOperator,
   SELECTOR,
 } from "../../framework/flags.ts";
-import { objectKey } from "../../../kube/resources.ts";
+import { TIME_DETAILS } from "../span-flags.ts";
+import { pauseCluster, resumeCluster } from "./cluster.ts";
+import { resumeJobs, suspendJobs } from "./jobs.ts";
 
 /** Which LockedCronJobs to suspend or to resume, when they have no names. */
 const MANY: readonly Flag[] = [
@@ -57,61 +32,75 @@ const SWITCH: readonly Flag[] = [
   ofOperator("Needed for --cluster."),
 ];
 
+const DRY_RUN: Flag = { name: "dry-run", help: "Say what would change, and change nothing." };
+
 export const suspend: CommandSpec = {
   example: "lockedcron suspend report nightly --namespace team --until 2h",
-  details: `Starts no new runs. Active runs continue. The command says what starts on resume. A job that is already suspended for longer stays as it is.
+  details: `Starts no scheduled runs. Active runs continue, and triggers, retries and backfills still start. The command says what starts on resume.
 
-The suspension survives a deploy, unless the manifest says suspend: false. Then the command warns, and --until still works.
+A job can have up to 20 pauses, and runs when none holds. Each has a note and the name of its person. It is not in the spec, so it survives a deploy, a re-creation and a restore. A pause with the same note that already covers the time stays as it is.
 
 With --cluster, no run of the whole cluster starts, whatever its LockedCronJob says. This also holds for runs that you request.
 
 In a fleet, only this cluster stops. The command names the clusters that continue.
 
-${TIME_DETAILS}`,
-  operand: { ...NAME, many: true, optional: true },
+${TIME_DETAILS} A time of day, such as 01:00, is the next such time, unless its window has begun.`,
+  operand: NAMES,
   flags: [
+    {
+      name: "from",
+      selects: true,
+      value: "TIME",
+      help: "Begin at a time, or after 30m, 2h or 3d.",
+      fallback: "at once",
+    },
     {
       name: "until",
       value: "TIME",
-      help: "Resume by itself at a time, at the end of a day or a month, or after 30m, 2h or 3d. With --cluster, a time needs an offset.",
+      help: "Resume by itself at a time, at the end of a day or a month, or 30m, 2h or 3d after the beginning. With --cluster, a time needs an offset.",
     },
-    { name: "note", value: "TEXT", help: "Say why. list and status show it." },
+    {
+      name: "note",
+      value: "TEXT",
+      help: "Say why. list and status show it, and resume chooses by it.",
+    },
+    {
+      name: "wait",
+      help: "Wait until the pause holds, and no run is active or about to start. The exit code is 1 if the pause ends before, or another cluster of a fleet can start the job.",
+    },
+    DRY_RUN,
     ...MANY,
     ...SWITCH,
     ...CLUSTER,
   ],
-  problems: (call, now) => [...selectionProblems(call), ...whyProblems(call, now)],
+  problems: (call, now) => [...selectionProblems(call), ...pauseProblems(call, now)],
   run: withCluster((cluster, call, io) => {
-    const [{ note, until }, now] = [call.values, io.now()];
-    const wantedIn = (timeZone?: string): Suspension => ({
-      until: until === undefined ? Infinity : suspensionEnd("--until", until, { timeZone, now }),
-      ...(note && { note }),
+    if (!call.switches.has("cluster")) return suspendJobs(cluster, call, io);
+    const { until } = readWindow(call.values, { timeZone: undefined, now: io.now() });
+    return pauseCluster(cluster, call, io, {
+      until,
+      ...(call.values.note && { note: call.values.note }),
     });
-    if (call.switches.has("cluster")) return pauseCluster(cluster, call, io, wantedIn());
-    return changeEach(cluster, call, io, "suspend", async (object) =>
-      suspended(
-        await readCurrent(cluster.client, object, io.now()),
-        wantedIn(timeZoneOf(object)),
-        io.now(),
-        await readSurroundings(cluster.client, object),
-      ),
-    );
   }),
 };
 
 export const resume: CommandSpec = {
   example: "lockedcron resume report nightly --namespace team",
-  details: `Starts runs again after a suspension, or after the failures of spec.pauseAfterFailures. spec.onResume decides what happens to the runs in between. Without --note, the exit code is 1 if a job stays suspended, because its CronJob is or because it was moved back.
+  details: `With a name, it ends the pause of that job: one that suspend has set or planned, the one in its spec, or the one after the failures of spec.pauseAfterFailures. If the job has several, it lists them and needs --note. Without --note, the exit code is 1 if a job stays suspended, because its CronJob is or because it was moved back.
+
+With --all or --selector, it ends only what suspend has begun with one of these two flags, and with the same note or with none. It names the jobs that stay paused, and exits with 1 if it finds such jobs and no pause to end.
+
+spec.onResume decides what happens to the runs in between.
 
 With --cluster, the whole cluster continues. LockedCronJobs that are suspended stay so.`,
-  operand: { ...NAME, many: true, optional: true },
+  operand: NAMES,
   flags: [
     {
       name: "note",
-      selects: true,
       value: "TEXT",
-      help: "Resume only what was suspended with this note.",
+      help: "End only the pauses with this note. An empty one chooses those without a note.",
     },
+    DRY_RUN,
     ...MANY,
     ...SWITCH,
     ...CLUSTER,
@@ -122,17 +111,9 @@ With --cluster, the whole cluster continues. LockedCronJobs that are suspended s
       call.values.note !== undefined &&
       "--note does not work with --cluster. Remove it.",
   ],
-  run: withCluster((cluster, call, io) => {
-    if (call.switches.has("cluster")) return resumeCluster(cluster, call, io);
-    const { note } = call.values;
-    return changeEach(cluster, call, io, "resume", async (object) => {
-      const isHeld = isStopped(object, object.status, io.now());
-      const around = isHeld ? await readSurroundings(cluster.client, object) : {};
-      const change = resumed(object, { note, id: randomUUID() }, io.now(), around);
-      if (change.body !== undefined) await refuseBesideCronJob(cluster.client, object);
-      return change;
-    });
-  }),
+  run: withCluster((cluster, call, io) =>
+    (call.switches.has("cluster") ? resumeCluster : resumeJobs)(cluster, call, io),
+  ),
 };
 
 function selectionProblems({ operands, values, switches }: Call): Mistake[] {
@@ -157,79 +138,20 @@ function selectionProblems({ operands, values, switches }: Call): Mistake[] {
   ];
 }
 
-function whyProblems({ values: { until, note = "" } }: Call, now: number): Mistake[] {
-  // What has passed in the last zone of the world has passed in the zone of each job.
-  const clock = { timeZone: "Etc/GMT+12", now };
+function pauseProblems({ values, switches }: Call, now: number): Mistake[] {
+  // What is wrong in the last and in the first zone of the world is wrong in the zone of each job.
+  const [inLast, inFirst] = ["Etc/GMT+12", "Etc/GMT-14"].map((timeZone) =>
+    refusalOf(() => readWindow(values, { timeZone, now })),
+  );
+  const ofJobs = values.from === undefined ? switches.has("wait") && "--wait" : "--from";
   return [
-    until !== undefined && (refusalOf(() => suspensionEnd("--until", until, clock)) ?? false),
-    !isNote(note) && `--note: ${NOTE_FORM}.`,
+    inFirst !== undefined && (inLast ?? false),
+    !isNote(values.note ?? "") && `--note: ${NOTE_FORM}.`,
+    switches.has("cluster") &&
+      ofJobs &&
+      `${ofJobs} does not work with --cluster. Use --all --all-namespaces instead.`,
+    switches.has("wait") &&
+      switches.has("dry-run") &&
+      "--wait does not go with --dry-run, which changes nothing. Remove one.",
   ];
-}
-
-const EVERYWHERE =
-  "To stop all runs, repeat the command with --context for each cluster, or set suspend: true in git.";
-
-/** A failure of one does not stop the others. */
-async function changeEach(
-  cluster: Cluster,
-  { operands, switches, values: { selector, note } }: Call,
-  io: Io,
-  command: "suspend" | "resume",
-  changeOf: (object: LockedCronJob) => PartialChange | Promise<PartialChange>,
-): Promise<ExitCode> {
-  const { client, namespace } = cluster;
-  const isNamed = operands.length > 0;
-  const within = switches.has("all-namespaces") ? undefined : namespace;
-  const selection = { namespace: within, labelSelector: selector };
-  const found = isNamed
-    ? [...new Set(operands)].map((name) => () => client.get(lockedCronJobs, { namespace, name }))
-    : (await client.list(lockedCronJobs, selection)).items.map((item) => () => item);
-  const written: LockedCronJob[] = [];
-  const done: LockedCronJob[] = [];
-  let failed = 0;
-  for (const read of found) {
-    try {
-      const object = await read();
-      const change = await changeOf(object);
-      const { text, body } = change;
-      // A CronJob that only serves as a template is meant to stay suspended.
-      const fallsShort = change.fallsShort === true && (isNamed || !isTemplate(object));
-      if (isNamed || body !== undefined) await writeAsked(client, object, body, io);
-      if (fallsShort) failed++;
-      else if (body !== undefined) written.push(object);
-      done.push(object);
-      if (isNamed || body !== undefined || fallsShort)
-        await io.out(`${objectKey(object)}: ${text}\n`);
-    } catch (error) {
-      const isAnswer = isKubeError(error) && error.status >= 400;
-      if (!(error instanceof Refusal) && !isAnswer) throw error;
-      io.error(`lockedcron ${command}: ${error.message}\n`);
-      failed++;
-    }
-  }
-  const changed = written.length;
-  // Without an operator, what is suspended does not start either.
-  if (command === "resume") await warnIfUnheard(cluster, written, io);
-  if (found.length === 0) {
-    const which = selector === undefined ? "" : ` with ${selector}`;
-    const place = within === undefined ? "" : ` in namespace ${namespace}`;
-    io.error(`No LockedCronJobs found${which}${place}.\n`);
-    return 1;
-  }
-  if (!isNamed && command === "resume" && note !== undefined && changed + failed === 0) {
-    io.error(`No suspended LockedCronJob has the note ${quote(note)}.\n`);
-    return 1;
-  }
-  if (!isNamed) {
-    const rest = failed === 0 ? "" : `; ${failed} failed`;
-    const [what, before] =
-      command === "suspend"
-        ? ["Suspended", "Each is suspended already."]
-        : ["Resumed", "There is nothing to resume."];
-    const why = changed + failed === 0 ? `. ${before}` : "";
-    await io.out(`${what}: ${changed} of ${found.length}${rest}${why}\n`);
-  }
-  const elsewhere = command === "suspend" ? stillRunning(done) : undefined;
-  if (elsewhere !== undefined) io.error(`${elsewhere} ${EVERYWHERE}\n`);
-  return failed > 0 ? 1 : 0;
 }

@@ -1,38 +1,43 @@
 /** `lockedcron history --periods`: one row for each scheduled time, as a table, CSV or JSON. */
-import type { LockedCronJob } from "../../api/types.ts";
-import { parseTime } from "../../base/text.ts";
-import { unknownIn } from "../../client/requests/retry-all.ts";
-import { whyNoRetry } from "../../client/requests/retry.ts";
-import { jobTime } from "../../client/time/local.ts";
-import type { TypedSpan } from "../../client/time/read.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
+import { parseTime } from "../../../base/text.ts";
+import { unknownIn } from "../../../client/requests/retry-all.ts";
+import { whyNoRetry } from "../../../client/requests/retry.ts";
+import { jobTime } from "../../../client/time/local.ts";
+import type { TypedSpan } from "../../../client/time/read.ts";
 import {
   actionsText,
   choicesAfterManual,
   toConfirmSpan,
   type Action,
-} from "../../client/advice/actions.ts";
-import type { Records } from "../../client/facts/records.ts";
-import { nextScheduledTime } from "../../client/facts/moved.ts";
-import { choicesAt, unknownTimesText, giveUpActions } from "../../client/advice/open-times.ts";
-import { isAccountedFor, periodRows, type PeriodRow } from "../../client/periods/rows.ts";
+} from "../../../client/advice/actions.ts";
+import type { Records } from "../../../client/facts/records.ts";
+import { nextScheduledTime } from "../../../client/facts/moved.ts";
+import { choicesAt, unknownTimesText, giveUpActions } from "../../../client/advice/open-times.ts";
+import { isAccountedFor, periodRows, type PeriodRow } from "../../../client/periods/rows.ts";
 import {
   periodEntry,
   periodsCsv,
   periodsSummary,
   spanRunsText,
-} from "../../client/periods/proof.ts";
-import { writtenTimes } from "../../client/facts/schedule.ts";
-import { hasInheritedTimes, timesFrom } from "../../domain/schedule/spec.ts";
-import { asRanges, isRepeatable, openAt, needsEachTime } from "../../domain/ledger/open-times.ts";
-import { spanOf, within } from "../../domain/formats/span.ts";
-import { mayBeDouble } from "../../domain/periods/repeats.ts";
-import { coverageOf, isEarlyUnknown } from "../../client/periods/row.ts";
-import { table } from "../cluster/cluster.ts";
-import type { Call, ExitCode, Io } from "../framework/command.ts";
-import { isOpenState } from "../../domain/history/outcome.ts";
+} from "../../../client/periods/proof.ts";
+import { writtenTimes } from "../../../client/facts/schedule.ts";
+import { hasInheritedTimes, timesFrom } from "../../../domain/schedule/spec.ts";
+import {
+  asRanges,
+  isRepeatable,
+  openAt,
+  needsEachTime,
+} from "../../../domain/ledger/open-times.ts";
+import { spanOf, within } from "../../../domain/formats/span.ts";
+import { mayBeDouble } from "../../../domain/periods/repeats.ts";
+import { coverageOf, isEarlyUnknown } from "../../../client/periods/row.ts";
+import { table } from "../../cluster/cluster.ts";
+import type { Call, ExitCode, Io } from "../../framework/command.ts";
+import { isOpenState } from "../../../domain/history/outcome.ts";
 
 /** Its times are in the job's zone, as the days of `--from` and `--to` are. */
-function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string {
+export function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]): string {
   const schedule = writtenTimes(object);
   const local = (time: string | undefined): string =>
     time === undefined ? "-" : (schedule?.timestamp(Date.parse(time)) ?? time);

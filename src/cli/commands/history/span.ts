@@ -1,11 +1,11 @@
 /** `--from` and `--to` of `lockedcron history`. They are in the job's zone, except with `--days`, whose rows are days in UTC. */
-import type { LockedCronJob } from "../../api/types.ts";
-import { rfc3339 } from "../../base/text.ts";
-import { commandFor } from "../../client/text/reader.ts";
-import { jobTime, readSpan, spanIn, timeZoneOf } from "../../client/time/local.ts";
-import type { TypedSpan } from "../../client/time/read.ts";
-import type { PastRun } from "../../domain/formats/past-run.ts";
-import type { Call } from "../framework/command.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
+import { rfc3339 } from "../../../base/text.ts";
+import { commandFor } from "../../../client/text/reader.ts";
+import { jobTime, readSpan, spanIn, timeZoneOf } from "../../../client/time/local.ts";
+import type { TypedSpan } from "../../../client/time/read.ts";
+import type { PastRun } from "../../../domain/formats/past-run.ts";
+import type { Call } from "../../framework/command.ts";
 
 export const DAY_MS = 86_400_000;
 

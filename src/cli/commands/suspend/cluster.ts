@@ -25,6 +25,7 @@ import {
 } from "../../../kube/errors.ts";
 import { readReplicas, retryConflicts } from "../../../client/cluster/ask.ts";
 import { leases, listIn, lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
+import { NOTHING_CHANGED } from "./jobs.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 
 const keyIn = ({ values }: Call) => ({
@@ -50,6 +51,7 @@ export async function pauseCluster(
     const lease = await undefinedIfGone(client.get(leases, key));
     const pause = pauseOf(lease, io.now());
     if (pause !== undefined && pause.until >= until) return pause;
+    if (call.switches.has("dry-run")) return undefined;
     const metadata = { ...lease?.metadata, ...key, labels, annotations } as ObjectMeta;
     const body = { apiVersion: "coordination.k8s.io/v1", kind: "Lease", metadata };
     await (lease === undefined ? client.create(leases, body) : client.update(leases, body));
@@ -58,6 +60,11 @@ export async function pauseCluster(
     if (!hasReason(error, "NotFound")) throw error;
     throw new Error(`namespace ${key.namespace} does not exist`, { cause: error });
   });
+  if (call.switches.has("dry-run")) {
+    const is = before === undefined ? "No run of the cluster would start" : "Already paused";
+    await io.out(`${is}${untilAndWhy(before ?? wanted)}.\n${NOTHING_CHANGED}`);
+    return 0;
+  }
   const replicas = await listIn(client, leases, [key.namespace], REPLICAS);
   if (!replicas.some((lease) => isLive(lease, io.now()))) {
     await io.out(
@@ -94,6 +101,12 @@ export async function resumeCluster({ client }: Cluster, call: Call, io: Io): Pr
   const key = keyIn(call);
   const lease = await undefinedIfForbidden(undefinedIfGone(client.get(leases, key)));
   const hasEnded = lease !== undefined && pauseOf(lease, io.now()) === undefined;
+  if (call.switches.has("dry-run")) {
+    const pause = pauseOf(await undefinedIfGone(client.get(leases, key)), io.now());
+    const text = pause ? `The pause${untilAndWhy(pause)} would end` : "Nothing to resume";
+    await io.out(`${text}.\n${NOTHING_CHANGED}`);
+    return 0;
+  }
   const isDeleted = await undefinedIfGone(client.delete(leases, key).then(() => true));
   const other = await otherPause(client, key.namespace, io.now());
   if (other !== undefined) {
