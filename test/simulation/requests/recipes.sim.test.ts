@@ -6,7 +6,7 @@ import { resources } from "../../../src/kube/kinds.ts";
 import { blocksOf, blockWith } from "../../../tools/docs/blocks.ts";
 import { skipTo } from "./open-times.ts";
 import { transcriptOf, withoutIds } from "./transcript.ts";
-import { withJobs, type World } from "./world.ts";
+import { jobTemplate, withJobs, type World } from "./world.ts";
 
 const PAGE = "docs/recipes.md";
 const SUNDAY_MORNING = "2027-01-17T08:00:30Z";
@@ -64,3 +64,39 @@ describe.each([
       expect(await w.ask("list --problems")).not.toContain(name);
     }));
 });
+
+it("the recipe for many customers prints what the page shows", () =>
+  withJobs(
+    {},
+    async (w) => {
+      const file = new URL("../../../examples/customers/values.yaml", import.meta.url);
+      const { schedule, timeZone, customers } = parse(readFileSync(file, "utf8"));
+      for (const { name } of customers) {
+        w.api.create(resources.lockedCronJobs, {
+          metadata: { ...w.keyOf(`bill-${name}`), labels: { app: "bill" } },
+          spec: { schedule, timeZone, concurrencyPolicy: "Queue", jobTemplate },
+        } as never);
+      }
+      async function follow(command: string) {
+        const shown = blockWith(PAGE, `$ lockedcron ${command}`);
+        expect(withoutIds(await transcriptOf(w, shown))).toBe(withoutIds(shown));
+        await w.wait();
+      }
+      await w.wait();
+      for (const name of ["bill-acme", "bill-globex"]) w.pods(name, { fails: true });
+      await skipTo(w, "2027-01-15T08:00Z");
+      for (const name of ["bill-acme", "bill-globex"]) w.pods(name, {});
+      await follow("retry -l");
+      await follow("suspend -l app=bill --from");
+      await follow("suspend -l app=bill --note deploy");
+      await skipTo(w, "2027-01-16T01:28Z");
+      expect(w.times("bill-initech")).toEqual(NIGHTS.slice(0, 1));
+      await w.wait(150);
+      expect(w.times("bill-initech")).toEqual(NIGHTS.slice(0, 2));
+      await skipTo(w, "2027-03-01T08:00Z");
+      await w.wait(240);
+      await follow("history -l");
+      w.replicas.killAll(true);
+    },
+    { stepMs: 86_400_000 },
+  ));

@@ -1,0 +1,11 @@
+schedule: "0 2 * * *"
+timeZone: Europe/Berlin
+image: busybox:1.36
+
+# Each entry becomes the job bill-NAME.
+#   formerly: the name that this customer had before. The new job continues the old one.
+#   fails: true lets its runs fail, to rehearse a failed night.
+customers:
+  - name: acme
+  - name: globex
+  - name: initech
