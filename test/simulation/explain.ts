@@ -1,4 +1,5 @@
 /** Makes a plan that fails as small as it can be, and tells its story. */
+import { smallerCustomers } from "./customers/plan.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { smallerForecast } from "./forecast/plan.ts";
 import { clock } from "./judge/seen.ts";
@@ -63,6 +64,7 @@ function* smallerFleet(plan: FleetPlan): Iterable<FleetPlan> {
 }
 
 function* simplerThan(plan: AnyPlan): Iterable<AnyPlan> {
+  if ("customers" in plan) return yield* smallerCustomers(plan);
   if ("specs" in plan) return yield* smallerForecast(plan);
   if ("pipelines" in plan) return yield* smallerQuarter(plan);
   if ("holidays" in plan) return yield* smallerCalendar(plan);
@@ -115,7 +117,7 @@ export async function timelineOf(plan: AnyPlan, kind?: string): Promise<string> 
 }
 
 function settingOf(plan: Exclude<AnyPlan, QuarterPlan>): string[] {
-  if ("cronJob" in plan || "holidays" in plan || "specs" in plan)
+  if ("cronJob" in plan || "holidays" in plan || "specs" in plan || "customers" in plan)
     return [JSON.stringify({ ...plan, steps: undefined })];
   return [
     "sites" in plan

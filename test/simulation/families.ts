@@ -1,11 +1,12 @@
 /** The families of plans, and a sweep over the seeds of one. */
 import { COORDINATION_RARE, coordinationPlanOf } from "./coordination/plan.ts";
 import { COST_ROWS } from "./costs.ts";
+import { customerPlanOf } from "./customers/plan.ts";
 import { burstPlanOf, planOf } from "./draw.ts";
 import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
-import { forecastPlanOf } from "./forecast/plan.ts";
+import { forecastPlanOf, withPlannedPauses } from "./forecast/plan.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { QUARTER_RARE, quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
@@ -38,7 +39,13 @@ const FAMILIES: Family[] = [
   },
   { flags: ["--calendar"], draw: calendarPlanOf, fixed: CALENDAR_RARE, limits: {} },
   { flags: ["--quarter"], draw: quarterPlanOf, fixed: QUARTER_RARE, limits: {} },
-  { flags: ["--forecast"], draw: forecastPlanOf, fixed: {}, limits: {} },
+  {
+    flags: ["--forecast"],
+    draw: (seed) => withPlannedPauses(forecastPlanOf(seed)),
+    fixed: {},
+    limits: {},
+  },
+  { flags: ["--customers"], draw: customerPlanOf, fixed: {}, limits: {} },
   { flags: ["--burst"], draw: burstPlanOf, fixed: {}, limits: LIMITS.burst },
   { flags: [], draw: planOf, fixed: { ...ROWS, ...RARE }, limits: LIMITS.plain },
 ];

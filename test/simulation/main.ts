@@ -17,6 +17,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --calendar         plans over ten days, with businessDays, periods and require: All
   --quarter          a quarter of a year in a billing team, with the real commands
   --forecast         the next runs that the views show, compared with those that start
+  --customers        one job for each customer, with overlapping pauses and renames
   --burst            plans with many jobs that are due at once
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
@@ -130,6 +131,7 @@ async function main(): Promise<boolean> {
       burst: flag,
       quarter: flag,
       forecast: flag,
+      customers: flag,
       calendar: flag,
       coordination: flag,
       brief: flag,

@@ -1,6 +1,9 @@
 /** Plays the plan of a cluster or of a fleet, and puts it before the judge. */
 import "./world/stand-ins.ts";
 import { judgeCoordination } from "./coordination/judge.ts";
+import { judgeCustomers } from "./customers/judge.ts";
+import type { CustomerPlan } from "./customers/plan.ts";
+import { playCustomers } from "./customers/world.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { playFleet } from "./fleet/world.ts";
 import { withExemptions } from "./judge/allows.ts";
@@ -25,7 +28,14 @@ import { judgeForecasts } from "./forecast/judge.ts";
 import type { ForecastPlan } from "./forecast/plan.ts";
 import { playForecasts } from "./forecast/world.ts";
 
-export type AnyPlan = Plan | FleetPlan | TakeoverPlan | CalendarPlan | QuarterPlan | ForecastPlan;
+export type AnyPlan =
+  | Plan
+  | FleetPlan
+  | TakeoverPlan
+  | CalendarPlan
+  | QuarterPlan
+  | ForecastPlan
+  | CustomerPlan;
 
 export interface Verdict {
   violations: Violation[];
@@ -38,6 +48,11 @@ export interface Verdict {
 }
 
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("customers" in plan) {
+    const books = await playCustomers(plan, tell);
+    const [runs, virtualMs] = [books.runs.length, books.end - BEGIN];
+    return { violations: judgeCustomers(plan, books), exemptions: [], runs, virtualMs };
+  }
   if ("specs" in plan) {
     const seen = await playForecasts(plan, tell);
     const virtualMs = seen.end - BEGIN;

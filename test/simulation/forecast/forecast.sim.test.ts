@@ -2,14 +2,14 @@
 import { expect, it } from "vitest";
 import type { forecastOf } from "../../../src/client/forecast/forecast.ts";
 import { IS_QUICK } from "../../../tools/ci/scope.ts";
-import { playAll } from "../families.ts";
+import { familyOf, playAll } from "../families.ts";
 import { judgeForecasts } from "./judge.ts";
 import { forecastPlanOf, type ForecastPlan } from "./plan.ts";
 import { playForecasts } from "./world.ts";
 
 it("the run that the views announce is the one that starts, at that time", async () => {
   const plans = IS_QUICK ? 10 : 300;
-  const { seeds, counts } = await playAll(forecastPlanOf, 1, plans);
+  const { seeds, counts } = await playAll(familyOf(["--forecast"]).draw, 1, plans);
   expect(seeds, "see node test/simulation/main.ts --forecast --seed N").toEqual({});
   for (const reader of ["ledgers", "statuses"])
     expect(counts[`forecasts from ${reader}: exact`]).toBeGreaterThan(10 * plans);

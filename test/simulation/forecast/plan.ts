@@ -6,7 +6,7 @@ export interface ForecastStep {
   /** Seconds after the begin. */
   at: number;
   job: string;
-  do: "suspend" | "suspendUntil" | "resume" | "skip" | "fail" | "backfill" | "retry";
+  do: "suspend" | "suspendUntil" | "resume" | "skip" | "fail" | "backfill" | "retry" | "planPause";
   /** How long a suspension lasts, or how far a backfill goes back. */
   seconds: number;
 }
@@ -84,6 +84,18 @@ export function forecastPlanOf(seed: number): ForecastPlan {
     excluded: pick("2027-01-14", "2027-01-15"),
     steps: steps.toSorted((a, b) => a.at - b.at),
   };
+}
+
+/** With pauses that begin later, and overlap the others. They have dice of their own. */
+export function withPlannedPauses(plan: ForecastPlan): ForecastPlan {
+  const { pick, between } = diceOf(plan.seed + 0x30000000);
+  const planned = Array.from({ length: pick(0, 1, 2) }, (): ForecastStep => ({
+    at: 60 * between(0, MINUTES - 4) + 22,
+    job: pick(...Object.keys(plan.specs)),
+    do: "planPause",
+    seconds: 60 * between(1, 4) + pick(8, 28),
+  }));
+  return { ...plan, steps: [...plan.steps, ...planned].toSorted((a, b) => a.at - b.at) };
 }
 
 export function* smallerForecast(plan: ForecastPlan): Iterable<ForecastPlan> {

@@ -38,6 +38,8 @@ export interface Observed {
 function commandOf({ do: verb, job, at, seconds }: ForecastStep): string {
   const time = (offset: number): string => rfc3339(START + 1000 * (at + offset));
   if (verb === "suspendUntil") return `suspend ${job} --until ${time(seconds)}`;
+  if (verb === "planPause")
+    return `suspend ${job} --note ${at} --from ${time(seconds)} --until ${time(seconds + 180)}`;
   if (verb === "backfill")
     return `backfill ${job} --from ${time(-Math.min(seconds, at - 5))} --to ${time(0)} --yes`;
   return verb === "skip" ? `skip ${job} --next` : `${verb} ${job}`;
