@@ -148,19 +148,22 @@ export function afterPlannedPause<T extends Start>({ object, ledger, now }: Know
   return { ...start, ...end, waitsFor: { kind: "Resume" } };
 }
 
-/** onResume FromNow drops each time that has not started when a pause ends. */
-export const isDroppedByPause = (job: KnownJob, at: number): boolean =>
-  job.object.spec.onResume === "FromNow" &&
-  at > job.now &&
-  suspensionOf(job.object, at, job.ledger) !== undefined;
-
-/** 02:00 waits for another job until 06:00, and a pause is planned for 03:00 to 04:00. With FromNow, that ends the wait at 04:00. */
-export function droppedWhileWaiting(job: KnownJob, run: Prospect): Prospect | undefined {
+/**
+ * onResume FromNow drops each time that has not started when a pause ends. That is also 02:00, if it waits for another job until
+ * 06:00, and a pause is planned for 03:00 to 04:00. Under a pause without an end, the first time stands for all, and waits.
+ */
+export function droppedByPlannedPause(job: KnownJob, run: Prospect): Prospect | undefined {
   const { object, ledger, now, schedule } = job;
-  if (object.spec.onResume !== "FromNow" || run.is === "leftOut") return undefined;
-  const [since, end] = [Math.max(now, schedule.dueAt(run.tick)), run.givesUpAt ?? run.at];
-  const pause = pausesOf(object, now, ledger).find(({ from }) => since < from && from <= end);
-  return pause && afterPlannedPause(job, { tick: run.tick, is: "leftOut", at: pause.from });
+  if (object.spec.onResume !== "FromNow") return undefined;
+  const [due, end] = [schedule.dueAt(run.tick), run.givesUpAt ?? run.at];
+  const pause = pausesOf(object, now, ledger).find(
+    ({ from, until }) => now < from && from <= end && due < until,
+  );
+  const dropped =
+    pause && afterPlannedPause<Prospect>(job, { tick: run.tick, is: "leftOut", at: pause.from });
+  return dropped?.needsPerson
+    ? { ...dropped, is: "starts", at: Math.max(due, dropped.at) }
+    : dropped;
 }
 
 /** During a suspension, the status does not tell when the delay of a try ends. */

@@ -22,8 +22,7 @@ import { hasCalendar } from "../facts/schedule.ts";
 import { openRuns } from "../facts/runs.ts";
 import {
   afterPlannedPause,
-  droppedWhileWaiting,
-  isDroppedByPause,
+  droppedByPlannedPause,
   latest,
   type KnownJob,
   type Prospect,
@@ -80,7 +79,7 @@ export function scheduledProspect(job: KnownJob, tick: number): Prospect {
   const known = job.prospects.get(tick);
   if (known !== undefined) return known;
   const run = decide(job, tick);
-  const prospect = droppedWhileWaiting(job, run) ?? run;
+  const prospect = droppedByPlannedPause(job, run) ?? run;
   job.prospects.set(tick, prospect);
   return prospect;
 }
@@ -116,11 +115,7 @@ function decide(job: KnownJob, tick: number): Prospect {
   // The skip of an earlier job is in its prospect, because a backfill there may start the time all the same.
   if (tick <= job.countsFrom || skipsOf(job).includes(tick)) return { ...own, tick, is: "leftOut" };
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
-  const ready = startAfter(before, own);
-  const start = { ...afterPlannedPause(job, ready), tick };
-  const isDropped = [job.schedule.dueAt(tick), ready.at].some((at) => isDroppedByPause(job, at));
-  // Without an end, the first time stands for all, as during a suspension that holds.
-  if (isDropped && !start.needsPerson) return { ...start, is: "leftOut" };
+  const start = { ...afterPlannedPause(job, startAfter(before, own)), tick };
   const [lost] = before.filter(({ is }) => is !== "starts").toSorted((a, b) => a.at - b.at);
   const newer = newerTime(job, tick, lost ? own.at : start.at);
   if (lost?.is === "leftOut" || newer !== undefined) {
