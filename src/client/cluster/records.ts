@@ -21,13 +21,15 @@ import { find } from "../facts/find.ts";
 /**
  * The newest runs are in the ledger. The History object gets them later.
  * @param historyIn Node and browsers unpack that object in different ways
+ * @param findOne for many jobs, see together.ts
  */
 export async function readKept(
   client: KubeClient,
   stored: LockedCronJob,
   historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+  findOne = find,
 ): Promise<HistoryContents & Seen> {
-  return readRuns(client, await withPresentSchedule(client, stored), historyIn);
+  return readRuns(client, await withPresentSchedule(client, stored), historyIn, findOne);
 }
 
 /** The same without a look at the CronJob of a reference, for callers that need no schedule. */
@@ -35,11 +37,12 @@ export async function readRuns(
   client: KubeClient,
   object: LockedCronJob,
   historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
+  findOne = find,
 ): Promise<HistoryContents & Seen> {
   const named = { client, ...object.metadata };
   // ORDER: object, ledger, history. Each is at least as new as the one before, so no request and no run is between two of them.
-  const ledger = ownLedger(object, await find(named, resources.ledgers));
-  const kept = await historyIn(await find(named, resources.histories));
+  const ledger = ownLedger(object, await findOne(named, resources.ledgers));
+  const kept = await historyIn(await findOne(named, resources.histories));
   return { object, ledger, ...kept, ...addRuns(kept, ledger?.past?.lines ?? []) };
 }
 

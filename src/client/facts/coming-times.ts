@@ -62,15 +62,11 @@ export const skipsOf = ({ object, ledger }: Seen): number[] =>
 const isHidden = (object: LockedCronJob): boolean =>
   hasHiddenTimes(object) || hasHiddenMoves(object);
 
-/** A list of jobs asks again each few seconds. */
-const parsed = new WeakMap<LockedCronJob, Schedule>();
-
 export function knownTimes(seen: Seen, now: number, named?: SeenNamed): KnownTimes {
   const { object, ledger } = seen;
   const chain = chainOf(seen, named);
   const origin = (chain.at(-1) ?? seen).object;
-  const written = parsed.get(origin) ?? writtenTimes(origin) ?? NO_TIMES;
-  parsed.set(origin, written);
+  const written = writtenTimes(origin) ?? NO_TIMES;
   const skips = new Set(chain.flatMap(skipsOf));
   const shared = {
     origin: origin.metadata.name,

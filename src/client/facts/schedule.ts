@@ -1,4 +1,5 @@
 /** The scheduled times of a job in a range, as far as a client can know them. */
+import { memoized } from "../../base/memo.ts";
 import type { LockedCronJob, ScheduleSpec } from "../../api/types.ts";
 import {
   type Schedule,
@@ -57,8 +58,9 @@ export function scheduleSpecOf({ spec, status }: LockedCronJob): ScheduleSpec {
 }
 
 /** Also with the times that a calendar excludes: only administrators can read calendars. */
-export const parseWritten = (object: LockedCronJob): ParseScheduleResult =>
-  parseSpec(scheduleSpecOf(object), keyOf(object.metadata.namespace, object.metadata.name));
+export const parseWritten = memoized((object: LockedCronJob): ParseScheduleResult =>
+  parseSpec(scheduleSpecOf(object), keyOf(object.metadata.namespace, object.metadata.name)),
+);
 
 export function writtenTimes(object: LockedCronJob): Schedule | undefined {
   const parsed = parseWritten(object);

@@ -1,4 +1,5 @@
 /** A row of the proof. */
+import { memoized } from "../../base/memo.ts";
 import { leavesPeriod } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
@@ -43,18 +44,14 @@ export const isEarlyUnknown = ({ isEarly, state }: PeriodRow): boolean =>
 export const isUnderWay = (row: PeriodRow): boolean =>
   row.state === "Active" || (row.state === "Waiting" && !isLeftToLaterRun(row));
 
-export const periodRecordsOf = ({ object, ledger, past }: Records): PeriodRecords => ({
+export const periodRecordsOf = memoized(({ object, ledger, past }: Records): PeriodRecords => ({
   owner: object,
   ledger,
   past,
   schedule: writtenTimes(object),
-});
-
-const coverages = new WeakMap<Records, readonly Piece[]>();
+}));
 
 /** The coverage of all time. The rows, refusals and warnings of one command share it. */
-export function coverageOf(records: Records): readonly Piece[] {
-  const pieces = coverages.get(records) ?? coverage(periodRecordsOf(records), ALL_TIME);
-  coverages.set(records, pieces);
-  return pieces;
-}
+export const coverageOf = memoized((records: Records): readonly Piece[] =>
+  coverage(periodRecordsOf(records), ALL_TIME),
+);

@@ -174,8 +174,11 @@ function requestedIn(cell: string): Requested {
 
 /** The run of a line; undefined for a line that this release cannot read. */
 export function runOfLine(line: string): PastRun | undefined {
-  const [scheduled = "", outcome, reason = "", started = "", ...rest] = line.split(",");
   const [
+    scheduled = "",
+    outcome,
+    reason = "",
+    started = "",
     seconds,
     exitCode,
     exitReason,
@@ -193,33 +196,31 @@ export function runOfLine(line: string): PastRun | undefined {
     _unused,
     spanFrom,
     told,
-  ] = rest;
+  ] = line.split(",");
   const tick = Date.parse(scheduled);
   if (Number.isNaN(tick) || !isOutcome(outcome)) return undefined;
-  return {
+  return present({
     tick,
     outcome,
     reason,
     replica,
-    ...present({
-      startedAt: started === "" ? undefined : Date.parse(started),
-      seconds: numberIn(seconds),
-      exitCode: numberIn(exitCode),
-      exitReason: exitReason === "" ? undefined : exitReason,
-      attempt: numberIn(attempt),
-      token: numberIn(token),
-      job: job || undefined,
-      mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
-      told: told ? parseInterval(told) : undefined,
-      spanFrom: numberIn(spanFrom),
-      count: numberIn(count),
-      intervalSeconds: numberIn(interval),
-      podFailures: numberIn(podFailures),
-      previous: period ? tick - 1000 * Number(period) : undefined,
-      requested: requested ? requestedIn(requested) : undefined,
-      stoppedBy: stoppedBy ? requestedIn(stoppedBy) : undefined,
-    }),
-  };
+    startedAt: started === "" ? undefined : Date.parse(started),
+    seconds: numberIn(seconds),
+    exitCode: numberIn(exitCode),
+    exitReason: exitReason === "" ? undefined : exitReason,
+    attempt: numberIn(attempt),
+    token: numberIn(token),
+    job: job || undefined,
+    mayHaveDone: mayHaveDone ? Date.parse(mayHaveDone) : undefined,
+    told: told ? parseInterval(told) : undefined,
+    spanFrom: numberIn(spanFrom),
+    count: numberIn(count),
+    intervalSeconds: numberIn(interval),
+    podFailures: numberIn(podFailures),
+    previous: period ? tick - 1000 * Number(period) : undefined,
+    requested: requested ? requestedIn(requested) : undefined,
+    stoppedBy: stoppedBy ? requestedIn(stoppedBy) : undefined,
+  });
 }
 
 /** All of COLUMNS, and the further cells up to the last one that is not empty. */

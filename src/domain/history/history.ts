@@ -11,12 +11,14 @@ const MAX_DAYS = 366;
 
 /** The lines that `known` lacks. The History may have stored the period of a line that the ledger still has without it. */
 export function newLines(known: readonly string[], lines: readonly string[]): string[] {
-  const exact = new Set(known);
+  const lacking = new Set(lines);
+  // The ledger's lines are the newest, so this seldom reads the others.
+  known.findLast((line) => lacking.delete(line) && lacking.size === 0);
   const isCompleted = (line: string): boolean => {
     const time = line.slice(0, line.indexOf(","));
     return known.some((one) => one.startsWith(time) && withPeriodCell(one, undefined) === line);
   };
-  return lines.filter((line) => !exact.has(line) && (hasPeriodCell(line) || !isCompleted(line)));
+  return lines.filter((line) => lacking.has(line) && (hasPeriodCell(line) || !isCompleted(line)));
 }
 
 export const withLines = (older: readonly string[], newer: readonly string[] = []): string[] => [

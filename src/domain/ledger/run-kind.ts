@@ -7,6 +7,8 @@ const LETTERS = { trigger: "m", backfill: "b", retry: "r" } as const;
 
 export const MANUAL_KINDS = Object.keys(LETTERS) as readonly Manual["kind"][];
 
+const KIND_BY_LETTER = new Map(MANUAL_KINDS.map((kind) => [LETTERS[kind] as string, kind]));
+
 /** The Job of the run that a trigger starts. */
 export const triggeredJob = (name: string, id: string): string =>
   manualJobName(name, { id, kind: "trigger" }, 0);
@@ -47,6 +49,7 @@ export function kindOfRun(run: RunRecord, name?: string): Manual["kind"] | undef
   // The history of a renamed job also has Jobs with its former name.
   const isOwnName = name !== undefined && run.replica === undefined && job.startsWith(`${name}-`);
   const suffix = job.slice(isOwnName ? name.length : job.lastIndexOf("-"));
-  const letter = /^-([a-z])[0-9a-z]{9}$/.exec(suffix)?.[1];
-  return MANUAL_KINDS.find((kind) => LETTERS[kind] === letter);
+  // A proof asks this of each line several times, and nearly all are scheduled runs, which have a digit here.
+  const kind = KIND_BY_LETTER.get(suffix.charAt(1));
+  return kind !== undefined && /^-[0-9a-z]{10}$/.test(suffix) ? kind : undefined;
 }

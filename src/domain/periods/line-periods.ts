@@ -5,6 +5,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { bisect } from "../../base/bisect.ts";
+import { memoized } from "../../base/memo.ts";
 import { parseTime } from "../../base/text.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import {
@@ -34,7 +35,9 @@ export interface SpannedLine {
  * none, and for a line of several missed times. Triggers, which have no period, and requests that got no Job are
  * left out.
  */
-export function spannedLines(records: PeriodRecords): SpannedLine[] {
+export const spannedLines = memoized(findSpans);
+
+function findSpans(records: PeriodRecords): readonly SpannedLine[] {
   const { owner, past } = records;
   const lines = linesOfTimes(owner, past).filter(
     (line) => hasStarted(line) || line.job === undefined || isLostInRestore(line.reason),

@@ -1,5 +1,6 @@
 /** `lockedcron history` for several jobs. */
 import { requireRecords, readKept } from "../../../client/cluster/records.ts";
+import { findTogether } from "../../../client/cluster/together.ts";
 import type { Seen } from "../../../client/facts/records.ts";
 import { isAccountedFor } from "../../../client/periods/rows.ts";
 import {
@@ -34,6 +35,7 @@ async function readEach<Result>(
   resultOf: (kept: Kept) => Result | Promise<Result>,
 ): Promise<{ results: Result[]; count: number }> {
   const jobs = await select(cluster, call);
+  const findOne = findTogether(jobs.flatMap(({ object }) => object ?? []));
   let done = 0;
   const error = (text: string): void => (io.progress?.(""), io.error(text));
   const results = await forEachJob(
@@ -42,7 +44,7 @@ async function readEach<Result>(
     { command: "history", jobs },
     async (job, own) => {
       const object = withReference(await readSelected(cluster, job));
-      const kept = await readKept(cluster.client, object, historyIn);
+      const kept = await readKept(cluster.client, object, historyIn, findOne);
       io.progress?.(`Read ${++done} of ${jobs.length} jobs`);
       if (kept.problem !== undefined) own.error(`Older runs are left out. ${kept.problem}\n`);
       return resultOf(kept);
