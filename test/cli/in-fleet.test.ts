@@ -112,6 +112,16 @@ describe("suspend", () => {
     });
   });
 
+  it("--wait fails while another cluster can start the job", async () => {
+    const ledger = { pauses: [{ id: "a", scope: "Job" as const }] };
+    expect(await run("suspend report --wait", inFleet(), { ledger })).toMatchObject({
+      code: 1,
+      error: expect.stringContaining("but another cluster of the fleet can start one"),
+    });
+    const last = inFleet({ fleet: { active: [], inactive: ["eu-1"] } });
+    expect((await run("suspend report --wait", last, { ledger })).code).toBe(0);
+  });
+
   it("counts those that go on, also one that was suspended before", async () => {
     const { error } = await run("suspend --all", inFleet(SUSPENDED), { others: [ALONE] });
     expect(error).toContain("1 of 2 LockedCronJobs continues in clusters as-1 and eu-1");

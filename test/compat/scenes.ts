@@ -232,6 +232,15 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.ledgerHas('"suspendedUntil"');
     },
   },
+  pauses: {
+    needs: "pauses",
+    async play(s) {
+      await s.create();
+      await s.command("suspend", "--note=unpaid");
+      await s.command("suspend", "--from=2099-01-01", "--until=2099-01-02", "--note=upgrade");
+      await s.ledgerHas(/unpaid.*upgrade/);
+    },
+  },
   coordinated: {
     needs: "maxActiveRuns",
     async play(s) {

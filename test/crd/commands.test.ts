@@ -384,21 +384,20 @@ describe("lockedcron", () => {
     expect(out).toMatch(/\n\S*team\/seconds\S* +\S+ +not asked/);
   });
 
-  test("suspend and resume set the field, once, and name what is not there", async () => {
+  test("suspend and resume act once, and name what is not there", async () => {
     expect(await command("suspend", "several", "nobody", "-n", "team")).toEqual({
       code: 1,
       out: "team/several: suspended\nOn resume, up to 100 missed runs start.\n",
       error: expect.stringMatching(/^lockedcron suspend: .*"?nobody"? not found/),
     });
-    const suspended = await stateOf("several");
-    expect(suspended.spec.suspend).toBe(true);
-    expect((await command("suspend", "several", "-n", "team")).out).toBe(
-      "team/several: already suspended\n",
+    await until("it has the pause", async () => (await stateOf("several")).status?.pauses);
+    expect((await command("suspend", "several", "-n", "team")).out).toMatch(
+      /^team\/several: already suspended\b/,
     );
     expect((await command("resume", "several", "-n", "team")).out).toMatch(
       /^team\/several: resumed\nThe .* starts? /,
     );
-    expect((await stateOf("several")).spec.suspend).toBe(false);
+    await until("the pause is gone", async () => !(await stateOf("several")).status?.pauses);
   });
 
   test("says what a cluster lacks, in one line", async () => {

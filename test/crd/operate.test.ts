@@ -196,7 +196,9 @@ describe.concurrent("the role", () => {
     expect(
       await alice("suspend", "now", "--until=2099-01-01T00:00:00Z", "--note=database"),
     ).toContain("suspended");
-    expect(await alice("status", "now")).toContain("database");
+    await alice("suspend", "now", "--note=deploy", "--wait");
+    expect(await alice("status", "now")).toContain(`${ALICE} (verified)   database`);
+    expect(await alice("resume", "now", "--note=deploy")).toContain("still suspended");
     expect((await deploy("now")).spec.suspend).toBe(true);
   });
 

@@ -47,30 +47,35 @@ test("all of a namespace are suspended with a note, and only those are resumed b
   await create("old", never, { suspend: true });
   const within = ["--all", "-n", TEAM, "--note=db upgrade"];
   const suspended = await site.command("suspend", ...within);
-  expect(suspended).toEqual({
-    code: 0,
-    out: `${TEAM}/one: suspended (note: "db upgrade")\n${TEAM}/two: suspended (note: "db upgrade")\nSuspended: 2 of 3\n`,
-    error: "",
-  });
-  await isSaid("one", "Suspended", 'no scheduled run starts (note: "db upgrade")');
-  expect((await site.command("list", "-n", TEAM)).out).toMatch(/^one .* \(note: "db upgrade"\)$/m);
-  for (const [argv, says] of [
+  expect([suspended.code, suspended.error, suspended.out.match(/^suspend-.*|^Susp.*/gm)]).toEqual([
+    0,
+    "",
     [
-      ["resume", "--all", "--note=db upgrad"],
-      'No suspended LockedCronJob has the note "db upgrad".',
+      `${TEAM}/old: suspended (note: "db upgrade"); it has another pause, too`,
+      `${TEAM}/one: suspended (note: "db upgrade")`,
+      `${TEAM}/two: suspended (note: "db upgrade")`,
+      "Suspended: 3 of 3",
     ],
+  ]);
+  await isSaid("one", "Suspended", 'no scheduled run starts (note: "db upgrade")');
+  expect((await site.command("list", "-n", TEAM)).out).toMatch(/^one .* \(note: "db upgrade"\)/m);
+  for (const [argv, says] of [
+    [["resume", "--all", "--note=db upgrad"], 'with the note "db upgrad".'],
     [["suspend", "-l", "app=none"], `No LockedCronJobs found with app=none in namespace ${TEAM}.`],
   ] as const) {
-    expect(await site.command(...argv, "-n", TEAM)).toEqual({
+    expect(await site.command(...argv, "-n", TEAM)).toMatchObject({
       code: 1,
-      out: "",
-      error: `${says}\n`,
+      error: expect.stringContaining(says),
     });
   }
-  expect((await site.command("resume", ...within)).out).toMatch(/Resumed: 2 of 3\n$/);
+  expect((await site.command("resume", ...within)).out).toMatch(
+    /Resumed: 2 of 3; 1 still paused\n$/,
+  );
   expect((await read("old")).spec.suspend).toBe(true);
-  const { metadata, spec } = await read("one");
-  expect([spec.suspend, metadata.annotations]).toEqual([false, undefined]);
+  await until("nothing of the pause is left", async () => {
+    const { metadata, status } = await read("one");
+    return (metadata.annotations ?? status?.pauses) === undefined;
+  });
 });
 
 test("one whose CronJob is active is not resumed, and nothing starts its runs during a move", async () => {
@@ -87,7 +92,7 @@ test("one whose CronJob is active is not resumed, and nothing starts its runs du
   expect(refused.error).toContain("To move it over: lockedcron migrate moved");
   expect((await read("moved")).spec.suspend).toBe(true);
   const { error } = await call("resume", "lcj/moved");
-  expect(error).toContain('"lcj/moved" is not a name. Write moved');
+  expect(error).toBe(refused.error);
   await site.admin.patch(lockedCronJobs, metadata, {
     type: "merge",
     body: { metadata: { annotations: markOf("back") } },

@@ -10,6 +10,7 @@ import { MAX_OPEN_RANGES } from "../../src/domain/ledger/open-times.ts";
 import { MAX_NOTE } from "../../src/domain/requests/queued-request.ts";
 import { MAX_SKIPS } from "../../src/domain/requests/resolve.ts";
 import { MAX_DONE } from "../../src/domain/requests/taken.ts";
+import { MAX_PAUSES } from "../../src/domain/suspend/commanded.ts";
 import { aLedger, HOUR, NOON } from "../../tools/samples/objects.ts";
 import { addPast } from "../../src/domain/ledger/results.ts";
 
@@ -71,5 +72,11 @@ export function largestLedger(): Ledger {
     taken: times(MAX_DONE).map((at) => at.toString(36).padEnd(11, "x")),
     openTimes: openTimes(),
     past: past(),
+    pauses: times(MAX_PAUSES).map((at) => ({
+      id: `${at}`.padEnd(64, "x"),
+      scope: "Selection",
+      note: words(MAX_NOTE),
+      user: words(MAX_NOTE),
+    })),
   });
 }

@@ -1,6 +1,7 @@
 /** What Argo CD deploys, with self-heal and prune: a CronJob that the label takes over, a LockedCronJob, and the chart's Secrets. */
 import { expect, test } from "vitest";
 import { parseAllDocuments } from "yaml";
+import { IGNORE_HEALTH_ANNOTATION } from "../../src/api/cron-job.ts";
 import { openHelm, render } from "../../tools/chart/helm.ts";
 import { findArgoCd } from "../../tools/cluster/argocd.ts";
 import { until } from "../../tools/until.ts";
@@ -102,12 +103,48 @@ test.skipIf(program === undefined)(
 
       expect(await deploy("2")).toBe(0);
       expect(await kept()).toEqual(before);
-      expect((await site.get("report")).spec.suspend).toBe(true);
+      expect((await site.get("report")).status?.pauses).toHaveLength(1);
       await site.command("stop", "report");
       await until("the trigger that waited has its Job", () =>
         site.jobsOf("report").some(({ image }) => image === "app:2"),
       );
       expect([...argo.syncStates]).not.toContain("OutOfSync");
+    } finally {
+      await site.close();
+    }
+  },
+);
+
+test.skipIf(program === undefined)(
+  "the Application stays healthy and synced while a time passes in a pause",
+  async () => {
+    const site = await openSite("paused-argocd");
+    try {
+      await site.replica("a");
+      await using argo = await openArgoCd(site, program!);
+      const jobTemplate = templateOf("app:1", { completions: 0, parallelism: 0 });
+      await argo.deploy(cronJob("report", { schedule: "* * * * *", jobTemplate }));
+      await site.create(locked("report", { cronJobRef: { name: "report" } }));
+      await site.says("report", "CronJobTaken", "CronJobHeld");
+      await until("a run has succeeded", async () => {
+        return (await site.cronJob("report")).status?.lastSuccessfulTime;
+      });
+      expect((await site.command("suspend", "report", "--wait")).code).toBe(0);
+      argo.healths.clear();
+      await until("Argo CD's rule would take it for failed", async () => {
+        const { lastScheduleTime, lastSuccessfulTime } = (await site.cronJob("report")).status!;
+        return lastScheduleTime! > lastSuccessfulTime!;
+      });
+      // A new commit makes Argo CD judge again.
+      await argo.deploy(cronJob("report", { schedule: "* * * * *", jobTemplate }));
+      expect([...argo.healths]).toEqual(["Healthy"]);
+      expect([...argo.syncStates]).not.toContain("OutOfSync");
+
+      await site.command("resume", "report");
+      await until("Argo CD judges it again", async () => {
+        const { annotations = {} } = (await site.cronJob("report")).metadata;
+        return !(IGNORE_HEALTH_ANNOTATION in annotations);
+      });
     } finally {
       await site.close();
     }

@@ -1,4 +1,5 @@
 /** The grid of all runs, as people use it. */
+import { text } from "node:stream/consumers";
 import { beforeAll, expect, inject, it } from "vitest";
 import type { Page } from "playwright-core";
 import { Reason } from "../../src/api/reasons.ts";
@@ -154,7 +155,7 @@ it("runs, stops, suspends and resumes a job, and says so", async () => {
     });
     return found.status?.activeCount === 0 && found;
   });
-  expect(object.spec.suspend).toBe(false);
+  expect(object.status?.pauses).toBeUndefined();
 });
 
 it("retries a run that failed, but not while it is active again", async () => {
@@ -235,4 +236,60 @@ it("keeps the actions for many jobs apart from the filters", async () => {
   await menu.click();
   await suspend.click();
   await page.getByRole("dialog", { name: `Suspend ${SPACE}/nightly` }).waitFor();
+});
+
+it("proves, retries, pauses and resumes the jobs that the filter shows", async () => {
+  pages.allow(CONFLICT);
+  const names = ["customer-a", "customer-b"];
+  const spec = { concurrencyPolicy: "Queue", schedule: "@yearly", timeZone: "UTC" } as const;
+  for (const name of names) {
+    const sample = { ...NIGHTLY, key: `${SPACE}/${name}`, spec };
+    await site.admin.create(resources.lockedCronJobs, objectOfSample(sample));
+    await writePast(site.admin, sample, [
+      { tick: Date.parse("2025-01-01"), outcome: "Succeeded", reason: "", replica: "a" },
+      { tick: Date.parse("2026-01-01"), outcome: "Failed", reason: "", replica: "a" },
+    ]);
+  }
+  await site.command("suspend", "customer-a", "--note=unpaid", "--namespace", SPACE);
+  await using page = await pages.open(`${here}&search=customer`);
+  const dialog = page.getByRole("dialog");
+  async function act(name: string, verb: string, fields: object, answer: string) {
+    await page.getByRole("button", { name: `${name} these 2 jobs` }).click();
+    for (const [label, value] of Object.entries(fields)) await dialog.getByLabel(label).fill(value);
+    expect(await barriersOf(page)).toEqual([]);
+    await dialog.getByRole("button", { name: verb }).click();
+    await dialog.getByText(answer).waitFor();
+    await dialog.getByRole("button", { name: "Close" }).click();
+  }
+  const statuses = () =>
+    Promise.all(
+      names.map(
+        async (name) =>
+          (await site.admin.get(resources.lockedCronJobs, { namespace: SPACE, name })).status!,
+      ),
+    );
+  const haveNotes = (...notes: string[]) =>
+    until(`the pauses are ${notes.join(" and ")}`, async () =>
+      (await statuses()).every(
+        ({ pauses = [] }, i) => `${pauses.map(({ note }) => note)}` === notes[i],
+      ),
+    );
+  await page.getByText("Bulk actions").click();
+
+  const [download] = await Promise.all([
+    page.waitForEvent("download"),
+    act("Proof of", "Download", { From: "2026-01", To: "2026-01" }, "passes for 0 of 2 jobs"),
+  ]);
+  const flags = ["--periods", "--from=2026-01", "--to=2026-01", "-o", "csv", "-n", SPACE];
+  const { out } = await site.command("history", ...names, ...flags);
+  expect(out).toMatch(/customer-b,2026-01-01T00:00:00Z,.*Failed/);
+  expect(await text(await download.createReadStream())).toBe(out);
+
+  await act("Suspend", "Suspend", { Note: "deploy" }, "2 of 2 handled");
+  await haveNotes("unpaid,deploy", "deploy");
+  await act("Resume", "Resume", {}, "2 of 2 handled");
+  await haveNotes("unpaid", "");
+
+  await act("Retry", "Retry", {}, "2 of 2 handled");
+  await until("both run", async () => (await statuses()).every((one) => one.activeCount === 1));
 });

@@ -10,6 +10,7 @@ import { systemClock } from "../../src/base/clock.ts";
 import { createClocks } from "../../src/controller/clocks.ts";
 import { createLedgerStore } from "../../src/controller/ledger/store.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
+import { pauseRequests } from "../../src/domain/suspend/commanded.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { aLedger, aStartedRun } from "../../tools/samples/objects.ts";
 import { call } from "../../tools/lab/call.ts";
@@ -155,7 +156,7 @@ it("a reference shows with the schedule of its CronJob, and its manifest as it w
 
   // The next deploy may resume the CronJob.
   await asAdmin("suspend", "payout");
-  expect((await admin.get(resources.lockedCronJobs, metadata)).spec.suspend).toBe(true);
+  expect(pauseRequests(await admin.get(resources.lockedCronJobs, metadata))).toHaveLength(1);
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-02T00:00:00Z"];
   expect((await asAdmin("backfill", "payout", ...range, "--yes")).out).toContain(
     "2026-01-01T03:07:00Z",

@@ -35,6 +35,8 @@ export function ManyProofs({ objects }: { objects: readonly LockedCronJob[] }) {
     };
   function save(): string {
     const span = [...new Set([from, to])].join("-to-").replaceAll(/[^\w+-]/g, "");
+    // The answers come in any order.
+    proofs.sort((a, b) => (objectKey(a.object) < objectKey(b.object) ? -1 : 1));
     saveFile(
       `proof-${span}.csv`,
       new Blob([proofsCsv(proofs)], { type: "text/csv;charset=utf-8" }),

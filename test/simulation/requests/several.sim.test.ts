@@ -1,5 +1,6 @@
 /** The commands that take several names, a selector, or all namespaces. */
-import { expect, it } from "vitest";
+import { expect, it, vi } from "vitest";
+import type { KubeClient } from "../../../src/kube/index.ts";
 import { at, failAt, MINUTELY } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -141,3 +142,29 @@ it("a dependent job is retried after the job before it", () =>
     await w.ask("retry after load --all --yes --wait");
     expect(w.times("after").toSorted()).toEqual(["12:01", "12:02"]);
   }));
+
+it.for([
+  [0, 1],
+  [50, 13],
+])(
+  "twelve jobs beside %i others get their own records, with %i lists of Ledgers",
+  ([others, lists]) => {
+    const names = Array.from({ length: 12 }, (_, i) => `bill-${i}`);
+    const idle = Array.from({ length: others! }, (_, i) => [`a-${i}`, { schedule: "@yearly" }]);
+    return withJobs(Object.fromEntries(idle), async (w) => {
+      for (const name of names) {
+        w.create(name, MINUTELY);
+        w.api.patch("lockedcronjobs", w.keyOf(name), { metadata: { labels: { app: "bill" } } });
+      }
+      await failAt(w, "bill-7", [1], 1);
+      const list = vi.fn<KubeClient["list"]>(w.client.list);
+      const { out } = await w.commandThrough({ ...w.client, list } as KubeClient, CHECK.split(" "));
+      expect(out.match(/^.*Failed\..*|^The proof.*/gm)).toEqual([
+        expect.stringContaining("team/bill-7: 1 period: 1 Failed"),
+        "The proof passes for 11 of 12 jobs.",
+      ]);
+      const kinds = list.mock.calls.map(([{ kind }]) => kind);
+      expect(kinds.filter((kind) => kind === "Ledger")).toHaveLength(lists!);
+    });
+  },
+);
