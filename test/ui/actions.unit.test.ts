@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { backfillRequested } from "../../src/client/requests/backfill.ts";
 import { timesIn } from "../../src/client/facts/schedule.ts";
+import { resumed } from "../../src/client/requests/resume.ts";
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { carryOut, changing, type Progress } from "../../src/ui/actions/steps.ts";
 import { fieldTime } from "../../src/ui/actions/times.ts";
@@ -62,4 +63,11 @@ test("an input field has the job's local time, with an offset only in a repeated
   const inBerlin = { ...job, spec: { ...job.spec, timeZone: "Europe/Berlin" } };
   expect(fieldTime(inBerlin, Date.parse("2026-10-31T23:00Z"))).toBe("2026-11-01 00:00");
   expect(fieldTime(inBerlin, Date.parse("2026-10-25T00:30Z"))).toBe("2026-10-25T02:30:00+02:00");
+});
+
+test("a pause that has just begun is not taken for a planned one by a clock that is a second behind", () => {
+  const pauses = [{ id: "a", scope: "Job" as const, from: at(NOON) }];
+  const object = { ...aLockedCronJob(), status: { pauses } };
+  expect(resumed(object, { id: "b" }, NOON - 1_000).text).toMatch(/^resumed/);
+  expect(resumed(object, { id: "b" }, NOON - MINUTE).text).toBe("the planned pause is cancelled");
 });

@@ -239,6 +239,8 @@ it("keeps the actions for many jobs apart from the filters", async () => {
 });
 
 it("proves, retries, pauses and resumes the jobs that the filter shows", async () => {
+  // There are no CronJobs of these names.
+  pages.allow(/status of 404/);
   pages.allow(CONFLICT);
   const names = ["customer-a", "customer-b"];
   const spec = { concurrencyPolicy: "Queue", schedule: "@yearly", timeZone: "UTC" } as const;

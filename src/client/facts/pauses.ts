@@ -5,9 +5,14 @@ import { asJobPause, pausesOf, type JobPause } from "../../domain/suspend/suspen
 import { asWritten } from "../../domain/takeover/reference.ts";
 import type { Seen } from "./records.ts";
 
+/** A pause begins by the operator's clock. The page's clock ticks each second, and must not call one that has just begun planned. */
+const BEHIND_MS = 3_000;
+
 /** Those that `resume` can end. A suspended CronJob is none of them. */
 export const ownPauses = ({ object, ledger }: Seen, now: number): JobPause[] =>
-  pausesOf(asWritten(object), now, ledger);
+  pausesOf(asWritten(object), now, ledger).map((pause) =>
+    now < pause.from && pause.from <= now + BEHIND_MS ? { ...pause, from: now } : pause,
+  );
 
 export const clusterPauseOf = ({ status }: LockedCronJob, now: number): JobPause | undefined =>
   status?.pauses?.map(asJobPause).find(({ scope, until }) => scope === "Cluster" && until > now);

@@ -295,3 +295,14 @@ it.for([
       expect([w.times("bill"), ignored()]).toEqual([["12:01", "12:03"], afterwards]);
     }),
 );
+
+it.for([0.1, 1, 3])("a resume %d s after the suspension finds its pause", (seconds) =>
+  withJobs({ bill: MINUTELY }, async (w) => {
+    await w.until("12:00:20");
+    await w.ask("suspend --all");
+    await w.wait(seconds);
+    expect(await w.ask("resume --all")).toContain("Resumed: 1 of 1");
+    await w.until("12:01:30");
+    expect([w.times("bill"), w.get("bill").metadata.annotations]).toEqual([["12:01"], {}]);
+  }),
+);
