@@ -273,7 +273,7 @@ it("proves, retries, pauses and resumes the jobs that the filter shows", async (
   const haveNotes = (...notes: string[]) =>
     until(`the pauses are ${notes.join(" and ")}`, async () =>
       (await statuses()).every(
-        ({ pauses = [] }, i) => `${pauses.map(({ note }) => note)}` === notes[i],
+        ({ pauses = [] }, i) => pauses.map(({ note }) => note).join() === notes[i],
       ),
     );
   await page.getByText("Bulk actions").click();

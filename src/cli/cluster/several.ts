@@ -76,7 +76,8 @@ async function runForSeveral(
   }
   const changed = steps.filter(({ planned }) => planned.body !== undefined).length;
   const rest = failed === 0 ? "" : `; ${failed} refused, failed or left something out`;
-  await io.out(`${isDry ? "To change" : "Changed"}: ${changed} of ${jobs.length}${rest}\n`);
+  const outcome = changed + failed === 0 ? "; none needs a request" : rest;
+  await io.out(`${isDry ? "To change" : "Changed"}: ${changed} of ${jobs.length}${outcome}\n`);
   return failed > 0 ? 1 : 0;
 }
 
@@ -128,7 +129,8 @@ async function agreedSteps(
 /** Empty if no job would change. */
 function planText(steps: readonly Step[], count: number): string {
   const lines = steps.flatMap(({ namespace, name, planned: { text, body, question } }) => {
-    const [first] = text.split("\n");
+    // A plan that is refused leaves no request, so its ids would name nothing.
+    const [first] = text.replace(/ \(id [\w-]+\)/, "").split("\n");
     const own = [`  ${keyOf(namespace, name)}: ${first}`, ...(question?.repeats ?? [])];
     return body === undefined ? [] : own.join("\n    ");
   });

@@ -306,3 +306,19 @@ it.for([0.1, 1, 3])("a resume %d s after the suspension finds its pause", (secon
     expect([w.times("bill"), w.get("bill").metadata.annotations]).toEqual([["12:01"], {}]);
   }),
 );
+
+it("many jobs with the same answer are counted, and the exception is named", () =>
+  withJobs(Object.fromEntries([..."abcdefg"].map((name) => [name, MINUTELY])), async (w) => {
+    await w.ask("suspend b --note unpaid");
+    const firstLines = async (line: string) => (await w.ask(line)).match(/^(\d|team|\w+ed:).*/gm);
+    expect(await firstLines("suspend --all")).toEqual([
+      "6 jobs: suspended",
+      "team/b: suspended; it has another pause, too",
+      "Suspended: 7 of 7",
+    ]);
+    expect(await firstLines("resume --all")).toEqual([
+      "6 jobs: resumed",
+      expect.stringMatching(/^team\/b: .* still suspended \(note: "unpaid"\)/),
+      "Resumed: 6 of 7; 1 still paused",
+    ]);
+  }));

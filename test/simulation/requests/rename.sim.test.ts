@@ -352,6 +352,12 @@ describe("the History", () => {
         expect.stringMatching(/12:01:00Z .* Failed/),
         expect.stringContaining("This is no proof"),
       ]);
+      w.create("other", MINUTELY);
+      await w.wait(90);
+      expect(await w.run("history other old --periods --check")).toMatchObject({
+        code: 1,
+        out: expect.stringMatching(/old: It is deleted.*12:01:00Z .* Failed.*passes for 1 of 2/s),
+      });
     }));
 
   it("goes to the new name", () =>

@@ -49,7 +49,7 @@ it("the proof has one line for each job and the rows that fail, and passes after
       questions: [expect.stringContaining("This would change 2 of 3 jobs")],
     });
     expect(await w.ask(CHECK)).toContain("The proof passes for 3 of 3 jobs.");
-    expect(await w.ask("retry -l app=bill --all")).toBe("Changed: 0 of 3\n");
+    expect(await w.ask("retry -l app=bill --all")).toBe("Changed: 0 of 3; none needs a request\n");
     expect([...CUSTOMERS, "other"].map((name) => w.times(name).length)).toEqual([4, 4, 3, 3]);
   }));
 
@@ -120,7 +120,9 @@ it("confirm and skip close the times of each job, and a repetition changes nothi
     const span = `--from ${at(1)} --to ${at(3)} --yes`;
     expect(await w.ask(`confirm ada cy ${span}`)).toContain("Changed: 1 of 2\n");
     expect(await w.ask(`skip -l app=bill ${span}`)).toContain("Changed: 1 of 3\n");
-    expect(await w.ask(`skip -l app=bill ${span}`)).toContain("Changed: 0 of 3\n");
+    expect(await w.ask(`skip -l app=bill ${span}`)).toContain(
+      "Changed: 0 of 3; none needs a request\n",
+    );
     expect(await w.ask(CHECK)).toMatch(/ada: .*1 Confirmed.*\n.*bob: .*1 Skipped/);
   }));
 
@@ -131,7 +133,7 @@ it("stop and cancel pass over the jobs that have nothing to end", () =>
     await w.wait(5);
     expect(await w.ask("cancel -l app=bill --yes")).toContain("Changed: 1 of 3\n");
     expect(await w.ask("stop -l app=bill --yes --wait")).toMatch(/has ended\.\nChanged: 1 of 3\n$/);
-    expect(await w.ask("stop -l app=bill")).toBe("Changed: 0 of 3\n");
+    expect(await w.ask("stop -l app=bill")).toBe("Changed: 0 of 3; none needs a request\n");
     await w.wait();
     expect(w.times("ada")).toHaveLength(4);
   }));

@@ -5,6 +5,7 @@ import { find } from "../../../client/facts/find.ts";
 import type { Seen } from "../../../client/facts/records.ts";
 import { periodEntry, periodsCsv } from "../../../client/periods/proof.ts";
 import { rowsOfLines } from "../../../client/periods/lines-only.ts";
+import type { JobProof } from "../../../client/periods/several.ts";
 import type { TypedSpan } from "../../../client/time/read.ts";
 import type { HistoryContents } from "../../../domain/formats/history.ts";
 import { runsOfLines } from "../../../domain/formats/past-run.ts";
@@ -29,6 +30,18 @@ export async function readDeleted(named: Named, error: unknown): Promise<Deleted
   return { ...(await historyIn(stored)), object, isDeleted: true };
 }
 
+const NO_PROOF = "without the schedule, only the times that have a record are known.";
+
+export const proofOfDeleted = (
+  { object, runs }: HistoryContents & Seen,
+  span: TypedSpan,
+): JobProof => ({
+  object,
+  rows: rowsOfLines(object, runsOfLines(runs), span),
+  verdict: `It is deleted, so this is no proof: ${NO_PROOF}`,
+  passes: false,
+});
+
 export async function showDeleted(
   kept: Deleted,
   span: TypedSpan,
@@ -40,12 +53,10 @@ export async function showDeleted(
     `LockedCronJob ${object.metadata.name} is deleted. Its History stays for at least an hour after that. Times are in UTC.\n`,
   );
   if (!call.switches.has("periods")) return showRuns(kept, span, call, io);
-  const rows = rowsOfLines(object, runsOfLines(kept.runs), span);
+  const { rows } = proofOfDeleted(kept, span);
   const [entries, { output }] = [rows.map(periodEntry), call.values];
   if (output === "json") await io.out(`${JSON.stringify(entries, null, 2)}\n`);
   else await io.out(output === "csv" ? periodsCsv(entries) : periodsTable(object, rows));
-  io.error(
-    "This is no proof: without the schedule, only the times that have a record are known.\n",
-  );
+  io.error(`This is no proof: ${NO_PROOF}\n`);
   return call.switches.has("check") ? 1 : 0;
 }

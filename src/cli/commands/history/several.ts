@@ -21,6 +21,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { forEachJob } from "../../cluster/each.ts";
 import { readSelected, select } from "../../cluster/selection.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
+import { proofOfDeleted, readDeleted } from "./deleted.ts";
 import { periodsTable } from "./periods.ts";
 import { listingOf } from "./runs.ts";
 import { historySpan } from "./span.ts";
@@ -43,8 +44,10 @@ async function readEach<Result>(
     { ...io, error },
     { command: "history", jobs },
     async (job, own) => {
-      const object = withReference(await readSelected(cluster, job));
-      const kept = await readKept(cluster.client, object, historyIn, findOne);
+      const kept = await readSelected(cluster, job).then(
+        (object) => readKept(cluster.client, withReference(object), historyIn, findOne),
+        (missing: unknown) => readDeleted({ ...cluster, ...job }, missing),
+      );
       io.progress?.(`Read ${++done} of ${jobs.length} jobs`);
       if (kept.problem !== undefined) own.error(`Older runs are left out. ${kept.problem}\n`);
       return resultOf(kept);
@@ -101,13 +104,11 @@ function proofText({ object, rows, verdict }: JobProof): string {
 
 async function showProofs(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const [{ output, from, to }, now] = [call.values, io.now()];
-  const { results: proofs, count } = await readEach(cluster, call, io, async (kept) =>
-    proofOf(
-      await requireRecords(Promise.resolve(kept), ""),
-      historySpan(kept.object, call, now),
-      now,
-    ),
-  );
+  const { results: proofs, count } = await readEach(cluster, call, io, async (kept) => {
+    const span = historySpan(kept.object, call, now);
+    if ("isDeleted" in kept) return proofOfDeleted(kept, span);
+    return proofOf(await requireRecords(Promise.resolve(kept), ""), span, now);
+  });
   const failing = proofs.filter(({ passes }) => !passes);
   const summary = `${proofsSummary(proofs, count)}\n`;
   if (output === undefined) await io.out(proofs.map(proofText).join("") + summary);

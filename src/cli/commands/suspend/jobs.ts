@@ -11,7 +11,7 @@ import { readWindow, refuseSeveralWindows } from "../../../client/time/window.ts
 import { isTemplate } from "../../../domain/ledger/scheduled-runs.ts";
 import type { Change } from "../../../domain/requests/change.ts";
 import { isPaused } from "../../../domain/suspend/pause.ts";
-import { objectKey } from "../../../kube/resources.ts";
+import { alikeText } from "../../cluster/alike.ts";
 import type { Cluster } from "../../cluster/cluster.ts";
 import { forEachJob } from "../../cluster/each.ts";
 import { warnIfUnheard } from "../../cluster/presence.ts";
@@ -29,10 +29,9 @@ async function write(
   { client }: Cluster,
   { switches }: Call,
   io: Io,
-  { object, text, body }: Change & { object: LockedCronJob },
+  { object, body }: Change & { object: LockedCronJob },
 ): Promise<void> {
   if (body !== undefined && !switches.has("dry-run")) await writeAsked(client, object, body, io);
-  await io.out(`${objectKey(object)}: ${text}\n`);
 }
 
 /** Such as `Resumed: 38 of 40; 2 still paused`. A count of 0 is left out. */
@@ -61,9 +60,10 @@ export async function suspendJobs(cluster: Cluster, call: Call, io: Io): Promise
     const wanted = { ...window, note: values.note, isBulk, id: randomUUID() };
     const change = suspended(object, wanted, now, await readSurroundings(cluster.client, object));
     await write(cluster, call, own, { ...change, object });
-    return { object, window, isNew: change.body !== undefined };
+    return { object, window, text: change.text, isNew: change.body !== undefined };
   });
   const done = results.filter((one) => one !== undefined);
+  await io.out(alikeText(done));
   const [failed, added] = [found.length - done.length, done.filter(({ isNew }) => isNew)];
   if (isBulk) {
     const more = { "had this pause already": done.length - added.length, failed };
@@ -101,11 +101,11 @@ export async function resumeJobs(cluster: Cluster, call: Call, io: Io): Promise<
     // A CronJob that only serves as a template is meant to stay suspended.
     const staysPaused = change.staysPaused && !isTemplate(object);
     if (change.body !== undefined && !change.staysPaused) await refuseBesideCronJob(client, object);
-    if (!isBulk || change.body !== undefined || staysPaused)
-      await write(cluster, call, own, { ...change, object });
+    await write(cluster, call, own, { ...change, object });
     return { ...change, object, staysPaused };
   });
   const done = results.filter((one) => one !== undefined);
+  await io.out(alikeText(done.filter(({ body, staysPaused }) => !isBulk || body || staysPaused)));
   const failed = jobs.length - done.filter(({ fallsShort }) => !fallsShort).length;
   const written = done.filter(({ body }) => body !== undefined);
   const paused = done.filter(({ staysPaused }) => staysPaused).length;

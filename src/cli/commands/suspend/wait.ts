@@ -9,6 +9,7 @@ import { MAX_CLOCK_SKEW_MS } from "../../../domain/replicas/clock.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { objectKey } from "../../../kube/resources.ts";
+import { MOST_NAMED } from "../../cluster/alike.ts";
 import { lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import { absenceText, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { readSurroundings } from "../../cluster/surroundings.ts";
@@ -48,8 +49,9 @@ export async function awaitQuiet(
     if (first === undefined) continue;
     if (presenceFor(first.object, await workingReplicas(cluster), io.now()) === "absent")
       tell(absenceText("absent", "The command goes on waiting."));
-    for (const { object, why, isBrief } of busy)
-      if (!isBrief) tell(`Waiting for ${objectKey(object)}: ${why}.\n`);
+    const lasting = busy.filter(({ isBrief }) => !isBrief);
+    if (lasting.length > MOST_NAMED) tell(`Waiting for more than ${MOST_NAMED} jobs.\n`);
+    else for (const { object, why } of lasting) tell(`Waiting for ${objectKey(object)}: ${why}.\n`);
     await sleep(LOOK_MS);
   }
 }
