@@ -6,6 +6,7 @@ import { Reason } from "../../src/api/reasons.ts";
 import type { PastRun } from "../../src/domain/formats/past-run.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { operatorIn } from "../crd/operated.ts";
+import { PAST_YEARS } from "../../tools/lab/minutes.ts";
 import { until } from "../../tools/until.ts";
 import { barriersOf, pagesWith } from "./pages.ts";
 import { objectOfSample, writePast, type Sample } from "../../tools/samples/jobs.ts";
@@ -243,7 +244,7 @@ it("proves, retries, pauses and resumes the jobs that the filter shows", async (
   pages.allow(/status of 404/);
   pages.allow(CONFLICT);
   const names = ["customer-a", "customer-b"];
-  const spec = { concurrencyPolicy: "Queue", schedule: "@yearly", timeZone: "UTC" } as const;
+  const spec = { concurrencyPolicy: "Queue", ...PAST_YEARS } as const;
   for (const name of names) {
     const sample = { ...NIGHTLY, key: `${SPACE}/${name}`, spec };
     await site.admin.create(resources.lockedCronJobs, objectOfSample(sample));
