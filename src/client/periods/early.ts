@@ -2,6 +2,7 @@
  * The time before a job's first period. The job has never had to do it, but another one may have, so the proof cannot pass it. Each
  * stretch of it that has no record is one row, until `notBefore` or a person closes it.
  */
+import { memoized } from "../../base/memo.ts";
 import { parseTime } from "../../base/text.ts";
 import { merged, spanOf, within, without, type TimeSpan } from "../../domain/formats/span.ts";
 import { isLeftOutBefore, isScheduled } from "../../domain/ledger/lines.ts";
@@ -41,14 +42,8 @@ export interface EarlyTime {
   spans: TimeSpan[];
 }
 
-const earlyTimes = new WeakMap<Records, EarlyTime>();
-
 /** The rows of one command share it. */
-export function earlyTime(records: Records): EarlyTime {
-  const early = earlyTimes.get(records) ?? findEarlyTime(records);
-  earlyTimes.set(records, early);
-  return early;
-}
+export const earlyTime = memoized(findEarlyTime);
 
 function findEarlyTime(records: Records): EarlyTime {
   const lost = records.ledger.openTimes?.done?.unknown ?? [];

@@ -1,4 +1,5 @@
 /** Typed and shown times in the zone of a job. */
+import { memoized } from "../../base/memo.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { quote, rfc3339 } from "../../base/text.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
@@ -10,18 +11,18 @@ import { writtenTimes } from "../facts/schedule.ts";
 import { readTypedTime, type ZonedNow, type TypedSpan } from "./read.ts";
 
 /** A table asks for each of its cells. */
-const zones = new WeakMap<LockedCronJob, string | undefined>();
+const ownZoneOf = memoized((object: LockedCronJob): string | undefined => {
+  const provided = withReference(object);
+  const written =
+    provided.spec.timeZone ?? (object.spec.cronJobRef === undefined ? "UTC" : undefined);
+  return writtenTimes(provided)?.resolved[0]?.timeZone ?? written;
+});
 
 /** That of its first schedule; undefined while the status lacks the schedule that it has from another object. */
 export function timeZoneOf(object: LockedCronJob): string | undefined {
   const { spec, status } = object;
   if (hasInheritedTimes(spec)) return status?.resolvedSchedules?.[0]?.timeZone;
-  if (!zones.has(object)) {
-    const provided = withReference(object);
-    const written = provided.spec.timeZone ?? (spec.cronJobRef === undefined ? "UTC" : undefined);
-    zones.set(object, writtenTimes(provided)?.resolved[0]?.timeZone ?? written);
-  }
-  return zones.get(object);
+  return ownZoneOf(object);
 }
 
 export const clockOf = (object: LockedCronJob, now: number): ZonedNow => ({

@@ -2,6 +2,7 @@
  * This file writes and reads runs that are over as lines of CSV. The ledger keeps the newest lines, and the history all of them
  * (history.ts). People get the same lines from `lockedcron history`.
  */
+import { memoized } from "../../base/memo.ts";
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { intervalOf, parseInterval, type TimeSpan } from "./span.ts";
@@ -245,13 +246,11 @@ export const hasPeriodCell = (line: string): boolean =>
 export const runsOfLines = (lines: readonly string[] = []): PastRun[] =>
   lines.flatMap((line) => runOfLine(line) ?? []);
 
-const decoded = new WeakMap<readonly string[], readonly PastRun[]>();
+const decoded = memoized((lines: readonly string[]): readonly PastRun[] => runsOfLines(lines));
 
 /** The results that these stored lines stand for. Each version of a ledger, or of a History, is decoded once, and only if it is asked. */
 export function resultsIn({ lines }: Pick<Past, "lines"> = NO_PAST): readonly PastRun[] {
-  const results = decoded.get(lines) ?? runsOfLines(lines);
-  decoded.set(lines, results);
-  return results;
+  return decoded(lines);
 }
 
 const NO_PAST: Past = { count: 0, lines: [] };

@@ -1,4 +1,5 @@
 /** Which of the operator's variables a Job template names. A program may also read one that its template does not name. Pure. */
+import { memoized } from "../../base/memo.ts";
 import {
   LAST_SUCCESS_TIME_ENV,
   LOCK_KEY_ENV,
@@ -44,15 +45,14 @@ export const variablesIn = (json: string): readonly string[] =>
 export const lacksTemplate = (spec: WithTemplate): boolean =>
   (spec[VARIABLES] ?? spec.jobTemplate) === undefined;
 
-const known = new WeakMap<JobTemplate, readonly string[]>();
+const variablesOfTemplate = memoized((template: JobTemplate): readonly string[] =>
+  variablesIn(JSON.stringify(template)),
+);
 
 /** @param spec of a LockedCronJob or of a CronJob */
 export function variablesOf(spec: WithTemplate): readonly string[] {
   const stored = spec[VARIABLES];
   if (stored !== undefined) return stored;
   const { jobTemplate } = spec;
-  if (jobTemplate === undefined) return NONE;
-  const variables = known.get(jobTemplate) ?? variablesIn(JSON.stringify(jobTemplate));
-  known.set(jobTemplate, variables);
-  return variables;
+  return jobTemplate === undefined ? NONE : variablesOfTemplate(jobTemplate);
 }

@@ -3,6 +3,7 @@
  * operator writes a time there after its Job exists, or shortly before it is due if the admission policy is not enough. An annotation
  * in the same write tells these times from those that the controller has started. Pure.
  */
+import { memoized } from "../../base/memo.ts";
 import { parseJson } from "../../base/json.ts";
 import type { CronJob } from "../../api/cron-job.ts";
 import { HOLD_ANNOTATION } from "../../api/names.ts";
@@ -117,17 +118,13 @@ export function ranUntil({ metadata }: LockedCronJob, cronJob: HeldCronJob): num
   return hold?.until === last ? hold.after : last;
 }
 
-const schedules = new WeakMap<CronJob["spec"], Schedule | undefined>();
+const scheduleIn = memoized(({ schedule, timeZone }: CronJob["spec"]): Schedule | undefined => {
+  const parsed = parseSpec(present({ schedule, timeZone, dstPolicy: "Kubernetes" as const }), "");
+  return parsed.ok ? parsed.schedule : undefined;
+});
 
 /** As the CronJob controller reads it. */
-export function scheduleOf({ spec }: CronJob): Schedule | undefined {
-  if (!schedules.has(spec)) {
-    const { schedule, timeZone } = spec;
-    const parsed = parseSpec(present({ schedule, timeZone, dstPolicy: "Kubernetes" as const }), "");
-    schedules.set(spec, parsed.ok ? parsed.schedule : undefined);
-  }
-  return schedules.get(spec);
-}
+export const scheduleOf = ({ spec }: CronJob): Schedule | undefined => scheduleIn(spec);
 
 export const countsFrom = (cronJob: CronJob): number =>
   lastTimeOf(cronJob) || parseTime(cronJob.metadata.creationTimestamp);

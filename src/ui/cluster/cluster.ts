@@ -1,4 +1,5 @@
 /** What the views know of the cluster. */
+import { memoized } from "../../base/memo.ts";
 import { signal, useComputed, type ReadonlySignal } from "@preact/signals";
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
@@ -142,7 +143,10 @@ export function useSlowNow(): number {
   return useComputed(() => Math.floor(now.value / STEP_MS) * STEP_MS).value;
 }
 
-const ledgers = new WeakMap<StoredRecord, Ledger | undefined>();
+const ledgerIn = memoized(({ spec }: StoredRecord): Ledger | undefined => {
+  const parsed = parseLedger(spec.contents);
+  return parsed.ok ? parsed.ledger : undefined;
+});
 
 /** Of this LockedCronJob, and not of an older one with the same name. Each version is parsed once. */
 export function ledgerOf(
@@ -150,11 +154,6 @@ export function ledgerOf(
   records: ReadonlyMap<string, StoredRecord>,
 ): Ledger | undefined {
   const record = records.get(keyOf(namespace, name));
-  if (record === undefined) return undefined;
-  if (!ledgers.has(record)) {
-    const parsed = parseLedger(record.spec.contents);
-    ledgers.set(record, parsed.ok ? parsed.ledger : undefined);
-  }
-  const ledger = ledgers.get(record);
+  const ledger = record && ledgerIn(record);
   return ledger?.owner === uid ? ledger : undefined;
 }
