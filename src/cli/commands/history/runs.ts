@@ -25,8 +25,8 @@ type Kept = HistoryContents & Seen;
 /** The runs or the days that a call asks for, in each form of the output. */
 export interface Listing {
   head: readonly string[];
-  cells: (string | number)[][];
-  objects: object[];
+  cells(): (string | number)[][];
+  objects(): object[];
   /** Empty if no row matches. */
   table(): string;
 }
@@ -40,12 +40,12 @@ export function listingOf(kept: Kept, chosen: TypedSpan, { values, switches }: C
     : [COLUMNS, kept.runs.filter((line) => isMeant(runOfLine(line)))];
   return {
     head,
-    cells: lines.map((line) => cellsOf(head, line)),
-    objects: lines.map((line) => ({
-      ...objectOf(head, line),
-      requested: runOfLine(line)?.requested,
-      stoppedBy: runOfLine(line)?.stoppedBy,
-    })),
+    cells: () => lines.map((line) => cellsOf(head, line)),
+    objects: () =>
+      lines.map((line) => {
+        const { requested, stoppedBy } = runOfLine(line) ?? {};
+        return { ...objectOf(head, line), requested, stoppedBy };
+      }),
     table() {
       if (switches.has("days")) return lines.length === 0 ? "" : daysTable(lines);
       const runs = shownRuns(kept, switches.has("tries")).filter(({ run }) => isMeant(run));
@@ -63,8 +63,9 @@ export async function showRuns(
   const { values, switches } = call;
   const listing = listingOf(kept, chosen, call);
   const text = values.output === undefined ? listing.table() : "";
-  if (values.output === "csv") await io.out(csvText([listing.head, ...listing.cells]));
-  else if (values.output === "json") await io.out(`${JSON.stringify(listing.objects, null, 2)}\n`);
+  if (values.output === "csv") await io.out(csvText([listing.head, ...listing.cells()]));
+  else if (values.output === "json")
+    await io.out(`${JSON.stringify(listing.objects(), null, 2)}\n`);
   else if (text === "") {
     const isFiltered = (values.from ?? values.to ?? values.outcome) !== undefined;
     io.error(

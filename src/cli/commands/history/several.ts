@@ -72,9 +72,9 @@ async function showListings(cluster: Cluster, call: Call, io: Io): Promise<ExitC
     const text = output === undefined ? table() : "";
     return {
       head: [...OF_JOB_COLUMNS, ...head],
-      cells: output === "csv" ? cells.map((row) => [namespace, lockedCronJob, ...row]) : [],
+      cells: output === "csv" ? cells().map((row) => [namespace, lockedCronJob, ...row]) : [],
       objects:
-        output === "json" ? objects.map((one) => ({ namespace, lockedCronJob, ...one })) : [],
+        output === "json" ? objects().map((one) => ({ namespace, lockedCronJob, ...one })) : [],
       text: text && `${objectKey(kept.object)}\n${indented(text)}`,
     };
   });
