@@ -391,8 +391,8 @@ describe("lockedcron", () => {
       error: expect.stringMatching(/^lockedcron suspend: .*"?nobody"? not found/),
     });
     await until("it has the pause", async () => (await stateOf("several")).status?.pauses);
-    expect((await command("suspend", "several", "-n", "team")).out).toMatch(
-      /^team\/several: already suspended\b/,
+    expect((await command("suspend", "several", "-n", "team")).out).toBe(
+      "team/several: already suspended\n",
     );
     expect((await command("resume", "several", "-n", "team")).out).toMatch(
       /^team\/several: resumed\nThe .* starts? /,

@@ -58,7 +58,7 @@ test("all of a namespace are suspended with a note, and only those are resumed b
     ],
   ]);
   await isSaid("one", "Suspended", 'no scheduled run starts (note: "db upgrade")');
-  expect((await site.command("list", "-n", TEAM)).out).toMatch(/^one .* \(note: "db upgrade"\)/m);
+  expect((await site.command("list", "-n", TEAM)).out).toMatch(/^one .* \(note: "db upgrade"\)$/m);
   for (const [argv, says] of [
     [["resume", "--all", "--note=db upgrad"], 'with the note "db upgrad".'],
     [["suspend", "-l", "app=none"], `No LockedCronJobs found with app=none in namespace ${TEAM}.`],
