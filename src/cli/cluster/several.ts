@@ -7,8 +7,9 @@ import { commandFor } from "../../client/text/reader.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import type { Call, CommandSpec, ExitCode, Flag, Io } from "../framework/command.ts";
+import { onceEach } from "../framework/once.ts";
 import { withCluster, type Cluster, type Named } from "./cluster.ts";
-import { askToGoOn, promptOf } from "./consent.ts";
+import { askToGoOn, promptOf, YES } from "./consent.ts";
 import { forEachJob } from "./each.ts";
 import { isSingle, select, type Selected } from "./selection.ts";
 
@@ -27,11 +28,7 @@ export interface Planned extends AskingChange {
   isIdle?: boolean;
 }
 
-export const YES_FOR_SEVERAL: Flag = {
-  name: "yes",
-  short: "y",
-  help: "With several jobs: do not ask.",
-};
+export const YES_FOR_SEVERAL: Flag = { ...YES, help: "With several jobs: do not ask." };
 
 /** For the help of each such command. */
 export const SEVERAL_DETAILS =
@@ -90,11 +87,7 @@ async function agreedSteps(
   jobs: readonly Job[],
 ): Promise<Step[]> {
   const isUnasked = call.switches.has("yes") || call.switches.has("dry-run");
-  const told = new Set<string>();
-  const error = (text: string): void => {
-    if (!told.has(text)) io.error(text);
-    told.add(text);
-  };
+  const error = onceEach((text) => io.error(text));
   async function stepOf(job: Job, own: Io): Promise<Step> {
     const { namespace, name, id } = job;
     const alone = { ...call, operands: [name] };

@@ -33,6 +33,10 @@ export type { PeriodRow, PeriodState };
 export const isAccountedFor = ({ state }: Pick<PeriodRow, "state">): boolean =>
   ["Done", "Confirmed", "Skipped", "PassedOn"].includes(state);
 
+/** A span without any time proves nothing. */
+export const passesProof = (rows: readonly PeriodRow[]): boolean =>
+  rows.length > 0 && rows.every(isAccountedFor);
+
 /** The time was skipped or dropped, and a later run has done its period or is going to. */
 export const belongsToNextRun = (row: PeriodRow): boolean =>
   isLeftToLaterRun(row) && (row.state === "Waiting" || isAccountedFor(row));
@@ -67,8 +71,7 @@ export function allRows(records: Records, span: Span, now: number): PeriodRow[] 
   const shown = rows.filter(
     (row, index) => (index < end || row === extra || row.span) && span.from <= row.tick,
   );
-  const wouldPass = shown.length > 0 && shown.every(isAccountedFor);
-  const waiting = wouldPass ? rowOfEarlierWait(records, span) : undefined;
+  const waiting = passesProof(shown) ? rowOfEarlierWait(records, span) : undefined;
   return waiting === undefined ? shown : [waiting, ...shown];
 }
 

@@ -3,14 +3,13 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { csvText } from "../text/csv.ts";
 import type { Records, Span } from "../facts/records.ts";
 import { PERIOD_COLUMNS, periodEntry, verdictText, type PeriodEntry } from "./proof.ts";
-import { isAccountedFor, periodRows, type PeriodRow } from "./rows.ts";
+import { passesProof, periodRows, type PeriodRow } from "./rows.ts";
 
 export interface JobProof {
   object: LockedCronJob;
   rows: readonly PeriodRow[];
   /** One line. */
   verdict: string;
-  /** A span without any time proves nothing. */
   passes: boolean;
 }
 
@@ -18,8 +17,7 @@ export interface JobProof {
 export function proofOf(records: Records, span: Span, now: number): JobProof {
   const { object } = records;
   const rows = periodRows(records, span, now);
-  const passes = rows.length > 0 && rows.every(isAccountedFor);
-  return { object, rows, verdict: verdictText(object, rows, span, now), passes };
+  return { object, rows, verdict: verdictText(object, rows, span, now), passes: passesProof(rows) };
 }
 
 /** The column `job` has the Job of a run, so that of the LockedCronJob has the name of its kind. */

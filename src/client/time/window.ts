@@ -74,7 +74,7 @@ export function readWindow(texts: WindowTexts, clock: ZonedNow, fields = FLAGS):
 }
 
 /**
- * The window of each job. A database is upgraded at one moment, so `--from 01:00` must not mean another one for a job in Tokyo.
+ * A database is upgraded at one moment, so `--from 01:00` must not mean another one for a job in Tokyo.
  * @throws Refusal
  */
 export function refuseSeveralWindows(

@@ -13,7 +13,7 @@ const MAX_DAYS = 366;
 export function newLines(known: readonly string[], lines: readonly string[]): string[] {
   const lacking = new Set(lines);
   // The ledger's lines are the newest, so this seldom reads the others.
-  known.findLast((line) => lacking.delete(line) && lacking.size === 0);
+  for (let i = known.length - 1; i >= 0 && lacking.size > 0; i--) lacking.delete(known[i] ?? "");
   const isCompleted = (line: string): boolean => {
     const time = line.slice(0, line.indexOf(","));
     return known.some((one) => one.startsWith(time) && withPeriodCell(one, undefined) === line);

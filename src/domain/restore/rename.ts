@@ -43,6 +43,10 @@ function ownLedger(names: Names, { metadata }: LockedCronJob): Ledger | undefine
 /** The annotation acts once. A job that has had a ledger, and has lost it, rebuilds its own. */
 const hasHadLedger = ({ status }: LockedCronJob): boolean => (status?.token ?? 0) > 0;
 
+/** The name in its annotation, as long as that has not acted. */
+export const nameToContinue = (owner: LockedCronJob): string | undefined =>
+  hasHadLedger(owner) ? undefined : formerNameOf(owner);
+
 /** It has continued the job of this name, or is about to. */
 const claims = (names: Names, job: LockedCronJob, name: string): boolean =>
   ownLedger(names, job)?.formerNames?.includes(name) ?? ownLedger(names, job) === undefined;
@@ -174,7 +178,7 @@ export interface Predecessor {
 /** The job whose books are the newest, of this job's name or of its former one. Tokens begin at the clock, so they compare. */
 export function predecessorOf(owner: LockedCronJob, names: Names): Predecessor | undefined {
   const { name: own } = owner.metadata;
-  const formerly = hasHadLedger(owner) ? undefined : formerNameOf(owner);
+  const formerly = nameToContinue(owner);
   const known = [own, formerly ?? []].flat().flatMap((name) => {
     const mark = names.mark(name);
     if (mark === undefined || holderOf(owner, names, name) !== undefined) return [];

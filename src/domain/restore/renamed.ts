@@ -7,12 +7,11 @@ import { parseTime } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Mark } from "../formats/mark.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { formerNameOf } from "../objects/formerly.ts";
 import { specOfText, specText } from "../schedule/index.ts";
 import type { RestoreFacts } from "./facts.ts";
 import { firstLedger, type Origins } from "./first.ts";
 import { shortSchedule } from "./mark.ts";
-import type { RenameWait } from "./rename.ts";
+import { nameToContinue, type RenameWait } from "./rename.ts";
 import { LONGEST_GAP_MS } from "./succession.ts";
 
 const MAX_FORMER_NAMES = 4;
@@ -40,8 +39,7 @@ export const lastingWait = (owner: LockedCronJob): RenameWait | undefined =>
 /** Another trouble may have hidden the wait in its status, so a renamed job that is old by now has waited too. */
 const mayHaveWaited = ({ owner, now }: RestoreFacts): boolean =>
   awaitsBooks(owner) ||
-  (formerNameOf(owner) !== undefined &&
-    !owner.status?.token &&
+  (nameToContinue(owner) !== undefined &&
     now > parseTime(owner.metadata.creationTimestamp) + LONGEST_GAP_MS);
 
 /** @param formerName of the job that `origins.mark` is from, if that is not this job's name */
@@ -61,7 +59,7 @@ export function firstLedgerAfter(
   const ledger = isRenamed
     ? renamedLedger(formerName, { ...origins, mark }, scene)
     : firstLedger({ ...origins, ...(isInDoubt && { unknownUntil: scene.now }) }, scene);
-  const annotated = last === undefined && !owner.status?.token ? formerNameOf(owner) : undefined;
+  const annotated = last === undefined ? nameToContinue(owner) : undefined;
   const known = [ledger.formerNames ?? mark?.formerNames, formerName, annotated];
   const names = new Set(known.flatMap((one) => one ?? []));
   names.delete(owner.metadata.name);

@@ -14,7 +14,12 @@ import {
 import type { Records } from "../../../client/facts/records.ts";
 import { nextScheduledTime } from "../../../client/facts/moved.ts";
 import { choicesAt, unknownTimesText, giveUpActions } from "../../../client/advice/open-times.ts";
-import { isAccountedFor, periodRows, type PeriodRow } from "../../../client/periods/rows.ts";
+import {
+  isAccountedFor,
+  passesProof,
+  periodRows,
+  type PeriodRow,
+} from "../../../client/periods/rows.ts";
 import {
   periodEntry,
   periodsCsv,
@@ -108,7 +113,7 @@ export async function showPeriods(
   const next = parseTime(nextScheduledTime(object));
   if (next > io.now() && next <= span.to && values.to !== undefined)
     io.error(`The span is not over. The times from ${jobTime(object, next)} on are not listed.\n`);
-  if (!switches.has("check") || (rows.length > 0 && rows.every(isAccountedFor))) return 0;
+  if (!switches.has("check") || passesProof(rows)) return 0;
   if (rows.some(({ state }) => state === "Unknown"))
     io.error(
       "If your data lacks the work of an unknown time, backfill it before you confirm it.\n",

@@ -55,7 +55,7 @@ export async function suspendJobs(cluster: Cluster, call: Call, io: Io): Promise
     jobs.map(({ object }) => clockOf(object, now)),
   );
   const results = await forEachJob(cluster, io, { ...chosen, jobs }, async (job, own) => {
-    const object = await readCurrent(cluster.client, await readSelected(cluster, job), now);
+    const object = await readCurrent(cluster.client, job.object, now);
     const window = readWindow(values, clockOf(object, now));
     const wanted = { ...window, note: values.note, isBulk, id: randomUUID() };
     const change = suspended(object, wanted, now, await readSurroundings(cluster.client, object));

@@ -14,6 +14,7 @@ import { lockedCronJobs, type Cluster } from "../../cluster/cluster.ts";
 import { absenceText, presenceFor, workingReplicas } from "../../cluster/presence.ts";
 import { readSurroundings } from "../../cluster/surroundings.ts";
 import type { ExitCode, Io } from "../../framework/command.ts";
+import { onceEach } from "../../framework/once.ts";
 
 const LOOK_MS = 1_000;
 
@@ -28,11 +29,7 @@ export async function awaitQuiet(
   jobs: readonly Paused[],
   io: Io,
 ): Promise<ExitCode> {
-  const told = new Set<string>();
-  const tell = (text: string): void => {
-    if (!told.has(text)) io.error(text);
-    told.add(text);
-  };
+  const tell = onceEach((text) => io.error(text));
   for (let watched = jobs; ;) {
     const looks = await Promise.all(watched.map((job) => look(cluster, job)));
     const ended = looks.find(({ hasEnded }) => hasEnded);
