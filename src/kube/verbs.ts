@@ -1,9 +1,19 @@
 import type { KubeConfig } from "@kubernetes/client-node";
 
 import type { Clock, Timers } from "../base/clock.ts";
-import type { ServerTime } from "./transport/clock-skew.ts";
-import type { CallPriority } from "./transport/gate.ts";
 import type { KubeObject, ObjectKey, ResourceType } from "./resources.ts";
+
+/** Which calls go first; see transport/gate.ts. */
+export type CallPriority = "high" | "normal" | "low";
+
+/** When the server made an answer, by its clock and by ours. */
+export interface ServerTime {
+  /** The Date header, ms since the epoch. */
+  date: number;
+  /** Monotonic ms: before the request was sent, and when its answer was complete. */
+  sentAt: number;
+  receivedAt: number;
+}
 
 /**
  * The verbs of the Kubernetes API on raw JSON. Every call has a deadline, can be aborted and fails with KubeError.

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 
-import { type CallPriority, createGate } from "../../src/kube/transport/gate.ts";
+import { createGate } from "../../src/kube/transport/gate.ts";
+import type { CallPriority } from "../../src/kube/verbs.ts";
 
 function fill(max: number, calls: CallPriority[]) {
   const gate = createGate(max);

@@ -13,11 +13,12 @@ import { createRecent } from "../../base/recent.ts";
 import { cut } from "../../base/text.ts";
 import type { LogSource } from "../../domain/history/container-log.ts";
 import { evictionOf } from "../../domain/job/pods.ts";
-import { createGate, type CallPriority } from "../../kube/transport/gate.ts";
+import { createGate } from "../../kube/transport/gate.ts";
 import { createReflector, hasReason, resources } from "../../kube/index.ts";
 import type { FailedRun } from "../context.ts";
 import { keptOfPod } from "../caches/kept.ts";
 import type { SharedOptions } from "../options.ts";
+import type { CallPriority } from "../../kube/verbs.ts";
 
 /** More than fit into the history, in most logs. Container runtimes split a line after 16 KB. */
 const TAIL_LINES = 50;

@@ -8,7 +8,7 @@ import { type KubeError, noAnswer } from "../errors.ts";
 import { runExecPlugin, type ExecPlugin, type Login } from "./exec-plugin.ts";
 import { identityOf, type Identity } from "./identity.ts";
 import type { WholeCluster } from "./kubeconfig.ts";
-import { within } from "../transport/waiting.ts";
+import { within } from "../within.ts";
 
 /**
  * The address of the API server and our credentials. This module keeps them for a while. When the server answers 401, it starts

@@ -9,15 +9,7 @@
  * Several API servers have several clocks. The one that is nearest to ours counts, so one wrong server corrects nothing.
  */
 import type { Clock } from "../../base/clock.ts";
-
-/** When the server made an answer, by its clock and by ours. */
-export interface ServerTime {
-  /** The Date header, ms since the epoch. */
-  date: number;
-  /** Monotonic ms: before the request was sent, and when its answer was complete. */
-  sentAt: number;
-  receivedAt: number;
-}
+import type { ServerTime } from "../verbs.ts";
 
 export interface SkewMeter {
   observe(answer: ServerTime): void;

@@ -5,7 +5,7 @@
  * A call that creates a Job must never wait behind reports. So calls of low priority leave three quarters of the places free,
  * and calls of normal priority leave a quarter.
  */
-export type CallPriority = "high" | "normal" | "low";
+import type { CallPriority } from "../verbs.ts";
 
 const ORDER: readonly CallPriority[] = ["high", "normal", "low"];
 

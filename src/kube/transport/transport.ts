@@ -17,8 +17,9 @@ import type { StreamReader } from "./stream-reader.ts";
 import { createStreams } from "./streams.ts";
 import { JSON_TYPE } from "../resources.ts";
 import type { CallOptions, KubeClientOptions } from "../verbs.ts";
-import { pause, retryDelayMs, within } from "./waiting.ts";
+import { pause, retryDelayMs } from "./waiting.ts";
 import { warningsOf } from "./warnings.ts";
+import { within } from "../within.ts";
 
 /**
  * Requests to the API server with credentials, a limit on parallel calls, deadlines, and one rule about repetition: a read
