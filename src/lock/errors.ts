@@ -1,4 +1,4 @@
-import { isClosed, MISCONFIGURED, OUT_OF_REACH } from "./node/reasons.ts";
+import { isClosed, MISCONFIGURED, OUT_OF_REACH } from "./reasons.ts";
 import type {
   Holder,
   LockLostReason,

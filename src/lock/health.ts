@@ -1,6 +1,6 @@
 import { LockConfigError } from "./errors.ts";
 import type { LockNode } from "./node/node.ts";
-import { MISCONFIGURED, OUT_OF_REACH } from "./node/reasons.ts";
+import { MISCONFIGURED, OUT_OF_REACH } from "./reasons.ts";
 import { quorumOf } from "./quorum.ts";
 import type { LockHealth } from "./types.ts";
 

@@ -14,7 +14,7 @@
 export { createQuorumLock, type QuorumLock } from "./quorum-lock.ts";
 export type { NodeOptions, QuorumLockOptions, SentinelNodeOptions } from "./options/options.ts";
 export { LockConfigError, LockLostError, NotAcquiredError, UndecidedError } from "./errors.ts";
-export type { CloseOptions } from "./closing.ts";
+export type { CloseOptions } from "./hold/closing.ts";
 export { describeHealth } from "./health.ts";
 export type { AcquireOptions } from "./hold/acquisition.ts";
 export type { LockHandle } from "./hold/handle.ts";

@@ -4,7 +4,7 @@ import { healthOf } from "./health.ts";
 import type { NodeContext } from "./node/context.ts";
 import { createIntervals } from "./node/intervals.ts";
 import { createOtherLeases } from "./node/marker.ts";
-import { isClosed } from "./node/reasons.ts";
+import { isClosed } from "./reasons.ts";
 import { createNodeList } from "./node/node-list.ts";
 import { createNode, type LockNode } from "./node/node.ts";
 import { createSeating } from "./node/seating.ts";

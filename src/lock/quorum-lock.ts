@@ -1,5 +1,5 @@
 import { type Clock, systemClock, systemTimers } from "../base/clock.ts";
-import { type CloseOptions, type Closing, createClosing, refusedAsClosed } from "./closing.ts";
+import { type CloseOptions, type Closing, createClosing, refusedAsClosed } from "./hold/closing.ts";
 import { refuseMisconfigured } from "./health.ts";
 import { createAlarms } from "./hold/alarms.ts";
 import { createCounter } from "./hold/fencing.ts";

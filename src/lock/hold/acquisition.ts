@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Clock } from "../../base/clock.ts";
 import { LockConfigError, NotAcquiredError } from "../errors.ts";
-import { isClosed } from "../node/reasons.ts";
+import { isClosed } from "../reasons.ts";
 import { checkEntry, checkMs, checkOptions, type OptionTypes } from "../options/checks.ts";
 import { quorumOf } from "../quorum.ts";
 import type {

@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import { elapsedSince, type Stamp, stampOf, type Clock } from "../../base/clock.ts";
 import { LockLostError } from "../errors.ts";
-import { isClosed } from "../node/reasons.ts";
+import { isClosed } from "../reasons.ts";
 import { checkLease } from "../options/checks.ts";
 import type {
   ExtendResult,

@@ -1,4 +1,4 @@
-import type { Closing } from "../closing.ts";
+import type { Closing } from "./closing.ts";
 import { NotAcquiredError } from "../errors.ts";
 import { acquireAll, type AcquireOptions, type AcquireParts, type Keys } from "./acquisition.ts";
 import type { LockHandle } from "./handle.ts";

@@ -7,7 +7,7 @@ import type { NodeFacts } from "../types.ts";
 import { dial, type DialOptions, discard, type Line } from "./dial.ts";
 import { PROBE_KEY } from "./keys.ts";
 import { parseInfo } from "./facts.ts";
-import { NodeError, replyReason } from "./reasons.ts";
+import { NodeError, replyReason } from "../reasons.ts";
 import { connectSentinels, type Locator, type Master } from "./sentinel.ts";
 import type { Limit } from "./within.ts";
 

@@ -1,7 +1,7 @@
 import { Command, type Redis } from "ioredis";
 import type { LockScript } from "../scripts.ts";
 import { type CallHead, callOnWire, type EvalBy, type NodeOp } from "./op.ts";
-import type { NodeFailure } from "./reasons.ts";
+import type { NodeFailure } from "../reasons.ts";
 
 /** One command to a server. */
 export interface Call {

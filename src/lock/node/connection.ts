@@ -7,7 +7,7 @@ import { discard } from "./dial.ts";
 import type { Seat } from "./node-list.ts";
 import { SEAT_KEY } from "./keys.ts";
 import { callHead, type EvalBy, isVote, type NodeOp } from "./op.ts";
-import { CLOSED, ENDED, ENDS_CONNECTION, type NodeFailure } from "./reasons.ts";
+import { CLOSED, ENDED, ENDS_CONNECTION, type NodeFailure } from "../reasons.ts";
 import { type Silence, watchSilence } from "./silence.ts";
 import type { NodeState } from "./state.ts";
 import { createVerdicts, type Verdicts } from "./verdicts.ts";

@@ -5,13 +5,9 @@ import { Redis } from "ioredis";
 import type { Login } from "../options/options.ts";
 import { connectorTo } from "./connector.ts";
 import { type Addresses, addressesOf, LOOK_UP_MS } from "./look-up.ts";
-import { failureOf, NodeError, type NodeFailure } from "./reasons.ts";
+import { failureOf, NodeError, type NodeFailure } from "../reasons.ts";
 import { type Limit, within } from "./within.ts";
-
-export interface Endpoint {
-  readonly host: string;
-  readonly port: number;
-}
+import type { Endpoint } from "../options/node-config.ts";
 
 /** `timeoutMs` begins after the look-up of the name. */
 export interface DialOptions extends Limit {

@@ -1,5 +1,5 @@
 import type { NodeFacts } from "../types.ts";
-import { NodeError, type NodeFailure } from "./reasons.ts";
+import { NodeError, type NodeFailure } from "../reasons.ts";
 
 /** Reads the default sections of INFO. @throws NodeError when the server cannot vote */
 export function parseInfo(info: string): NodeFacts {

@@ -6,7 +6,7 @@ import { Connection } from "./connection.ts";
 import type { NodeContext } from "./context.ts";
 import { discard } from "./dial.ts";
 import type { PendingDeletes } from "./pending-deletes.ts";
-import { CLOSED, type NodeError, type NodeFailure } from "./reasons.ts";
+import { CLOSED, type NodeError, type NodeFailure } from "../reasons.ts";
 import { keepSeat, type SeatKeeper } from "./seat.ts";
 import type { Locator } from "./sentinel.ts";
 import type { NodeState } from "./state.ts";

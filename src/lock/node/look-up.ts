@@ -4,7 +4,7 @@
  */
 import dns, { type LookupAddress } from "node:dns";
 import { performance } from "node:perf_hooks";
-import { NodeError } from "./reasons.ts";
+import { NodeError } from "../reasons.ts";
 import { type Limit, within } from "./within.ts";
 
 export type Addresses = readonly LookupAddress[];

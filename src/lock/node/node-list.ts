@@ -2,7 +2,7 @@ import { MARKER_KEY } from "./keys.ts";
 import type { ListNames } from "../options/list.ts";
 import { quorumOf } from "../quorum.ts";
 import { PROBE_KEY } from "./keys.ts";
-import type { NodeFailure } from "./reasons.ts";
+import type { NodeFailure } from "../reasons.ts";
 
 /** What a server answers when we ask for a seat (`takeSeat` in scripts.ts). Only a server with a seat votes. */
 export interface Seat {

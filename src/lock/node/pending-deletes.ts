@@ -1,7 +1,7 @@
 import { performance } from "node:perf_hooks";
 import type { NodeVerdict } from "../types.ts";
 import { type NodeOp, type Request, requestOf } from "./op.ts";
-import { isClosed } from "./reasons.ts";
+import { isClosed } from "../reasons.ts";
 
 type Answered = (verdict: NodeVerdict) => void;
 

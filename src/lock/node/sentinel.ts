@@ -1,13 +1,14 @@
 /** Finds the master of a Sentinel group: the one that a majority of the whole group names (docs/design/lock.md#sentinel). */
 import type { Clock } from "../../base/clock.ts";
-import { openGroup, reachable, type SentinelTarget } from "./sentinels/group.ts";
+import { openGroup, reachable } from "./sentinels/group.ts";
 import { askGroup } from "./sentinels/round.ts";
 import type { Master } from "./sentinels/view.ts";
 import type { Limit } from "./within.ts";
+import type { SentinelTarget } from "../options/node-config.ts";
 
 export { TRUST_MS } from "./sentinels/connect.ts";
 export { isSame } from "./sentinels/members.ts";
-export type { Master, SentinelTarget };
+export type { Master };
 
 /** Finds the master of one node, again and again. */
 export interface Locator {

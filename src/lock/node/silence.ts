@@ -1,6 +1,6 @@
 import type { Call } from "./command.ts";
 import type { NodeContext } from "./context.ts";
-import type { NodeFailure } from "./reasons.ts";
+import type { NodeFailure } from "../reasons.ts";
 import { afterReading } from "./within.ts";
 
 /** After this many time-outs without any answer the connection is closed. */

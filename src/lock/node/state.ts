@@ -5,7 +5,7 @@ import type { ReadyClient } from "./client.ts";
 import type { NodeContext } from "./context.ts";
 import { concernOf, evictionConcern, unsafety } from "./facts.ts";
 import { type Seat, SEATING } from "./node-list.ts";
-import { CLOSED, type NodeFailure } from "./reasons.ts";
+import { CLOSED, type NodeFailure } from "../reasons.ts";
 import { TRUST_MS } from "./sentinel.ts";
 
 /** Whether a node may vote, and why not. */

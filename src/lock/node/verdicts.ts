@@ -1,5 +1,5 @@
 import type { NodeVerdict } from "../types.ts";
-import { type NodeFailure, replyReason, safeMessage } from "./reasons.ts";
+import { type NodeFailure, replyReason, safeMessage } from "../reasons.ts";
 
 /** Turns the answers of one node into verdicts. */
 export type Verdicts = ReturnType<typeof createVerdicts>;

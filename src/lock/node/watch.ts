@@ -4,7 +4,7 @@ import type { ReadyClient } from "./client.ts";
 import type { Connection } from "./connection.ts";
 import type { NodeContext } from "./context.ts";
 import { clockOffset, parseInfo } from "./facts.ts";
-import { NodeError } from "./reasons.ts";
+import { NodeError } from "../reasons.ts";
 import { isSame, type Master } from "./sentinel.ts";
 import type { NodeState } from "./state.ts";
 

@@ -1,4 +1,4 @@
-import { CLOSED, NodeError } from "./reasons.ts";
+import { CLOSED, NodeError } from "../reasons.ts";
 
 export interface Limit {
   readonly timeoutMs: number;

@@ -1,7 +1,7 @@
 /** Decides whether this process starts a scheduled time: it takes the lock of the name, and then claims the mark of the time. */
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Closing } from "../closing.ts";
+import type { Closing } from "../hold/closing.ts";
 import { LockConfigError, UndecidedError } from "../errors.ts";
 import {
   type AcquireParts,
@@ -14,7 +14,7 @@ import { Handle, type LockHandle } from "../hold/handle.ts";
 import { Hold } from "../hold/hold.ts";
 import { quarantineLeftMs } from "../hold/quarantine.ts";
 import type { LockNode } from "../node/node.ts";
-import { isClosed } from "../node/reasons.ts";
+import { isClosed } from "../reasons.ts";
 import { MOST_LATE_MS } from "../scripts.ts";
 import type { NodeVerdict, UndecidedReason } from "../types.ts";
 import {

@@ -1,4 +1,4 @@
-import type { Closing } from "../closing.ts";
+import type { Closing } from "../hold/closing.ts";
 import { LockConfigError } from "../errors.ts";
 import type { LockHandle } from "../hold/handle.ts";
 import { checkMs } from "../options/checks.ts";

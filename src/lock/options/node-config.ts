@@ -1,8 +1,6 @@
 import type { RedisOptions } from "ioredis";
 import { present } from "../../base/present.ts";
 import { LockConfigError } from "../errors.ts";
-import type { Endpoint } from "../node/dial.ts";
-import type { SentinelTarget } from "../node/sentinel.ts";
 import type {
   Login,
   NodeInput,
@@ -12,6 +10,21 @@ import type {
   SentinelNodeOptions,
 } from "./options.ts";
 import { parseUrl, type UrlParts } from "./urls.ts";
+
+export interface Endpoint {
+  readonly host: string;
+  readonly port: number;
+}
+
+/** A master that Redis Sentinel manages. It is one node, wherever it runs at the moment. */
+export interface SentinelTarget {
+  /** Each leads to any sentinel of the group. */
+  readonly sentinels: readonly Endpoint[];
+  readonly masterName: string;
+  readonly access: Login;
+  /** Addresses that Sentinel reports → addresses that can be reached, as "host:port". */
+  readonly natMap?: Readonly<Record<string, string>>;
+}
 
 /** One node of the list, checked. `host` and `port` have no meaning when `sentinel` is there. */
 export interface NodeConfig extends Endpoint {

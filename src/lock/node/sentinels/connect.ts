@@ -1,10 +1,11 @@
 /** The connection to one sentinel. It stays open, so that a master is confirmed without DNS. */
 import type { Clock } from "../../../base/clock.ts";
 import type { Login } from "../../options/options.ts";
-import { dial, discard, type Endpoint, type Line } from "../dial.ts";
-import { CLOSED, NodeError } from "../reasons.ts";
+import { dial, discard, type Line } from "../dial.ts";
+import { CLOSED, NodeError } from "../../reasons.ts";
 import { type Limit, within } from "../within.ts";
 import { readView, type View } from "./view.ts";
+import type { Endpoint } from "../../options/node-config.ts";
 
 /**
  * For so long after the sentinels named a master, its votes count, milliseconds. The next master waits for this time, too. So

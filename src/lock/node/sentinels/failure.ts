@@ -1,9 +1,9 @@
 /** Says why the sentinels have confirmed no master, and what to do. */
 import { quorumOf } from "../../quorum.ts";
-import type { Endpoint } from "../dial.ts";
-import { NodeError } from "../reasons.ts";
+import { NodeError } from "../../reasons.ts";
 import { countKnown, quorumIn } from "./members.ts";
 import { SENTINEL_RIGHTS, type View } from "./view.ts";
+import type { Endpoint } from "../../options/node-config.ts";
 
 /** How one address has answered. */
 export interface Reply {

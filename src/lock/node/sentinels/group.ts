@@ -2,20 +2,10 @@
 import { checkServerIdentity, type ConnectionOptions } from "node:tls";
 import type { Clock } from "../../../base/clock.ts";
 import type { Login } from "../../options/options.ts";
-import type { Endpoint } from "../dial.ts";
 import { connectSentinel, type Sentinel } from "./connect.ts";
 import { type Members, NO_MEMBERS } from "./members.ts";
 import type { Peer } from "./view.ts";
-
-/** A master that Redis Sentinel manages. It is one node, wherever it runs at the moment. */
-export interface SentinelTarget {
-  /** Each leads to any sentinel of the group. */
-  readonly sentinels: readonly Endpoint[];
-  readonly masterName: string;
-  readonly access: Login;
-  /** Addresses that Sentinel reports → addresses that can be reached, as "host:port". */
-  readonly natMap?: Readonly<Record<string, string>>;
-}
+import type { Endpoint, SentinelTarget } from "../../options/node-config.ts";
 
 export interface Group {
   readonly masterName: string;

@@ -1,5 +1,5 @@
 /** One round of questions to the sentinels of a group. It looks for more of them only while it has no majority. */
-import { NodeError } from "../reasons.ts";
+import { NodeError } from "../../reasons.ts";
 import type { Limit } from "../within.ts";
 import type { Sentinel } from "./connect.ts";
 import { noMaster, type Reply } from "./failure.ts";

@@ -1,7 +1,7 @@
 /** What one sentinel says of its master and of the other sentinels. */
 import type { Redis } from "ioredis";
-import type { Endpoint } from "../dial.ts";
-import { NodeError, replyReason } from "../reasons.ts";
+import { NodeError, replyReason } from "../../reasons.ts";
+import type { Endpoint } from "../../options/node-config.ts";
 
 /** The server that is the master now. */
 export interface Master extends Endpoint {

@@ -1,10 +1,10 @@
-import type { Timers } from "../base/clock.ts";
-import type { Alarms } from "./hold/alarms.ts";
-import type { LockNode } from "./node/node.ts";
-import { CLOSED } from "./node/reasons.ts";
-import type { LockNodes } from "./nodes.ts";
-import { checkMs } from "./options/checks.ts";
-import type { AcquireResult } from "./types.ts";
+import type { Timers } from "../../base/clock.ts";
+import type { Alarms } from "./alarms.ts";
+import type { LockNode } from "../node/node.ts";
+import { CLOSED } from "../reasons.ts";
+import type { LockNodes } from "../nodes.ts";
+import { checkMs } from "../options/checks.ts";
+import type { AcquireResult } from "../types.ts";
 
 export interface CloseOptions {
   /** How long work under a lock may go on, milliseconds. Keep it two seconds below the grace period of the process. */

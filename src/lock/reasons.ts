@@ -1,4 +1,4 @@
-import type { NodeHealth, NodeReason, NodeVerdict } from "../types.ts";
+import type { NodeHealth, NodeReason, NodeVerdict } from "./types.ts";
 
 /** Why a node does not answer or vote. Safe to log. */
 export interface NodeFailure {
