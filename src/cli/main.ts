@@ -1,5 +1,5 @@
 #!/usr/bin/env node
-import { runCli } from "./framework/run.ts";
+import { runCli } from "./dispatch/run.ts";
 
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   // `lockedcron next … | head -1`: the reader has closed the pipe. Any other error, such as a full disk, counts.

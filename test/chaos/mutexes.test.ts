@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { itInAll, describeInAll } from "../harness/long.ts";
 import { EventReason, Reason } from "../../src/api/reasons.ts";
 import type { StoredRecord } from "../../src/api/types.ts";
-import { runCli } from "../../src/cli/framework/run.ts";
+import { runCli } from "../../src/cli/dispatch/run.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { hasReason } from "../../src/kube/index.ts";
 import { until } from "../../tools/until.ts";

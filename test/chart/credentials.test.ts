@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { parse } from "yaml";
 import { CHART } from "../../tools/chart/helm.ts";
-import { runCli } from "../../src/cli/framework/run.ts";
+import { runCli } from "../../src/cli/dispatch/run.ts";
 import type { Secret } from "../../src/cli/cluster/secret.ts";
 import { useSecrets } from "./secrets.ts";
 

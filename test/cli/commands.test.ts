@@ -2,9 +2,9 @@
 import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, test } from "vitest";
-import { commandIn, COMMANDS } from "../../src/cli/commands/index.ts";
+import { commandIn, COMMANDS } from "../../src/cli/dispatch/table.ts";
 import { readCall } from "../../src/cli/framework/call.ts";
-import { flagsOf } from "../../src/cli/framework/help.ts";
+import { flagsOf } from "../../src/cli/dispatch/help.ts";
 import { call } from "../../tools/lab/call.ts";
 
 /** The words of an example as the shell splits them. */
@@ -146,7 +146,7 @@ function packagesOf(file: string, seen = new Set<string>()): string[] {
   );
 }
 
-const INDEX = path.resolve(import.meta.dirname, "../../src/cli/commands/index.ts");
+const INDEX = path.resolve(import.meta.dirname, "../../src/cli/dispatch/table.ts");
 const FILES = new Set(readFileSync(INDEX, "utf8").match(/(?<=import\(")[^"]+/g));
 
 test.each(["../main.ts", ...FILES])(

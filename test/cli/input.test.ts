@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { MAX_FILE_MB } from "../../src/cli/manifests/input.ts";
 import { MAX_YAML_MB } from "../../src/cli/manifests/documents.ts";
-import { runCli } from "../../src/cli/framework/run.ts";
+import { runCli } from "../../src/cli/dispatch/run.ts";
 import { checkSize, MAX_SETTINGS_MB } from "../../src/kube/auth/files.ts";
 import { call, lockedCronJob, NOW } from "../../tools/lab/call.ts";
 import { DOUBTFUL, withSpec } from "./kubectl-reads.ts";

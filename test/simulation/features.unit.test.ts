@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { valueAt } from "../../src/base/is-record.ts";
-import { COMMANDS as ALL_COMMANDS } from "../../src/cli/commands/index.ts";
+import { COMMANDS as ALL_COMMANDS } from "../../src/cli/dispatch/table.ts";
 import { FEATURES, PAIRS, planOf } from "./draw.ts";
 import { COMMANDS, FIELDS } from "./features.ts";
 import { specOf } from "./world/spec.ts";

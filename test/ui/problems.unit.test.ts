@@ -3,7 +3,7 @@ import { afterAll, beforeAll, expect, it } from "vitest";
 import { Reason } from "../../src/api/reasons.ts";
 import type { WaitingStatus } from "../../src/api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../src/api/types.ts";
-import { commandIn } from "../../src/cli/commands/index.ts";
+import { commandIn } from "../../src/cli/dispatch/table.ts";
 import { describe as statusText } from "../../src/cli/commands/status.ts";
 import { readCall } from "../../src/cli/framework/call.ts";
 import { setReader } from "../../src/client/text/reader.ts";

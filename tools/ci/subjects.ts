@@ -25,7 +25,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "src/**/fleet/**": ["test/{fleet,{controller,simulation}/fleet}/**", "test/chaos/fleet-metrics.*", SIMULATION, DEMO],
   "src/{calendars,domain/schedule,cli/commands/calendar}/**": ["test/{calendars,compat/calendars,conformance}/*", "test/crd/calendars.*", "test/cli/{calendars,next}*"],
   "src/{cli,client}/**": ["test/cli/*", COMMANDS, "test/crd/{commands,history,lagging-status,lint,list,manifests,restored,suspend}.*"],
-  "src/cli/{framework,commands/completion}/**": ["test/release/shells.*"],
+  "src/cli/{framework,dispatch,commands/completion}/**": ["test/release/shells.*"],
   "src/cli/chart-jobs/**": ["test/chart/*", "test/e2e/{core,rotation}.*"],
   "{src/ui,src/client,src/web,tools/ui}/**": ["test/ui/*"],
   "src/cli/commands/ui*.ts": ["test/ui/*"],

@@ -7,7 +7,7 @@ import { spawn, type ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { appendFile } from "node:fs/promises";
 import { join } from "node:path";
-import { runCli } from "../../src/cli/framework/run.ts";
+import { runCli } from "../../src/cli/dispatch/run.ts";
 import { buildPage, PAGE } from "../ui/build.ts";
 import { openCluster } from "../cluster/cluster.ts";
 import { ensureDnsImage } from "../cluster/dns.ts";

@@ -1,7 +1,7 @@
 import type { CommandEntry, Flag } from "../../src/cli/framework/command.ts";
-import { GROUPS } from "../../src/cli/commands/index.ts";
+import { GROUPS } from "../../src/cli/dispatch/table.ts";
 import { CLUSTER } from "../../src/cli/framework/flags.ts";
-import { usageOf } from "../../src/cli/framework/help.ts";
+import { usageOf } from "../../src/cli/dispatch/help.ts";
 import { headOf, meaningOf } from "../../src/config/help-page.ts";
 
 /** For the entry of a flag, the anchor of the section that has it. Later commands link there. */

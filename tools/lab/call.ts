@@ -1,5 +1,5 @@
 import type { Io } from "../../src/cli/framework/command.ts";
-import { runCli } from "../../src/cli/framework/run.ts";
+import { runCli } from "../../src/cli/dispatch/run.ts";
 
 export const NOW = Date.parse("2026-11-30T12:00:00Z");
 

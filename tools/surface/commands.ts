@@ -1,6 +1,6 @@
 /** Commands, their flags, and the settings of the operator. */
 import type { CommandSpec, Flag } from "../../src/cli/framework/command.ts";
-import { COMMANDS } from "../../src/cli/commands/index.ts";
+import { COMMANDS } from "../../src/cli/dispatch/table.ts";
 import { flagOf, variableOf, type Option } from "../../src/config/option-kinds.ts";
 import { FIELDS, OPTIONS } from "../../src/config/options.ts";
 import { nodeEntries } from "../../src/config/redis-schema.ts";

@@ -57,7 +57,7 @@ export interface Flag extends PlainFlag {
 /** What is wrong with a call; false when the call does not have this mistake. */
 export type Mistake = string | false;
 
-/** A line of commands/index.ts: all that `lockedcron --help` knows of a command. */
+/** A line of dispatch/table.ts: all that `lockedcron --help` knows of a command. */
 export interface CommandEntry {
   readonly name: string;
   /** Ends the sentence "This command lets you ...". */

@@ -1,6 +1,6 @@
 /** Plays the plan of a fleet, and returns what was seen in each cluster. */
 import { lendTime } from "../world/stand-ins.ts";
-import { runCli } from "../../../src/cli/framework/run.ts";
+import { runCli } from "../../../src/cli/dispatch/run.ts";
 import { createController } from "../../../src/controller/controller.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";

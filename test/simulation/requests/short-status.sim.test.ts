@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { withJobs, type World } from "./world.ts";
 import { skipTo } from "./open-times.ts";
-import { runCli } from "../../../src/cli/framework/run.ts";
+import { runCli } from "../../../src/cli/dispatch/run.ts";
 
 /** Its date in UTC is that of the day before. */
 const NIGHTLY = { schedule: "30 0 * * *", timeZone: "Europe/Berlin" };

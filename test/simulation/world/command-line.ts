@@ -2,8 +2,8 @@
 import type { Io } from "../../../src/cli/framework/command.ts";
 import { lendTime } from "./stand-ins.ts";
 import type { Job } from "../../../src/api/types.ts";
-import { COMMANDS } from "../../../src/cli/commands/index.ts";
-import type { runCli } from "../../../src/cli/framework/run.ts";
+import { COMMANDS } from "../../../src/cli/dispatch/table.ts";
+import type { runCli } from "../../../src/cli/dispatch/run.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
 import { call } from "../../../tools/lab/call.ts";
 import type { Seen } from "../judge/seen.ts";

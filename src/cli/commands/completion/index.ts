@@ -1,4 +1,4 @@
-/** `lockedcron completion` prints a script. What the script offers comes from framework/complete.ts. */
+/** `lockedcron completion` prints a script. What the script offers comes from dispatch/complete.ts. */
 import { readFileSync } from "node:fs";
 import type { CommandSpec } from "../../framework/command.ts";
 

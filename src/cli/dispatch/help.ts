@@ -1,8 +1,8 @@
 /** The texts of --help. */
 import { VERSION_FLAG } from "../../config/command-line.ts";
 import { helpPage } from "../../config/help-page.ts";
-import { commandIn, GROUPS } from "../commands/index.ts";
-import type { CommandSpec, Flag } from "./command.ts";
+import { commandIn, GROUPS } from "./table.ts";
+import type { CommandSpec, Flag } from "../framework/command.ts";
 
 /** The flags of a command. Those of the operator are read from its own table, which takes a moment to load. */
 export async function flagsOf({ flags }: CommandSpec): Promise<readonly Flag[]> {

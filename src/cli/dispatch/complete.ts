@@ -2,9 +2,9 @@
  * What the shell offers for the TAB key, computed from the flags of the commands. The scripts of `lockedcron completion` call this as
  * `lockedcron __complete WORD...`, where the last word is the one to complete.
  */
-import type { Call, CommandSpec, Flag, Suggestion } from "./command.ts";
-import { readCall } from "./call.ts";
-import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
+import type { Call, CommandSpec, Flag, Suggestion } from "../framework/command.ts";
+import { readCall } from "../framework/call.ts";
+import { commandIn, COMMANDS, commandsOf } from "./table.ts";
 import { flagsOf } from "./help.ts";
 
 /** Each offer with its explanation; or "files" for the shell to find them. */

@@ -1,7 +1,7 @@
 /** Names for shell completion: fast, and none at all if the cluster does not answer. */
 import { loadKubeConfig, namespaces } from "../../kube/index.ts";
 import { lockedCronJobs, openCluster } from "../cluster/cluster.ts";
-import type { Call, Suggestion } from "./command.ts";
+import type { Call, Suggestion } from "../framework/command.ts";
 
 /** How long the TAB key may take, ms. */
 const TIMEOUT_MS = 2_000;

@@ -1,10 +1,17 @@
 import { escapeOf } from "../../base/text.ts";
 import { closest } from "../../config/closest.ts";
 import { parseFlags } from "../../config/command-line.ts";
-import { explain, quote, type Call, type CommandSpec, type ExitCode, type Io } from "./command.ts";
-import { CREDENTIALS } from "./flags.ts";
-import { readCall } from "./call.ts";
-import { commandIn, COMMANDS, commandsOf } from "../commands/index.ts";
+import {
+  explain,
+  quote,
+  type Call,
+  type CommandSpec,
+  type ExitCode,
+  type Io,
+} from "../framework/command.ts";
+import { CREDENTIALS } from "../framework/flags.ts";
+import { readCall } from "../framework/call.ts";
+import { commandIn, COMMANDS, commandsOf } from "./table.ts";
 
 /**
  * Everything that can move the cursor, clear the screen or turn the direction of text around. Commands print what others have written
@@ -34,7 +41,7 @@ async function inCluster({ flags }: CommandSpec, call: Call, work: () => Promise
   const { values } = flags === "settings" ? parseFlags(OF_CLUSTER, call.argv).parsed : call;
   const { context, kubeconfig, "operator-namespace": operatorNamespace } = values;
   if ((context ?? kubeconfig ?? operatorNamespace) === undefined) return work();
-  const { withReader } = await import("./reader.ts");
+  const { withReader } = await import("../framework/reader.ts");
   return withReader({ context, kubeconfig, operatorNamespace }, work);
 }
 
