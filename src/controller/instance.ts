@@ -12,13 +12,14 @@ import { lockLost } from "./locks/lost.ts";
 import { createWatchdog } from "./locks/watchdog.ts";
 import { createRollout } from "./membership/rollout.ts";
 import type { MarkStore } from "./interfaces.ts";
-import type { Controller, ControllerStats, InstanceOptions, SharedOptions } from "./options.ts";
+import type { Controller, ControllerStats, SharedOptions } from "./options.ts";
 import { watchProgress } from "./health/progress.ts";
 import { startPulse } from "./queue/sweeper.ts";
 import { createScheduleCache, type ScheduleCache } from "./caches/schedules.ts";
 import { createScheduler, type Phase, type Scheduler } from "./scheduler.ts";
 import { createStatusReports } from "./status/index.ts";
 import { statusExtensions } from "./extensions.ts";
+import type { InstanceOptions } from "./instance-options.ts";
 
 export interface Instance extends Controller {
   /** Ends at once, and finishes nothing. Its marks go to the memory. */

@@ -10,7 +10,6 @@ import type { WatchHealth } from "./caches/watches.ts";
 import type { CorrectedClock, LocalClock } from "./clocks.ts";
 import type { EventSink, Locks, MarkStore, Observer, StepHook } from "./interfaces.ts";
 import type { Fleet } from "../domain/fleet/interfaces.ts";
-import type { Memory } from "./marks/memory.ts";
 import type { WorkQueueOptions } from "./queue/workqueue.ts";
 
 export interface ControllerOptions {
@@ -82,18 +81,6 @@ export interface SharedOptions extends Omit<ControllerOptions, "process" | "hook
     ControllerOptions["hooks"],
     "watchHealth" | "membershipHealth" | "superseded" | "rewound"
   >;
-}
-
-/** What one instance of the controller gets for itself. Its hooks do nothing once a newer instance has begun. */
-export interface InstanceOptions {
-  /** `<replica>/<nonce>`, never used again. */
-  process: string;
-  memory: Memory;
-  onWatchHealth(health: WatchHealth): void;
-  onMembershipHealth(trouble: string | undefined): void;
-  onSuperseded(by: string): void;
-  /** The API server has older versions than before. */
-  onRewound(): void;
 }
 
 export interface ControllerStats {

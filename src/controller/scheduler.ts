@@ -9,7 +9,7 @@ import { createHistoryBook } from "./history/book.ts";
 import type { Caches } from "./caches/caches.ts";
 import { createElections } from "./locks/elections.ts";
 import { createEarlyMarks, type EarlyMarks } from "./marks/early.ts";
-import type { InstanceOptions, SharedOptions } from "./options.ts";
+import type { SharedOptions } from "./options.ts";
 import { createAgenda } from "./queue/agenda.ts";
 import { createSweeper, ownFirst, PRIORITY, type Sweeper } from "./queue/sweeper.ts";
 import { again, createWorkQueue, type WorkQueue } from "./queue/workqueue.ts";
@@ -21,6 +21,7 @@ import { createSetbacks, type Setbacks } from "./health/setbacks.ts";
 import { withExtensions } from "./extensions.ts";
 import { createUserCheck } from "./runs/requester.ts";
 import { largeSizeOf } from "./caches/size.ts";
+import type { InstanceOptions } from "./instance-options.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */
 const UNKNOWN_MS = 1_000;

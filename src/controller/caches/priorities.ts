@@ -2,9 +2,9 @@
 import { isDeepStrictEqual } from "node:util";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { resourceType, type KubeObject } from "../../kube/index.ts";
+import { resourceType, type KubeClient, type KubeObject } from "../../kube/index.ts";
+import type { LocalClock } from "../clocks.ts";
 import type { JobState } from "../job-state.ts";
-import type { SharedOptions } from "../options.ts";
 import { priorityClassOf } from "./templates.ts";
 
 export interface Priorities {
@@ -15,6 +15,12 @@ export interface Priorities {
   start(): Promise<void>;
   /** Once a second. */
   beat(): void;
+}
+
+interface PrioritiesOptions {
+  client: KubeClient;
+  localClock: LocalClock;
+  hooks: { prioritiesFailed(error: unknown): void };
 }
 
 interface PriorityClass extends KubeObject {
@@ -36,7 +42,7 @@ const TIMEOUT_MS = 2_000;
 
 /** @param onChange the priority of some jobs may be another one */
 export function createPriorities(
-  { client, localClock, hooks }: Pick<SharedOptions, "client" | "localClock" | "hooks">,
+  { client, localClock, hooks }: PrioritiesOptions,
   jobState: JobState,
   onChange: () => void,
 ): Priorities {

@@ -1,7 +1,8 @@
 /** What the fleet asks of this replica, and tells it. */
 import { splitKey, type Key } from "../../api/names.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
-import type { Caches } from "../caches/caches.ts";
+import type { Watches } from "../caches/watches.ts";
+import type { Members } from "../interfaces.ts";
 import { memberLeaseName, replicaOf } from "../membership/lease.ts";
 import type { SharedOptions } from "../options.ts";
 
@@ -13,7 +14,7 @@ export function attachFleet(
     namespace,
     watchNamespaces,
   }: Pick<SharedOptions, "fleet" | "client" | "namespace" | "watchNamespaces">,
-  { members, watches: { owners } }: Caches,
+  { members, watches: { owners } }: { members: Members; watches: Watches },
   wake: (key: Key) => void,
 ): void {
   function changed(key: Key): void {

@@ -2,17 +2,23 @@ import type { Key } from "../../api/names.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
 import type { Context } from "../context.ts";
-import type { Caches } from "../caches/caches.ts";
+import type { Watches } from "../caches/watches.ts";
+import type { Membership } from "../membership/membership.ts";
 import { renameWaitFor } from "../ledger/predecessor.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import { fairly } from "../queue/priority-queue.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
 import type { StatusExtensions } from "../status/writer.ts";
 
+interface Known extends Pick<Context, "jobs" | "ledgers" | "clusterPause"> {
+  watches: Watches;
+  members: Membership;
+}
+
 /** What the metrics say of the LockedCronJobs for which this replica ranks first. `--job-metrics` takes the first ones. */
 export function* jobFacts(
   context: Pick<Context, "correctedClock" | "names">,
-  { watches, jobs, ledgers, members, clusterPause }: Caches,
+  { watches, jobs, ledgers, members, clusterPause }: Known,
   schedules: ScheduleCache,
   hasPods: (key: Key) => boolean,
   extensions?: Pick<StatusExtensions, "factsOf">,

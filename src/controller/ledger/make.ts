@@ -18,7 +18,7 @@ import { againIn, decideAgain, type StepInput, type StepResult } from "../step.t
 import type { LedgerRecord } from "../interfaces.ts";
 import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
-import { sceneOf } from "../restore/index.ts";
+import { sceneOf } from "./scene.ts";
 import { resultsIn } from "../../domain/formats/past-run.ts";
 import { newIn } from "../../domain/ledger/results.ts";
 

@@ -9,7 +9,6 @@ import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, type RecordStore } from "../caches/records.ts";
 import type { CorrectedClock } from "../clocks.ts";
 import type { LedgerRecord, Ledgers } from "../interfaces.ts";
-import type { MarkBook, Version } from "../marks/book.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import {
   contentsOf,
@@ -30,6 +29,19 @@ interface CachedLedger extends LedgerRecord {
   object: StoredRecord;
 }
 
+/** One version of a ledger. */
+export interface Version {
+  ledger: Ledger;
+  generation: number;
+}
+
+export interface VersionListener {
+  /** The cache has `next` in place of `last`. */
+  replaced(key: Key, last: Version | undefined, next: Version): void;
+  /** @param isFinal it is surely the last version */
+  deleted(key: Key, last: Version, isFinal: boolean): void;
+}
+
 export interface LedgerStore
   extends
     Ledgers,
@@ -45,7 +57,7 @@ export function createLedgerStore(o: {
   /** A ledger was deleted; these are its last contents. */
   onDeleted?(key: Key, last: Ledger): void;
   onRewound?(): void;
-  marks?: Pick<MarkBook, "replaced" | "deleted">;
+  marks?: VersionListener;
 }): LedgerStore {
   const lasts = new Map<Key, Version & { uid: string }>();
   /** The uid of the newest object that the watch has told of. */

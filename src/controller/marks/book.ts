@@ -3,7 +3,6 @@ import type { Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasUnsettled } from "../../domain/ledger/ledger.ts";
-import type { Ledger } from "../../domain/formats/ledger.ts";
 import {
   activeTraces,
   descendsFrom,
@@ -18,18 +17,9 @@ import { rfc3339 } from "../../base/text.ts";
 import type { Context, Marks } from "../context.ts";
 import { recordEvent } from "../events.ts";
 import { createMarkWriter, type MarkWriterOptions } from "./writer.ts";
+import type { Version, VersionListener } from "../ledger/store.ts";
 
-/** One version of a ledger. */
-export interface Version {
-  ledger: Ledger;
-  generation: number;
-}
-
-export interface MarkBook extends Marks {
-  /** The cache has `next` in place of `last`. */
-  replaced(key: Key, last: Version | undefined, next: Version): void;
-  /** @param isFinal it is surely the last version */
-  deleted(key: Key, last: Version, isFinal: boolean): void;
+export interface MarkBook extends Marks, VersionListener {
   /** This cache is about to be dropped. */
   keep(ledgers: { all(): Iterable<[Key, unknown]> }): void;
   /** Writes a mark again: a node may have lost it, and it would expire. */

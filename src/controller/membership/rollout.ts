@@ -8,7 +8,8 @@ import { LEDGER_VERSION } from "../../domain/formats/ledger.ts";
 import { holdsBack } from "../../domain/replicas/format.ts";
 import { podOf, processOf, REPLICAS } from "../../domain/replicas/replica.ts";
 import { resources } from "../../kube/index.ts";
-import type { LedgerStore } from "../ledger/store.ts";
+import type { RecordStore } from "../caches/records.ts";
+import type { LedgerRecord } from "../interfaces.ts";
 import type { SharedOptions } from "../options.ts";
 import type { Membership } from "./membership.ts";
 
@@ -19,7 +20,7 @@ type RolloutOptions = Pick<
 
 interface RolloutParts {
   members: Pick<Membership, "knowsOlderFormat" | "setWaiting" | "renew">;
-  ledgers: Pick<LedgerStore, "all">;
+  ledgers: Pick<RecordStore<LedgerRecord>, "all">;
 }
 
 export interface Rollout {

@@ -1,7 +1,5 @@
 /** All that the steps need of restores, and of a predecessor of the same name. The rules are in domain/restore/. */
-import type { Key } from "../../api/names.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { lossOf } from "../../domain/decide/restore.ts";
 import { mayArrive } from "../../domain/decide/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
@@ -12,7 +10,6 @@ import { asRestored, isOfRestore } from "../../domain/restore/held.ts";
 import { holdRequests } from "../../domain/restore/held-requests.ts";
 import { moveForward, restoredText, whyNot, withoutRun } from "../../domain/restore/restore.ts";
 import type { RestoreFacts } from "../../domain/restore/facts.ts";
-import { specOfText } from "../../domain/schedule/index.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
 import { localAgeMs } from "../clocks.ts";
@@ -22,27 +19,10 @@ import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult 
 import { takeName } from "../runs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner } from "../ledger/change.ts";
-import { timesOfSpec } from "../ledger/edit.ts";
+import { sceneOf } from "../ledger/scene.ts";
 import { withMoves } from "../../domain/restore/moved.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { isSecondEnd } from "../../domain/restore/second-end.ts";
-
-export function sceneOf(
-  context: Needs<Schedules>,
-  key: Key,
-  owner: LockedCronJob,
-  jobs: readonly JobView[],
-): RestoreFacts {
-  return {
-    owner,
-    // A backup may lack a calendar. Then any time may have been a working day.
-    schedule: timesOfSpec(context, key, owner.spec),
-    scheduleOf: (text) => timesOfSpec(context, key, specOfText(text)),
-    jobs,
-    now: Math.floor(context.correctedClock.now()),
-    replica: context.replica,
-  };
-}
 
 /** What a mark or an administrator says of the ledger that a step is based on. */
 export function lossIn(
