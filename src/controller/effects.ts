@@ -35,13 +35,13 @@ import { migrate } from "./ledger/migrate.ts";
 import { dropRequest, passRequest, skipRun } from "./ledger/requests.ts";
 import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";
 import { lockMutexes } from "./mutexes/take.ts";
-import { discard, prune, replaceJob, stop } from "./runs/delete.ts";
+import { discard, prune, replaceJob, stop } from "./jobs/delete.ts";
 import { abandon } from "./runs/abandon.ts";
-import { takeName } from "./runs/take-name.ts";
+import { takeName } from "./jobs/take-name.ts";
 import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
 import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
 import { lookAtPods } from "./runs/pending.ts";
-import { addCopy, dropFinalizer, recordJob, settleAttempts } from "./runs/record.ts";
+import { addCopy, dropFinalizer, recordJob, settleAttempts } from "./jobs/record.ts";
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {

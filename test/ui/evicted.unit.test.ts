@@ -5,7 +5,7 @@ import { parseAllDocuments } from "yaml";
 import type { DetailedPod } from "../../src/api/pod.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { present } from "../../src/base/present.ts";
-import { firstExitOf } from "../../src/controller/runs/pods.ts";
+import { firstExitOf } from "../../src/controller/jobs/pods.ts";
 import { blocksOf } from "../../src/domain/job/pods.ts";
 import { sentenceOf } from "../../src/ui/why/explain.ts";
 import { aLockedCronJob, at, MINUTE, NOON } from "../../tools/samples/objects.ts";

@@ -81,7 +81,7 @@ const EXTENSION = /^src\/(domain|controller)\/(fleet|takeover)\//;
 
 /** The way from a due time to a Job. It uses the code of restores only through RESTORE_INTERFACE. */
 const LAUNCH_PATH =
-  /^src\/(domain\/(decide|gates)\/|controller\/((runs|mutexes|locks)\/|(reconciler|effects|ledger\/cas)\.ts))/;
+  /^src\/(domain\/(decide|gates)\/|controller\/((jobs|runs|mutexes|locks)\/|(reconciler|effects|ledger\/cas)\.ts))/;
 const RESTORE = /^src\/(domain|controller)\/(restore|marks)\//;
 const RESTORE_INTERFACE = ["src/domain/decide/restore.ts", "src/controller/restore/index.ts"];
 

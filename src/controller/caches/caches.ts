@@ -23,8 +23,8 @@ import { createMutexSweep, type MutexSweep } from "../mutexes/sweep.ts";
 import { createWaiters, type Waiters } from "../mutexes/waiters.ts";
 import type { SharedOptions } from "../options.ts";
 import { createRelations, type RelationCache } from "../relations/index.ts";
-import { createJobStore, type JobStore } from "../runs/jobs.ts";
-import { createPodEnds, type PodEndStore } from "../runs/pod-ends.ts";
+import { createJobStore, type JobStore } from "../jobs/jobs.ts";
+import { createPodEnds, type PodEndStore } from "../jobs/pod-ends.ts";
 import { createTakeovers, type Takeovers } from "../takeover/index.ts";
 import type { InstanceOptions } from "../instance-options.ts";
 

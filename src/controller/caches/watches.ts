@@ -211,7 +211,7 @@ type Watched = Pick<
   "start" | "synced" | "health" | typeof Symbol.asyncDispose
 >;
 
-/** What belongs to runs: Jobs, ledgers and mutexes. The watch of their pods is in runs/pod-ends.ts. */
+/** What belongs to runs: Jobs, ledgers and mutexes. The watch of their pods is in jobs/pod-ends.ts. */
 function watchRuns(o: WatchesOptions, watch: Watcher, namespace: string | undefined) {
   return [
     watch(resources.jobs, o.jobs, {

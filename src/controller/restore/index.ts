@@ -16,7 +16,7 @@ import { localAgeMs } from "../clocks.ts";
 import type { Needs, Schedules, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
-import { takeName } from "../runs/take-name.ts";
+import { takeName } from "../jobs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner } from "../ledger/change.ts";
 import { sceneOf } from "../ledger/scene.ts";

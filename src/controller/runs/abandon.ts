@@ -10,7 +10,7 @@ import { warn } from "../events.ts";
 import { againIn, decideAgain } from "../step.ts";
 import { holdBack } from "../restore/index.ts";
 import { runEnded } from "./end.ts";
-import { isStillThere, STILL_THERE } from "./take-name.ts";
+import { isStillThere, STILL_THERE } from "../jobs/take-name.ts";
 import { missedRun } from "../../domain/ledger/results.ts";
 
 /** Ends a claim that has no Job and never will have one: no POST can arrive, or a placeholder has the name. */

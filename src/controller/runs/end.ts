@@ -34,10 +34,10 @@ import { recordEvent, reportMissed, warn } from "../events.ts";
 import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
 import { reportHold, type HoldEnd } from "../locks/held.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
-import { discard } from "./delete.ts";
+import { discard } from "../jobs/delete.ts";
 import { replicaOf } from "../membership/lease.ts";
 import type { JobRef } from "../interfaces.ts";
-import { putLabel } from "./record.ts";
+import { putLabel } from "../jobs/record.ts";
 import { secondEndOf } from "../restore/index.ts";
 
 /** Between two looks for pods that outlive their Job, ms. */

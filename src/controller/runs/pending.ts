@@ -11,7 +11,7 @@ import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 import { writeLedger } from "../ledger/cas.ts";
-import { stop } from "./delete.ts";
+import { stop } from "../jobs/delete.ts";
 
 /** A large image takes minutes, and Kubernetes names no cause meanwhile, ms. */
 const PATIENCE_MS = 300_000;

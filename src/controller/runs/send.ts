@@ -16,7 +16,7 @@ import { againIn, decideAgain, type LaunchInput, type StepResult } from "../step
 import { commit } from "../ledger/cas.ts";
 import { hasLostClaim } from "../restore/index.ts";
 import { checkFence } from "./fence.ts";
-import { putLabel } from "./record.ts";
+import { putLabel } from "../jobs/record.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { providerOf } from "../../domain/job/provider.ts";
 

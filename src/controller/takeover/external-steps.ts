@@ -13,7 +13,7 @@ import { requestedIn } from "../../domain/takeover/job-changes.ts";
 import type { Needs, Step, Writes } from "../context.ts";
 import { warn } from "../events.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
-import { remove } from "../runs/delete.ts";
+import { remove } from "../jobs/delete.ts";
 import { failureText, PODS_POLL_MS } from "../runs/end.ts";
 import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
 

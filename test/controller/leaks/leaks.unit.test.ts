@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
 import { MAX_ENDED } from "../../../src/controller/marks/memory.ts";
-import { MOST_PODS } from "../../../src/controller/runs/seen-pods.ts";
+import { MOST_PODS } from "../../../src/controller/jobs/seen-pods.ts";
 import type { Left } from "./main.ts";
 
 /** In a process of its own, because the simulation and the census replace parts of Node. */

@@ -8,7 +8,7 @@ import { createLedgerStore, type LedgerStore } from "../../../src/controller/led
 import { createMarkBook } from "../../../src/controller/marks/book.ts";
 import { createMemory } from "../../../src/controller/marks/memory.ts";
 import { createMutexStore } from "../../../src/controller/mutexes/store.ts";
-import { createJobStore } from "../../../src/controller/runs/jobs.ts";
+import { createJobStore } from "../../../src/controller/jobs/jobs.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { serializeLedger } from "../../../src/domain/formats/ledger-json.ts";
 import type { KubeClient } from "../../../src/kube/index.ts";

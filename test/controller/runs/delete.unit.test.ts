@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Reason } from "../../../src/api/reasons.ts";
-import { prune } from "../../../src/controller/runs/delete.ts";
+import { prune } from "../../../src/controller/jobs/delete.ts";
 import { aContext, aStepInput } from "../../builders/context.ts";
 import { aJobView } from "../../../tools/samples/objects.ts";
 

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { LAUNCH_FINALIZER, NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
-import { createJobStore, type JobStore } from "../../../src/controller/runs/jobs.ts";
+import { createJobStore, type JobStore } from "../../../src/controller/jobs/jobs.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { aClient, conflict, notFound } from "../../builders/client.ts";
 import { aJob, aJobView, at, NOON } from "../../../tools/samples/objects.ts";

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
 import { finish } from "../../../src/controller/runs/end.ts";
-import { recordJob } from "../../../src/controller/runs/record.ts";
+import { recordJob } from "../../../src/controller/jobs/record.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { noAnswer } from "../../../src/kube/errors.ts";

@@ -1,5 +1,5 @@
 import { expect, it, onTestFinished, vi } from "vitest";
-import { createPodEnds } from "../../../src/controller/runs/pod-ends.ts";
+import { createPodEnds } from "../../../src/controller/jobs/pod-ends.ts";
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import { replay } from "../../../src/kube/index.ts";
 import { resources } from "../../../src/kube/kinds.ts";

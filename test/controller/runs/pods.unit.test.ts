@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { exitOf } from "../../../src/controller/runs/pods.ts";
+import { exitOf } from "../../../src/controller/jobs/pods.ts";
 import { aClient } from "../../builders/client.ts";
 import { at, NOON } from "../../../tools/samples/objects.ts";
 

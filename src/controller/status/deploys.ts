@@ -1,14 +1,14 @@
 /** Keeps deploys from failing on what people have written (domain/requests/managers.ts). */
-import { splitKey, type Key } from "../api/names.ts";
-import { deploysOf } from "../domain/requests/deploys.ts";
-import { disownPatch } from "../domain/requests/managers.ts";
-import { rankOf } from "../domain/replicas/election.ts";
-import { hasReason, resources } from "../kube/index.ts";
-import type { Context } from "./context.ts";
-import type { SharedOptions } from "./options.ts";
-import { createReports } from "./queue/reports.ts";
-import { done, type Outcome } from "./queue/workqueue.ts";
-import { largeSizeOf } from "./caches/size.ts";
+import { splitKey, type Key } from "../../api/names.ts";
+import { deploysOf } from "../../domain/requests/deploys.ts";
+import { disownPatch } from "../../domain/requests/managers.ts";
+import { rankOf } from "../../domain/replicas/election.ts";
+import { hasReason, resources } from "../../kube/index.ts";
+import type { Context } from "../context.ts";
+import type { SharedOptions } from "../options.ts";
+import { createReports } from "../queue/reports.ts";
+import { done, type Outcome } from "../queue/workqueue.ts";
+import { largeSizeOf } from "../caches/size.ts";
 
 /** How long a replica waits for each rank before it, ms. */
 const STAND_BY_MS = 2_000;

@@ -8,7 +8,7 @@ import { renameWaitFor } from "../ledger/predecessor.ts";
 import { ledgerFor } from "../ledger/make.ts";
 import { fairly } from "../queue/priority-queue.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";
-import type { StatusExtensions } from "../status/writer.ts";
+import type { StatusExtensions } from "./writer.ts";
 
 interface Known extends Pick<Context, "jobs" | "ledgers" | "clusterPause"> {
   watches: Watches;
