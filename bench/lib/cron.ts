@@ -1,6 +1,6 @@
 import type { Job, LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { createLedgerStore } from "../../src/controller/ledger/store.ts";
 import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { specText } from "../../src/domain/schedule/index.ts";

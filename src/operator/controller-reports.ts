@@ -1,7 +1,7 @@
 /** What the controller reports about its own work, as log lines, metrics and readiness checks. */
 import { API_VERSION } from "../api/names.ts";
 import { systemClock, type Clock } from "../base/clock.ts";
-import type { ControllerOptions } from "../controller/options.ts";
+import type { ControllerOptions } from "../controller/context/options.ts";
 import { isFence } from "../domain/replicas/replica.ts";
 import { messageOf } from "../base/text.ts";
 import type { WatchHealth } from "../controller/caches/watches.ts";

@@ -1,6 +1,6 @@
 /** What elects a replica for a run before the ledger decides: a majority of Redis nodes, or nothing. */
 import type { Config } from "../config.ts";
-import type { Locks, MarkStore } from "../controller/interfaces.ts";
+import type { Locks, MarkStore } from "../controller/ports/interfaces.ts";
 import type { LockBackend } from "../domain/status/conditions.ts";
 import { present } from "../base/present.ts";
 import {

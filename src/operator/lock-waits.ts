@@ -1,7 +1,7 @@
 /** How long a run waited for its own lock: from this replica's first election for it to the end of the last one. */
 import type { Clock } from "../base/clock.ts";
 import { createRecent } from "../base/recent.ts";
-import type { ElectionOutcome } from "../controller/interfaces.ts";
+import type { ElectionOutcome } from "../controller/ports/interfaces.ts";
 import type { Metrics } from "../telemetry/index.ts";
 
 export interface LockWaits {

@@ -1,7 +1,7 @@
 /** The quorum lock over Redis, as the controller uses it. */
 import { readFileSync } from "node:fs";
 import type { Config, RedisNode, TlsFiles } from "../config.ts";
-import type { Locks } from "../controller/interfaces.ts";
+import type { Locks } from "../controller/ports/interfaces.ts";
 import { DEFAULT_LEASE_SECONDS } from "../domain/ledger/lock-terms.ts";
 import { present } from "../base/present.ts";
 import type {

@@ -1,5 +1,5 @@
 /** High-water marks on the Redis nodes, over the connections of the lock. A node needs no seat for them. */
-import type { MarkStore } from "../controller/interfaces.ts";
+import type { MarkStore } from "../controller/ports/interfaces.ts";
 import { replyReason } from "../lock/reasons.ts";
 import type { LockNodes } from "../lock/nodes.ts";
 import { quorumOf } from "../lock/quorum.ts";

@@ -1,7 +1,7 @@
 /** What happens to runs, as log lines, metrics, events and readiness checks. */
 import { EventReason, Reason } from "../api/reasons.ts";
 import { systemClock, type Clock } from "../base/clock.ts";
-import type { EventSink, Observer } from "../controller/interfaces.ts";
+import type { EventSink, Observer } from "../controller/ports/interfaces.ts";
 import { clusterPausedMessage, type Suspension } from "../domain/suspend/suspension.ts";
 import { isKubeError, type KubeError } from "../kube/index.ts";
 import type { Logger, LogLevel, Metrics } from "../telemetry/index.ts";

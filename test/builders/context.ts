@@ -1,15 +1,20 @@
 import type { Clock } from "../../src/base/clock.ts";
-import { createClocks, type Clocks } from "../../src/controller/clocks.ts";
-import type { Context, Elections, Marks } from "../../src/controller/context.ts";
-import type { LaunchInput } from "../../src/controller/step.ts";
+import { createClocks, type Clocks } from "../../src/controller/ports/clocks.ts";
+import type { Context, Elections, Marks } from "../../src/controller/context/context.ts";
+import type { LaunchInput } from "../../src/controller/context/step.ts";
 import { createElections } from "../../src/controller/locks/elections.ts";
-import type { LedgerRecord, Ledgers, Locks, PodEnds } from "../../src/controller/interfaces.ts";
+import type {
+  LedgerRecord,
+  Ledgers,
+  Locks,
+  PodEnds,
+} from "../../src/controller/ports/interfaces.ts";
 import type { Ledger } from "../../src/domain/formats/ledger.ts";
 import { parseSchedule } from "../../src/domain/schedule/index.ts";
 import { aLedger, aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 import { ignoring } from "./ignored.ts";
 import { present } from "./snapshot.ts";
-import { withExtensions } from "../../src/controller/extensions.ts";
+import { withExtensions } from "../../src/controller/wiring/extensions.ts";
 import type { Fleet } from "../../src/domain/fleet/interfaces.ts";
 
 export function aRecord(ledger: Ledger, fields: Partial<LedgerRecord> = {}): LedgerRecord {

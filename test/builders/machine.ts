@@ -1,4 +1,4 @@
-import { createClocks, type Clocks } from "../../src/controller/clocks.ts";
+import { createClocks, type Clocks } from "../../src/controller/ports/clocks.ts";
 import { createSkewMeter } from "../../src/kube/transport/clock-skew.ts";
 
 export interface Machine {

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { keyOf } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { createQueues } from "../../src/controller/mutexes/queues.ts";
 import { resultsOf } from "../../src/domain/after/results.ts";

@@ -5,7 +5,7 @@
 import { describe, expect, it } from "vitest";
 import { HOLD_ANNOTATION, keyOf } from "../../src/api/names.ts";
 import { systemClock } from "../../src/base/clock.ts";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { contentsOf } from "../../src/controller/ledger/object.ts";
 import { createMutexStore } from "../../src/controller/mutexes/store.ts";
 import { withMigratedStatus } from "../../src/domain/migrations/status.ts";

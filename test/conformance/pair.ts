@@ -2,7 +2,7 @@
  * The same spec as a CronJob and as a LockedCronJob, in two namespaces of one real cluster, and what became of each in words
  * that can be compared: what a LockedCronJob has on top (docs/reference/differences-from-cronjob.md, "Jobs") is taken off.
  */
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { KIND, LAUNCH_FINALIZER, NO_BACKUP_LABEL } from "../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../src/api/types.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import type { KubeObject } from "../../src/kube/index.ts";
-import { createController } from "../../src/controller/controller.ts";
+import { createController } from "../../src/controller/wiring/controller.ts";
 import type { WatchRequest } from "../../src/kube/verbs.ts";
 import { createMetrics } from "../../src/telemetry/index.ts";
 import { aClient, ALL_SENT, notFound } from "../builders/client.ts";

@@ -1,8 +1,8 @@
 import { namesWith, NO_MARKS } from "../builders/context.ts";
 import { expect, it } from "vitest";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { jobFacts } from "../../src/controller/status/job-facts.ts";
-import type { Caches } from "../../src/controller/caches/caches.ts";
+import type { Caches } from "../../src/controller/wiring/caches.ts";
 import { createScheduleCache } from "../../src/controller/caches/schedules.ts";
 import { aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 

@@ -1,5 +1,5 @@
 import type { Clock, Timers } from "../../src/base/clock.ts";
-import { createClocks, type Clocks } from "../../src/controller/clocks.ts";
+import { createClocks, type Clocks } from "../../src/controller/ports/clocks.ts";
 
 /** A clock and its timers, moved by hand. Timers due at the same moment ring in the order in which they were set. */
 export interface ManualTime extends Clocks {

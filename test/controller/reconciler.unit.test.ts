@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import type { LedgerRecord } from "../../src/controller/interfaces.ts";
-import { createJobState } from "../../src/controller/job-state.ts";
-import { createReconciler } from "../../src/controller/reconciler.ts";
+import type { LedgerRecord } from "../../src/controller/ports/interfaces.ts";
+import { createJobState } from "../../src/controller/caches/job-state.ts";
+import { createReconciler } from "../../src/controller/reconcile/reconciler.ts";
 import { createAgenda } from "../../src/controller/queue/agenda.ts";
 import { PRIORITY } from "../../src/controller/queue/sweeper.ts";
 import { createScheduleCache } from "../../src/controller/caches/schedules.ts";

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createScheduleCache } from "../../src/controller/caches/schedules.ts";
-import { createJobState } from "../../src/controller/job-state.ts";
+import { createJobState } from "../../src/controller/caches/job-state.ts";
 import { excludedTimes, type CalendarResult } from "../../src/domain/schedule/index.ts";
 import { aLockedCronJob, NOON } from "../../tools/samples/objects.ts";
 

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createWatches, type Listener } from "../../src/controller/caches/watches.ts";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { createJobStore } from "../../src/controller/jobs/jobs.ts";
 import { systemClock, systemTimers } from "../../src/base/clock.ts";
 import { resources } from "../../src/kube/kinds.ts";

@@ -191,7 +191,7 @@ describe("the check allows", () => {
       'import type { Clock } from "../../base/clock.ts";',
     ],
     ["files that are not in src", "test/domain/x.ts", 'import { x } from "../../src/kube/x.ts";'],
-    ["a fleet in the wiring", "src/controller/extensions.ts", 'import "./fleet/index.ts";'],
+    ["a fleet in the wiring", "src/controller/wiring/extensions.ts", 'import "../fleet/index.ts";'],
     ["the core in an extension", "src/domain/fleet/x.ts", 'import "../decide/types.ts";'],
     ["the interface of restores", "src/controller/runs/x.ts", 'import "../restore/index.ts";'],
     ["words in a comment", "src/domain/job/x.ts", '// ported from "kube": import nothing'],

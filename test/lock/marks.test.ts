@@ -1,7 +1,7 @@
 /** The operator's high-water marks, on real servers with the user that the chart makes. */
 import { readFileSync } from "node:fs";
 import { afterEach, beforeEach, expect, test } from "vitest";
-import type { MarkStore } from "../../src/controller/interfaces.ts";
+import type { MarkStore } from "../../src/controller/ports/interfaces.ts";
 import { parseLedger, serializeLedger } from "../../src/domain/formats/ledger-json.ts";
 import { markText, parseMark } from "../../src/domain/formats/mark-json.ts";
 import { markOf } from "../../src/domain/restore/mark.ts";

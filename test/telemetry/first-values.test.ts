@@ -1,6 +1,6 @@
 /** `rate` and `increase` do not see the first value of a series. test/chart/queries.test.ts evaluates the queries that do. */
 import { expect, expectTypeOf, it } from "vitest";
-import type { ElectionOutcome } from "../../src/controller/interfaces.ts";
+import type { ElectionOutcome } from "../../src/controller/ports/interfaces.ts";
 import type { HoldEnd } from "../../src/controller/locks/held.ts";
 import type { ELECTION_OUTCOMES, HOLD_ENDS } from "../../src/telemetry/label-values.ts";
 import { createMetrics, metricRows } from "../../src/telemetry/metrics.ts";

@@ -7,7 +7,7 @@ import {
 } from "../../src/api/names.ts";
 import type { Lease } from "../../src/api/types.ts";
 import { systemClock } from "../../src/base/clock.ts";
-import { createClocks } from "../../src/controller/clocks.ts";
+import { createClocks } from "../../src/controller/ports/clocks.ts";
 import { createLedgerStore } from "../../src/controller/ledger/store.ts";
 import type { KubeClient } from "../../src/kube/index.ts";
 import { pauseRequests } from "../../src/domain/suspend/commanded.ts";

@@ -72,16 +72,16 @@ export const WIRING: readonly string[] = [
   "src/domain/wiring/gates.ts",
   "src/domain/wiring/conflicts.ts",
   "src/domain/wiring/status.ts",
-  "src/controller/extensions.ts",
-  "src/controller/options.ts",
-  "src/controller/instance.ts",
-  "src/controller/caches/caches.ts",
+  "src/controller/wiring/extensions.ts",
+  "src/controller/context/options.ts",
+  "src/controller/wiring/instance.ts",
+  "src/controller/wiring/caches.ts",
 ];
 const EXTENSION = /^src\/(domain|controller)\/(fleet|takeover)\//;
 
 /** The way from a due time to a Job. It uses the code of restores only through RESTORE_INTERFACE. */
 const LAUNCH_PATH =
-  /^src\/(domain\/(decide|gates)\/|controller\/((jobs|runs|mutexes|locks)\/|(reconciler|effects|ledger\/cas)\.ts))/;
+  /^src\/(domain\/(decide|gates)\/|controller\/((jobs|runs|mutexes|locks|reconcile)\/|ledger\/cas\.ts))/;
 const RESTORE = /^src\/(domain|controller)\/(restore|marks)\//;
 const RESTORE_INTERFACE = ["src/domain/decide/restore.ts", "src/controller/restore/index.ts"];
 

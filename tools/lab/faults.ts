@@ -2,7 +2,7 @@
 import { hash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { KubeError, type KubeClient } from "../../src/kube/index.ts";
-import type { MarkStore, StepHook } from "../../src/controller/interfaces.ts";
+import type { MarkStore, StepHook } from "../../src/controller/ports/interfaces.ts";
 import type { Seams } from "../../src/process.ts";
 
 export interface StepFault {

@@ -9,8 +9,8 @@ import { needsThread, readCalendar, type CalendarFiles } from "../../calendars/r
 import type { Timers } from "../../base/clock.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import type { CalendarOf, CalendarResult } from "../../domain/schedule/index.ts";
-import type { LocalClock } from "../clocks.ts";
-import type { EventSink } from "../interfaces.ts";
+import type { LocalClock } from "../ports/clocks.ts";
+import type { EventSink } from "../ports/interfaces.ts";
 import type { Listener, Watches } from "./watches.ts";
 
 export interface Calendars extends Listener<ConfigMap> {

@@ -4,7 +4,7 @@ import { ledgerOf } from "../../domain/decide/types.ts";
 import { formerNameOf } from "../../domain/objects/formerly.ts";
 import type { Names } from "../../domain/restore/rename.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
-import type { Jobs, Ledgers, Owners } from "../interfaces.ts";
+import type { Jobs, Ledgers, Owners } from "../ports/interfaces.ts";
 import { createUsers } from "./users.ts";
 
 export interface NameCache {

@@ -3,8 +3,8 @@ import { isDeepStrictEqual } from "node:util";
 import type { Key } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { resourceType, type KubeClient, type KubeObject } from "../../kube/index.ts";
-import type { LocalClock } from "../clocks.ts";
-import type { JobState } from "../job-state.ts";
+import type { LocalClock } from "../ports/clocks.ts";
+import type { JobState } from "./job-state.ts";
 import { priorityClassOf } from "./templates.ts";
 
 export interface Priorities {

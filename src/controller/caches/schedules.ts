@@ -11,7 +11,7 @@ import {
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
-import { createJobState } from "../job-state.ts";
+import { createJobState } from "./job-state.ts";
 
 export interface ScheduleCache {
   of(key: Key, owner: LockedCronJob): ParseScheduleResult;

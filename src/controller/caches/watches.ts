@@ -33,8 +33,8 @@ import {
   undefinedIfGone,
 } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
-import type { LocalClock } from "../clocks.ts";
-import type { Owners } from "../interfaces.ts";
+import type { LocalClock } from "../ports/clocks.ts";
+import type { Owners } from "../ports/interfaces.ts";
 import {
   keptOfJob,
   keptOfLedger,

@@ -2,9 +2,9 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
 import type { Watches } from "../caches/watches.ts";
-import type { Members } from "../interfaces.ts";
+import type { Members } from "../ports/interfaces.ts";
 import { memberLeaseName, replicaOf } from "../membership/lease.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 /** Each change in the fleet wakes the LockedCronJobs that may wait for it. */
 export function attachFleet(

@@ -12,8 +12,8 @@ import type { Sight } from "../../domain/fleet/sight.ts";
 import type { FleetState } from "../../domain/fleet/state.ts";
 import { partOf } from "../../domain/fleet/tell.ts";
 import { turnOf } from "../../domain/ledger/turn.ts";
-import type { Basics } from "../context.ts";
-import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
+import type { Basics } from "../context/context.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../context/step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { commit, hasChanged } from "../ledger/cas.ts";
 import {

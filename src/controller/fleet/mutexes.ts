@@ -15,7 +15,7 @@ import { turnOf } from "../../domain/ledger/turn.ts";
 import { tokenAfterLoss } from "../../domain/fleet/turns.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import type { Busy } from "../../domain/ledger/lock-terms.ts";
-import type { StepInput } from "../step.ts";
+import type { StepInput } from "../context/step.ts";
 import type { Fleet } from "../../domain/fleet/interfaces.ts";
 import { unchanged, type FleetContext } from "./turn.ts";
 

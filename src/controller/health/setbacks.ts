@@ -1,14 +1,14 @@
 /** What has gone wrong lately in this process: which steps have a pause, and the last error of each LockedCronJob. */
 import type { Key } from "../../api/names.ts";
-import type { CorrectedClock } from "../clocks.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import { hasTrait, stepId, type Decision } from "../../domain/decide/steps.ts";
 import type { Wait } from "../../domain/gates/types.ts";
 import type { Setback } from "../../domain/status/overdue.ts";
 import { messageOf } from "../../base/text.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import type { StepResult } from "../step.ts";
-import { createJobState, type JobMap } from "../job-state.ts";
+import type { StepResult } from "../context/step.ts";
+import { createJobState, type JobMap } from "../caches/job-state.ts";
 
 export interface Setbacks {
   note(key: Key, step: Decision, result: StepResult): void;

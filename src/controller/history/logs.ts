@@ -15,9 +15,9 @@ import type { LogSource } from "../../domain/history/container-log.ts";
 import { evictionOf } from "../../domain/job/pods.ts";
 import { createGate } from "../../kube/transport/gate.ts";
 import { createReflector, hasReason, resources } from "../../kube/index.ts";
-import type { FailedRun } from "../context.ts";
+import type { FailedRun } from "../context/context.ts";
 import { keptOfPod } from "../caches/kept.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 import type { CallPriority } from "../../kube/verbs.ts";
 
 /** More than fit into the history, in most logs. Container runtimes split a line after 16 KB. */

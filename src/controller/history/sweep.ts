@@ -7,8 +7,8 @@ import type { ObjectMeta } from "../../api/types.ts";
 import { isOwnedBy } from "../../kube/history.ts";
 import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { isAllowed } from "../../kube/auth/rights.ts";
-import type { Owners } from "../interfaces.ts";
-import type { SharedOptions } from "../options.ts";
+import type { Owners } from "../ports/interfaces.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 export type SweepOptions = Pick<SharedOptions, "client" | "timers" | "watchNamespaces"> & {
   hooks: Pick<SharedOptions["hooks"], "historyFailed">;

@@ -3,9 +3,9 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { stopRun } from "../../domain/ledger/ledger.ts";
 import { messageOf } from "../../base/text.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../context/step.ts";
 import { writeLedger } from "../ledger/cas.ts";
 
 /**

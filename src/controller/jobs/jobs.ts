@@ -14,7 +14,7 @@ import { previousTimeIn } from "../../domain/job/build.ts";
 import { EXPIRED_SECONDS, viewOf, type JobView } from "../../domain/job/job.ts";
 import { hasReason, resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import { createDeletions, isDeletedWith, isNewer } from "../caches/latest.ts";
-import type { Jobs } from "../interfaces.ts";
+import type { Jobs } from "../ports/interfaces.ts";
 import { keptOfJob } from "../caches/kept.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import { exitOf, hasLivePods, livePods, podsOf, warningsAbout } from "./pods.ts";

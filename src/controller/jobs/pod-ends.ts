@@ -31,8 +31,8 @@ import { undefinedIfForbidden } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import { keptOfEvent, keptOfPod } from "../caches/kept.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
-import type { JobRef, Jobs, PodEnds } from "../interfaces.ts";
-import type { SharedOptions } from "../options.ts";
+import type { JobRef, Jobs, PodEnds } from "../ports/interfaces.ts";
+import type { SharedOptions } from "../context/options.ts";
 import { JOB_UID_LABEL, newestExit } from "./pods.ts";
 import {
   createLostPods,

@@ -9,9 +9,15 @@ import { present } from "../../base/present.ts";
 import { withTimeSkipped } from "../../domain/requests/end.ts";
 import { startedText } from "../../domain/requests/served.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import {
+  againIn,
+  decideAgain,
+  type DecisionTo,
+  type StepInput,
+  type StepResult,
+} from "../context/step.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 
 /** Records that the run has its Job. The same write settles each attempt whose POST cannot arrive any more. */

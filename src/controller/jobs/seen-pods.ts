@@ -9,7 +9,7 @@ import { reportOf, type PodReport } from "../../domain/job/pod-end.ts";
 import { evictionClause, nodeLostAt } from "../../domain/job/pods.ts";
 import { keptOfListedPod, keptOfPod } from "../caches/kept.ts";
 import { isNewer } from "../caches/latest.ts";
-import type { JobRef } from "../interfaces.ts";
+import type { JobRef } from "../ports/interfaces.ts";
 import { firstExitOf, JOB_UID_LABEL, lastCrashOf, newestExit, type TimedExit } from "./pods.ts";
 
 export interface SeenPod extends KubeObject {

@@ -5,9 +5,15 @@ import { buildPlaceholder } from "../../domain/job/build.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { isKubeError } from "../../kube/errors.ts";
-import type { Needs } from "../context.ts";
-import { warn } from "../events.ts";
-import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Needs } from "../context/context.ts";
+import { warn } from "../context/events.ts";
+import {
+  againIn,
+  decideAgain,
+  type DecisionTo,
+  type StepInput,
+  type StepResult,
+} from "../context/step.ts";
 import { hasChanged } from "../ledger/cas.ts";
 import { putLabel } from "./record.ts";
 

@@ -10,9 +10,9 @@ import {
 import { specText } from "../../domain/schedule/spec.ts";
 import { isResolution, leavesPeriod } from "../../domain/ledger/lines.ts";
 import { hasReason, isUnknown } from "../../kube/errors.ts";
-import type { Basics, Needs, PeriodSource, Writes } from "../context.ts";
-import { decideAgain, type StepInput, type StepResult, againIn } from "../step.ts";
-import type { LedgerRecord } from "../interfaces.ts";
+import type { Basics, Needs, PeriodSource, Writes } from "../context/context.ts";
+import { decideAgain, type StepInput, type StepResult, againIn } from "../context/step.ts";
+import type { LedgerRecord } from "../ports/interfaces.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { withStopper } from "./persons.ts";
 import { isBatch, BATCH } from "../../domain/ledger/results.ts";

@@ -17,9 +17,15 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import { tokenFromClock, miss, skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import { isStopped, resumeOf, stoppedUntil } from "../../domain/suspend/pause.ts";
 import { type ParseScheduleResult } from "../../domain/schedule/index.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import {
+  againIn,
+  decideAgain,
+  type DecisionTo,
+  type StepInput,
+  type StepResult,
+} from "../context/step.ts";
 import { awaitHistory, casLost, commit, entryOf, writeLedger } from "./cas.ts";
 import { previousTime } from "../../domain/periods/period.ts";
 import { withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";

@@ -24,9 +24,15 @@ import {
   type ParseScheduleResult,
   type Schedule,
 } from "../../domain/schedule/index.ts";
-import type { Basics, Needs, Schedules, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Basics, Needs, Schedules, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import {
+  againIn,
+  decideAgain,
+  type DecisionTo,
+  type StepInput,
+  type StepResult,
+} from "../context/step.ts";
 import { beforeSkip, skipText } from "../../domain/gates/skips.ts";
 import { awaitHistory, commit, entryOf, writeLedger } from "./cas.ts";
 import { previousTime } from "../../domain/periods/period.ts";

@@ -10,7 +10,7 @@ import { rankOf } from "../../domain/replicas/election.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { countOf, lastOf, openAt } from "../../domain/ledger/open-times.ts";
 import { workUnderWay } from "../../domain/ledger/retries.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../context/context.ts";
 
 type Parts = Pick<Context, "owners" | "names" | "members" | "replica" | "events" | "history">;
 

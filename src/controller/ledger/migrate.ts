@@ -1,6 +1,6 @@
 /** The step that stores a migrated ledger: see domain/decide/migrate.ts. */
-import type { Step, Writes } from "../context.ts";
-import { decideAgain } from "../step.ts";
+import type { Step, Writes } from "../context/context.ts";
+import { decideAgain } from "../context/step.ts";
 import { writeLedger } from "./cas.ts";
 
 /** It uses the schedule of the ledger. After an edit, that of the spec would give the old lines wrong periods. */

@@ -2,9 +2,9 @@
 import { EventReason } from "../../api/reasons.ts";
 import { isFull, withPauseRequest } from "../../domain/requests/pauses.ts";
 import { MAX_PAUSES } from "../../domain/suspend/commanded.ts";
-import type { Step, Writes } from "../context.ts";
-import { warn } from "../events.ts";
-import { decideAgain } from "../step.ts";
+import type { Step, Writes } from "../context/context.ts";
+import { warn } from "../context/events.ts";
+import { decideAgain } from "../context/step.ts";
 import { writeLedger } from "./cas.ts";
 import { personOf } from "./persons.ts";
 

@@ -7,8 +7,8 @@ import { aliasOf } from "../../domain/ledger/run-kind.ts";
 import { queuedStops } from "../../domain/requests/queued-request.ts";
 import { withRequested } from "../../domain/requests/requested.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
-import type { Needs } from "../context.ts";
-import type { StepInput } from "../step.ts";
+import type { Needs } from "../context/context.ts";
+import type { StepInput } from "../context/step.ts";
 
 /** Of the annotation `request.*` with this id. */
 export async function personOf(

@@ -10,7 +10,7 @@ import {
   type Predecessor,
   type RenameWait,
 } from "../../domain/restore/rename.ts";
-import type { Context, Needs } from "../context.ts";
+import type { Context, Needs } from "../context/context.ts";
 
 type Reads = Needs<"names" | "owners" | "ledgers" | "marks">;
 

@@ -14,9 +14,9 @@ import { withEndedElsewhere, withTimeSkipped } from "../../domain/requests/end.t
 import { withOutdated } from "../../domain/after/outdated.ts";
 import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
 import { needsHistory, whyLeftToBackfill, whyNotStarted } from "../../domain/requests/served.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../context/step.ts";
 import { awaitHistory, entryOf, writeLedger } from "./cas.ts";
 import { isUpstreamNewer } from "./change.ts";
 import { requestedPeriod } from "../../domain/periods/period.ts";

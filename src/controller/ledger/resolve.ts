@@ -2,9 +2,9 @@
 import { EventReason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { withResolution } from "../../domain/requests/resolve.ts";
-import type { Step, Writes } from "../context.ts";
-import { recordEvent, warn } from "../events.ts";
-import { decideAgain } from "../step.ts";
+import type { Step, Writes } from "../context/context.ts";
+import { recordEvent, warn } from "../context/events.ts";
+import { decideAgain } from "../context/step.ts";
 import { awaitHistory, writeLedger } from "./cas.ts";
 import { personOf } from "./persons.ts";
 

@@ -4,7 +4,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import type { RestoreFacts } from "../../domain/restore/facts.ts";
 import { specOfText } from "../../domain/schedule/index.ts";
-import type { Needs, Schedules } from "../context.ts";
+import type { Needs, Schedules } from "../context/context.ts";
 import { timesOfSpec } from "./edit.ts";
 
 export function sceneOf(

@@ -7,8 +7,8 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, type RecordStore } from "../caches/records.ts";
-import type { CorrectedClock } from "../clocks.ts";
-import type { LedgerRecord, Ledgers } from "../interfaces.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { LedgerRecord, Ledgers } from "../ports/interfaces.ts";
 import { UNTRACKED } from "../caches/untracked.ts";
 import {
   contentsOf,

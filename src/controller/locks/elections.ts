@@ -5,10 +5,10 @@ import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { runLockKey } from "../../domain/ledger/lock-terms.ts";
 import { manualJobName } from "../../domain/ledger/run-kind.ts";
 import type { Schedule } from "../../domain/schedule/index.ts";
-import type { Candidate, Elections, Marks } from "../context.ts";
-import type { DecisionTo } from "../step.ts";
-import type { Locks } from "../interfaces.ts";
-import type { SharedOptions } from "../options.ts";
+import type { Candidate, Elections, Marks } from "../context/context.ts";
+import type { DecisionTo } from "../context/step.ts";
+import type { Locks } from "../ports/interfaces.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 /** @param marks asked together with the lock, so that it takes no time */
 export function createElections(

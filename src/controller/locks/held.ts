@@ -1,6 +1,6 @@
 import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf } from "../../domain/ledger/lock-terms.ts";
-import type { Basics } from "../context.ts";
+import type { Basics } from "../context/context.ts";
 
 /** `maxHold`: lock.atMostSeconds ended it. `taken`: another value has one of its locks. */
 export type HoldEnd = "released" | "maxHold" | "taken";

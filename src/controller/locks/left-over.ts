@@ -10,7 +10,7 @@ import {
   mutexOfKey,
   parseHolder,
 } from "../../domain/ledger/lock-terms.ts";
-import type { Ledgers, LockAttempt, Locks, Owners } from "../interfaces.ts";
+import type { Ledgers, LockAttempt, Locks, Owners } from "../ports/interfaces.ts";
 
 export interface LeftOverParts {
   ledgers: Pick<Ledgers, "cached" | "read">;

@@ -2,8 +2,8 @@
 import { splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { Run } from "../../domain/formats/run.ts";
-import type { Needs } from "../context.ts";
-import { warn } from "../events.ts";
+import type { Needs } from "../context/context.ts";
+import { warn } from "../context/events.ts";
 import { reportHold } from "./held.ts";
 
 const THEN = {

@@ -11,8 +11,8 @@ import { isOver } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, mutexLockKey } from "../../domain/ledger/lock-terms.ts";
-import type { Context } from "../context.ts";
-import type { Members } from "../interfaces.ts";
+import type { Context } from "../context/context.ts";
+import type { Members } from "../ports/interfaces.ts";
 
 export interface Renewal {
   key: Key;

@@ -12,9 +12,9 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
 import { leaseMsOf, LONGEST_LEASE_MS } from "../../domain/ledger/lock-terms.ts";
 import type { Metrics } from "../../telemetry/index.ts";
-import type { Context } from "../context.ts";
-import { recordEvent } from "../events.ts";
-import type { Ledgers, Members, Owners } from "../interfaces.ts";
+import type { Context } from "../context/context.ts";
+import { recordEvent } from "../context/events.ts";
+import type { Ledgers, Members, Owners } from "../ports/interfaces.ts";
 import { repeat } from "../../base/repeat.ts";
 import { acquire } from "./left-over.ts";
 import {

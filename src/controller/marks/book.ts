@@ -14,8 +14,8 @@ import {
 import { parseMark, parseToken, tokenText } from "../../domain/formats/mark-json.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
 import { rfc3339 } from "../../base/text.ts";
-import type { Context, Marks } from "../context.ts";
-import { recordEvent } from "../events.ts";
+import type { Context, Marks } from "../context/context.ts";
+import { recordEvent } from "../context/events.ts";
 import { createMarkWriter, type MarkWriterOptions } from "./writer.ts";
 import type { Version, VersionListener } from "../ledger/store.ts";
 

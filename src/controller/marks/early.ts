@@ -1,8 +1,8 @@
 /** Reads the mark of a run half a second before it is due, so that its launch does not wait for it. No restore is as fast. */
 import type { Key } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
-import { localAgeMs, localStamp, type CorrectedClock, type LocalClock } from "../clocks.ts";
-import type { Marks } from "../context.ts";
+import { localAgeMs, localStamp, type CorrectedClock, type LocalClock } from "../ports/clocks.ts";
+import type { Marks } from "../context/context.ts";
 import type { Agenda } from "../queue/agenda.ts";
 
 export interface EarlyMarks extends Pick<Marks, "recall"> {

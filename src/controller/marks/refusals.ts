@@ -4,7 +4,7 @@
  */
 import type { Key } from "../../api/names.ts";
 import type { Clock } from "../../base/clock.ts";
-import type { JobState } from "../job-state.ts";
+import type { JobState } from "../caches/job-state.ts";
 
 export interface MarkRefusals {
   /** Redis has answered a write. @param message undefined: it has not refused it */

@@ -5,7 +5,7 @@
 import type { Key } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
 import { isAhead, markOf } from "../../domain/restore/mark.ts";
-import type { MutexRecord } from "../interfaces.ts";
+import type { MutexRecord } from "../ports/interfaces.ts";
 import type { LedgerStore } from "../ledger/store.ts";
 import type { RecordStore } from "../caches/records.ts";
 import type { MarkBook } from "./book.ts";

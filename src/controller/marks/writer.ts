@@ -4,8 +4,8 @@ import type { Ledger } from "../../domain/formats/ledger.ts";
 import { markText } from "../../domain/formats/mark-json.ts";
 import type { Mark } from "../../domain/formats/mark.ts";
 import { descendsFrom, MARK_TTL_MS } from "../../domain/restore/mark.ts";
-import type { CorrectedClock } from "../clocks.ts";
-import type { MarkStore } from "../interfaces.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { MarkStore } from "../ports/interfaces.ts";
 import type { Memory } from "./memory.ts";
 
 export interface MarkWriterOptions {

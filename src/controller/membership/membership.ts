@@ -10,7 +10,7 @@ import { rankOf } from "../../domain/replicas/election.ts";
 import { NO_NAMESPACE } from "../../domain/replicas/format.ts";
 import { processOf } from "../../domain/replicas/replica.ts";
 import { hasReason, resources } from "../../kube/index.ts";
-import type { Members } from "../interfaces.ts";
+import type { Members } from "../ports/interfaces.ts";
 import { REQUEST_BOUND_MS } from "../../domain/replicas/request-bound.ts";
 import { createFencing } from "./fencing.ts";
 import { memberLeaseName, replicaOf } from "./lease.ts";

@@ -9,7 +9,7 @@ import { healthText, processOf, type ReplicaHealth } from "../../domain/replicas
 import { messageOf } from "../../base/text.ts";
 import { hasReason, resources, type KubeClient } from "../../kube/index.ts";
 import { isNewer } from "../caches/latest.ts";
-import { localAgeMs, localStamp, type LocalClock } from "../clocks.ts";
+import { localAgeMs, localStamp, type LocalClock } from "../ports/clocks.ts";
 import { leaseFor, memberLeaseName, replicaOf, type Holder } from "./lease.ts";
 
 export interface OwnLeaseOptions {

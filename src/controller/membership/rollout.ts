@@ -9,8 +9,8 @@ import { holdsBack } from "../../domain/replicas/format.ts";
 import { podOf, processOf, REPLICAS } from "../../domain/replicas/replica.ts";
 import { resources } from "../../kube/index.ts";
 import type { RecordStore } from "../caches/records.ts";
-import type { LedgerRecord } from "../interfaces.ts";
-import type { SharedOptions } from "../options.ts";
+import type { LedgerRecord } from "../ports/interfaces.ts";
+import type { SharedOptions } from "../context/options.ts";
 import type { Membership } from "./membership.ts";
 
 type RolloutOptions = Pick<

@@ -5,9 +5,9 @@ import type { Run } from "../../domain/formats/run.ts";
 import { holderOf, leaseMsOf, queuesOf, type Busy } from "../../domain/ledger/lock-terms.ts";
 import { heldByAll } from "../../domain/ledger/mutex-queue.ts";
 import { lockText, semaphoreOf, slotsOf } from "../../domain/ledger/slots.ts";
-import type { Needs } from "../context.ts";
-import type { LaunchInput } from "../step.ts";
-import type { LockAttempt } from "../interfaces.ts";
+import type { Needs } from "../context/context.ts";
+import type { LaunchInput } from "../context/step.ts";
+import type { LockAttempt } from "../ports/interfaces.ts";
 import { isRefused } from "../ledger/cas.ts";
 import { acquire } from "../locks/left-over.ts";
 

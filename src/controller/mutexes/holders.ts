@@ -20,7 +20,7 @@ import {
 } from "../../domain/ledger/lock-terms.ts";
 import { stillNeedsMutex } from "../../domain/ledger/ledger.ts";
 import type { Run } from "../../domain/formats/run.ts";
-import type { MutexBook } from "../context.ts";
+import type { MutexBook } from "../context/context.ts";
 import type {
   Jobs,
   LedgerRecord,
@@ -28,7 +28,7 @@ import type {
   Locks,
   MutexRecords,
   MutexRecord,
-} from "../interfaces.ts";
+} from "../ports/interfaces.ts";
 import { createQueues, type QueueParts } from "./queues.ts";
 
 interface MutexParts extends QueueParts {

@@ -7,7 +7,7 @@ import {
   type Pool,
 } from "../../domain/ledger/mutex-queue.ts";
 import { anySlotOf, queueOf } from "../../domain/ledger/slots.ts";
-import type { Ledgers, MutexRecords } from "../interfaces.ts";
+import type { Ledgers, MutexRecords } from "../ports/interfaces.ts";
 
 export interface QueueParts {
   records: Pick<MutexRecords, "all">;

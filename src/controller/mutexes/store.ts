@@ -6,8 +6,8 @@ import { mayUse, parseHolder } from "../../domain/ledger/lock-terms.ts";
 import type { KubeClient } from "../../kube/index.ts";
 import { resources } from "../../kube/kinds.ts";
 import { createRecordStore, heldBy, type RecordStore } from "../caches/records.ts";
-import type { CorrectedClock } from "../clocks.ts";
-import type { MutexRecord, MutexRecords } from "../interfaces.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { MutexRecord, MutexRecords } from "../ports/interfaces.ts";
 
 interface CachedMutex extends MutexRecord {
   object: StoredRecord;

@@ -5,9 +5,9 @@
 import { splitKey } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
 import { rankOf } from "../../domain/replicas/election.ts";
-import type { MutexBook } from "../context.ts";
+import type { MutexBook } from "../context/context.ts";
 import type { RecordStore } from "../caches/records.ts";
-import type { Members, MutexRecord } from "../interfaces.ts";
+import type { Members, MutexRecord } from "../ports/interfaces.ts";
 import { repeat } from "../../base/repeat.ts";
 
 export interface MutexSweep extends AsyncDisposable {

@@ -13,11 +13,11 @@ import { findRun, grant, keepWaiting, tokenFromClock } from "../../domain/ledger
 import type { Run, Waiting } from "../../domain/formats/run.ts";
 import { holderOf, type Busy, leaseMsOf } from "../../domain/ledger/lock-terms.ts";
 import { lockText } from "../../domain/ledger/slots.ts";
-import type { Ends, Needs, Schedules, Sends, Step } from "../context.ts";
-import { recordEvent } from "../events.ts";
-import { againIn, decideAgain, type LaunchInput, type StepResult } from "../step.ts";
+import type { Ends, Needs, Schedules, Sends, Step } from "../context/context.ts";
+import { recordEvent } from "../context/events.ts";
+import { againIn, decideAgain, type LaunchInput, type StepResult } from "../context/step.ts";
 import { entryOf, readAgain, writeLedger } from "../ledger/cas.ts";
-import type { MutexRecord } from "../interfaces.ts";
+import type { MutexRecord } from "../ports/interfaces.ts";
 import { abandon } from "../runs/abandon.ts";
 import { send } from "../runs/send.ts";
 import { freeInCluster, lockInRedis, unlockInRedis } from "./choose.ts";

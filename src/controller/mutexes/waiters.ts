@@ -5,8 +5,8 @@ import { activeRuns } from "../../domain/ledger/ledger.ts";
 import { queuesOf } from "../../domain/ledger/lock-terms.ts";
 import { frontOf } from "../../domain/ledger/mutex-queue.ts";
 import { queueOf } from "../../domain/ledger/slots.ts";
-import type { MutexBook } from "../context.ts";
-import type { Ledgers } from "../interfaces.ts";
+import type { MutexBook } from "../context/context.ts";
+import type { Ledgers } from "../ports/interfaces.ts";
 
 export interface Waiters {
   mutexChanged(mutex: string): void;

@@ -4,7 +4,7 @@ import type { Key } from "../../api/names.ts";
 import { systemClock, systemTimers, type Timers } from "../../base/clock.ts";
 import { isClockWrong } from "../../domain/replicas/clock.ts";
 import { burstMs, standByMs } from "../../domain/replicas/election.ts";
-import type { CorrectedClock, LocalClock } from "../clocks.ts";
+import type { CorrectedClock, LocalClock } from "../ports/clocks.ts";
 import type { Agenda } from "./agenda.ts";
 import { fairly, type KeyTraits } from "./priority-queue.ts";
 import { burstOf, type Burst } from "./burst.ts";

@@ -1,6 +1,6 @@
 import type { Timers } from "../../base/clock.ts";
 import { notify } from "../../base/notify.ts";
-import type { CorrectedClock } from "../clocks.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
 import { createBackoff } from "./backoff.ts";
 import { createPriorityQueue } from "./priority-queue.ts";
 import { createWakeups } from "./wakeups.ts";

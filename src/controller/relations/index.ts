@@ -1,7 +1,7 @@
 /** What LockedCronJobs mean for each other: spec.after, and the semaphores that they share. */
 import type { Key } from "../../api/names.ts";
-import type { Relations } from "../context.ts";
-import type { SharedOptions } from "../options.ts";
+import type { Relations } from "../context/context.ts";
+import type { SharedOptions } from "../context/options.ts";
 import { createSemaphores, type Semaphores } from "./semaphores.ts";
 import { createUpstreams, type UpstreamParts } from "./upstreams.ts";
 

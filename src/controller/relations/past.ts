@@ -8,7 +8,7 @@ import { MAX_PAST_RUNS, newLines, withLines } from "../../domain/history/history
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { historyIn } from "../../kube/history.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 export interface PastLines {
   /** Oldest first. The same list until something is added. */

@@ -4,8 +4,8 @@ import { isAlive } from "../../domain/decide/types.ts";
 import { mayUse, mutexNames, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { disagreementOn } from "../../domain/ledger/slots.ts";
 import type { Semaphore } from "../../domain/formats/run.ts";
-import type { Relations } from "../context.ts";
-import type { Owners } from "../interfaces.ts";
+import type { Relations } from "../context/context.ts";
+import type { Owners } from "../ports/interfaces.ts";
 import { createUsers } from "../caches/users.ts";
 
 export interface Semaphores extends Pick<Relations, "disagreementOf" | "slotsOf"> {

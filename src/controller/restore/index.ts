@@ -12,10 +12,16 @@ import { moveForward, restoredText, whyNot, withoutRun } from "../../domain/rest
 import type { RestoreFacts } from "../../domain/restore/facts.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
-import { localAgeMs } from "../clocks.ts";
-import type { Needs, Schedules, Step, Writes } from "../context.ts";
-import { warn } from "../events.ts";
-import { againIn, decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import { localAgeMs } from "../ports/clocks.ts";
+import type { Needs, Schedules, Step, Writes } from "../context/context.ts";
+import { warn } from "../context/events.ts";
+import {
+  againIn,
+  decideAgain,
+  type DecisionTo,
+  type StepInput,
+  type StepResult,
+} from "../context/step.ts";
 import { takeName } from "../jobs/take-name.ts";
 import { commit, hasChanged, writeLedger } from "../ledger/cas.ts";
 import { liveOwner } from "../ledger/change.ts";

@@ -4,8 +4,8 @@
  */
 import type { Clock } from "../../base/clock.ts";
 import { REQUEST_BOUND_MS } from "../../domain/replicas/request-bound.ts";
-import type { AttemptBook } from "../context.ts";
-import type { Members } from "../interfaces.ts";
+import type { AttemptBook } from "../context/context.ts";
+import type { Members } from "../ports/interfaces.ts";
 
 /**
  * How long attempts are remembered, ms. An old version of the ledger must not make us send them again. One that is

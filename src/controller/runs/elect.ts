@@ -3,9 +3,9 @@ import { EventReason, Reason } from "../../api/reasons.ts";
 import { pauseWhenLateMs } from "../../base/backoff.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Wait } from "../../domain/gates/types.ts";
-import type { Basics, Candidate, Election, Needs } from "../context.ts";
-import { warn } from "../events.ts";
-import type { DecisionTo, LaunchInput, StepResult } from "../step.ts";
+import type { Basics, Candidate, Election, Needs } from "../context/context.ts";
+import { warn } from "../context/events.ts";
+import type { DecisionTo, LaunchInput, StepResult } from "../context/step.ts";
 import { releaseLeftOver } from "../locks/left-over.ts";
 
 /** The shortest pause after a lost election: about one round of the winner's claim, ms. */

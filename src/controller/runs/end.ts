@@ -29,14 +29,14 @@ import { countsForHealth } from "../../domain/ledger/health.ts";
 import type { ManualFacts } from "../../domain/periods/facts.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
 import { mayHaveSucceeded } from "../../domain/history/outcome.ts";
-import type { Basics, Ends, Needs, Step, Writes } from "../context.ts";
-import { recordEvent, reportMissed, warn } from "../events.ts";
-import { againIn, decideAgain, type StepInput, type StepResult } from "../step.ts";
+import type { Basics, Ends, Needs, Step, Writes } from "../context/context.ts";
+import { recordEvent, reportMissed, warn } from "../context/events.ts";
+import { againIn, decideAgain, type StepInput, type StepResult } from "../context/step.ts";
 import { reportHold, type HoldEnd } from "../locks/held.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { discard } from "../jobs/delete.ts";
 import { replicaOf } from "../membership/lease.ts";
-import type { JobRef } from "../interfaces.ts";
+import type { JobRef } from "../ports/interfaces.ts";
 import { putLabel } from "../jobs/record.ts";
 import { secondEndOf } from "../restore/index.ts";
 

@@ -5,8 +5,8 @@
  * that arrives after those four minutes, or after a person has removed the finalizer, can create a second Job. That includes
  * the POST of a process that freezes for so long between this check and its request.
  */
-import type { Needs } from "../context.ts";
-import { notAMember, type StepInput, type StepResult } from "../step.ts";
+import type { Needs } from "../context/context.ts";
+import { notAMember, type StepInput, type StepResult } from "../context/step.ts";
 
 /** @returns how the step ends when this process may not start a run now */
 export async function checkFence(

@@ -7,9 +7,9 @@ import { pendingOf, type Pending } from "../../domain/job/pending.ts";
 import { present } from "../../base/present.ts";
 import { cut } from "../../base/text.ts";
 import { keptTemplateHash } from "../caches/templates.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { warn } from "../events.ts";
-import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { warn } from "../context/events.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../context/step.ts";
 import { writeLedger } from "../ledger/cas.ts";
 import { stop } from "../jobs/delete.ts";
 

@@ -4,9 +4,9 @@
  * that has stepped in does not wait again before the next step.
  */
 import type { Attempt, Run } from "../../domain/formats/run.ts";
-import type { CorrectedClock } from "../clocks.ts";
-import type { Members } from "../interfaces.ts";
-import type { JobState } from "../job-state.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { Members } from "../ports/interfaces.ts";
+import type { JobState } from "../caches/job-state.ts";
 import { backlogMs } from "../../domain/replicas/election.ts";
 
 export interface StandBy {

@@ -5,8 +5,8 @@ import { conflictSummary } from "../../domain/conflicts/text.ts";
 import type { Spec } from "../../domain/conflicts/rule.ts";
 import type { Provided } from "../../domain/job/provider.ts";
 import { keptTemplateFacts } from "../caches/templates.ts";
-import type { Relations } from "../context.ts";
-import type { Owners } from "../interfaces.ts";
+import type { Relations } from "../context/context.ts";
+import type { Owners } from "../ports/interfaces.ts";
 
 export type ConflictCheck = (key: Key, owner: Provided, now: number) => string | undefined;
 

@@ -1,7 +1,7 @@
 /** The events that follow from a new status. */
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
-import type { EventSink } from "../interfaces.ts";
+import type { EventSink } from "../ports/interfaces.ts";
 
 /** Runs start, so no decision tells of these. */
 const DOUBTS = [

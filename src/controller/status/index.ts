@@ -1,8 +1,8 @@
 /** Reports on each LockedCronJob, in its status. They wait while runs of its namespace are due. */
 import type { Key } from "../../api/names.ts";
-import type { Context } from "../context.ts";
-import type { JobState } from "../job-state.ts";
-import type { SharedOptions } from "../options.ts";
+import type { Context } from "../context/context.ts";
+import type { JobState } from "../caches/job-state.ts";
+import type { SharedOptions } from "../context/options.ts";
 import { createAgenda } from "../queue/agenda.ts";
 import { createReports } from "../queue/reports.ts";
 import type { ScheduleCache } from "../caches/schedules.ts";

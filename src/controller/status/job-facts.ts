@@ -1,7 +1,7 @@
 import type { Key } from "../../api/names.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
-import type { Context } from "../context.ts";
+import type { Context } from "../context/context.ts";
 import type { Watches } from "../caches/watches.ts";
 import type { Membership } from "../membership/membership.ts";
 import { renameWaitFor } from "../ledger/predecessor.ts";

@@ -2,8 +2,8 @@
 import type { Key } from "../../api/names.ts";
 import { jobOf } from "../../domain/job/job.ts";
 import { activeRuns } from "../../domain/ledger/ledger.ts";
-import type { Jobs, Ledgers } from "../interfaces.ts";
-import type { JobState } from "../job-state.ts";
+import type { Jobs, Ledgers } from "../ports/interfaces.ts";
+import type { JobState } from "../caches/job-state.ts";
 
 export interface LingeringPods {
   /** Lists the pods, if a run of the ledger has a Job that has ended or is deleted. Never rejects. */

@@ -6,7 +6,7 @@ import { afterTaken } from "../../domain/requests/taken.ts";
 import { awaitedRequest, type RunFacts } from "../../domain/status/overdue.ts";
 import { undefinedIf } from "../../kube/errors.ts";
 import { resources, type KubeClient } from "../../kube/index.ts";
-import type { JobState } from "../job-state.ts";
+import type { JobState } from "../caches/job-state.ts";
 
 /**
  * Adds to the facts since when this replica has seen that nothing holds the next request back. An annotation has no time, so the

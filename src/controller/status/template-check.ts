@@ -12,9 +12,9 @@ import { providerOf, versionOf } from "../../domain/job/provider.ts";
 import { isKubeError, type KubeClient } from "../../kube/index.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { withTemplate } from "../caches/templates.ts";
-import type { CorrectedClock } from "../clocks.ts";
-import type { EventSink } from "../interfaces.ts";
-import type { JobState } from "../job-state.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { EventSink } from "../ports/interfaces.ts";
+import type { JobState } from "../caches/job-state.ts";
 
 export interface TemplateCheck {
   /** undefined when the API server gave no clear answer. */

@@ -10,12 +10,12 @@ import type { ExternalJob } from "../../domain/formats/run.ts";
 import { withEntry } from "../../domain/ledger/ledger.ts";
 import { withExternalEnd } from "../../domain/takeover/external-record.ts";
 import { requestedIn } from "../../domain/takeover/job-changes.ts";
-import type { Needs, Step, Writes } from "../context.ts";
-import { warn } from "../events.ts";
+import type { Needs, Step, Writes } from "../context/context.ts";
+import { warn } from "../context/events.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 import { remove } from "../jobs/delete.ts";
 import { failureText, PODS_POLL_MS } from "../runs/end.ts";
-import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../step.ts";
+import { decideAgain, type DecisionTo, type StepInput, type StepResult } from "../context/step.ts";
 
 /** @param whole the Job with its template, which no cache has; undefined if it is gone */
 export async function addExternal(

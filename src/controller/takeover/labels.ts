@@ -24,7 +24,7 @@ import { resources } from "../../kube/kinds.ts";
 import { namespaces as NAMESPACES } from "../../kube/resources.ts";
 import { keptOfPod } from "../caches/kept.ts";
 import type { Membership } from "../membership/membership.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 import { again, done, type Outcome } from "../queue/workqueue.ts";
 import { createCronJobQueue } from "./queue.ts";
 import type { References } from "./references.ts";

@@ -11,7 +11,7 @@ import { policyProbe } from "../../domain/takeover/jobs.ts";
 import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { withTemplate } from "../caches/templates.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 export interface PolicyProbe {
   /** undefined: it was not asked for this time. */

@@ -12,8 +12,8 @@ import {
   type Resolved,
 } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
-import type { StepExtensions } from "../context.ts";
-import type { SharedOptions } from "../options.ts";
+import type { StepExtensions } from "../context/context.ts";
+import type { SharedOptions } from "../context/options.ts";
 import type { Keeper } from "./keeper.ts";
 import type { References } from "./references.ts";
 import { patchLease } from "./steps.ts";

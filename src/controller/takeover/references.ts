@@ -21,8 +21,8 @@ import { createUsers } from "../caches/users.ts";
 import type { Watches } from "../caches/watches.ts";
 import { keptOfCronJob } from "./kept.ts";
 import { withTemplateOf } from "../caches/templates.ts";
-import type { Jobs } from "../interfaces.ts";
-import type { SharedOptions } from "../options.ts";
+import type { Jobs } from "../ports/interfaces.ts";
+import type { SharedOptions } from "../context/options.ts";
 import { createCronJobWatches, type CronJobWatches } from "./watches.ts";
 
 export interface References {

@@ -16,10 +16,10 @@ import { statusPatch, type StatusNews } from "../../domain/takeover/true-status.
 import { refusalOfJob } from "../../kube/dry-run.ts";
 import { resources, undefinedIfGone, type KubeClient } from "../../kube/index.ts";
 import type { ObjectKey } from "../../kube/resources.ts";
-import type { Jobs, Ledgers } from "../interfaces.ts";
+import type { Jobs, Ledgers } from "../ports/interfaces.ts";
 import { referenceTo } from "../ledger/object.ts";
 import { withTemplate } from "../caches/templates.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 import type { References } from "./references.ts";
 
 export type Write = Exclude<TakeoverStep, { do: "nothing" }>;

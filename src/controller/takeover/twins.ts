@@ -7,7 +7,7 @@ import { scopesOf, HOLD_ANNOTATION, keyOf } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { resources } from "../../kube/kinds.ts";
 import { keptOfCronJobName } from "./kept.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 import type { References } from "./references.ts";
 
 export interface TwinSearch {

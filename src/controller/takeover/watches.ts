@@ -6,7 +6,7 @@ import type { HeldCronJob } from "../../domain/takeover/hold.ts";
 import { createReflector, resources, type ReflectorOptions } from "../../kube/index.ts";
 import { createJobIndex, keptOfForeignJob, type JobsOfCronJob } from "./job-index.ts";
 import { keptOfCronJob } from "./kept.ts";
-import type { SharedOptions } from "../options.ts";
+import type { SharedOptions } from "../context/options.ts";
 
 export interface Watch<T> {
   readonly store: ReadonlyMap<Key, T>;

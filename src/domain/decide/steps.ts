@@ -1,4 +1,4 @@
-/** Declares the steps that a decision can ask for, and their traits. controller/effects.ts carries the steps out. */
+/** Declares the steps that a decision can ask for, and their traits. controller/reconcile/effects.ts carries the steps out. */
 import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { PauseRequest } from "../formats/pause.ts";
 import type { Upstream } from "../after/progress.ts";

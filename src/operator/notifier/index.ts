@@ -5,7 +5,7 @@ import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { systemClock, systemTimers } from "../../base/clock.ts";
 import type { Config } from "../../config.ts";
 import { lacksToken } from "../../config/receivers.ts";
-import type { EventSink, Observer } from "../../controller/interfaces.ts";
+import type { EventSink, Observer } from "../../controller/ports/interfaces.ts";
 import type { Logger, Metrics } from "../../telemetry/index.ts";
 import { createReportTrouble } from "../controller-reports.ts";
 import { cloudEventOf, hasHeartbeat, hearsStarts, heartbeatOf, type Notice } from "./messages.ts";

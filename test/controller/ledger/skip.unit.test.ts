@@ -1,6 +1,6 @@
 /** concurrencyPolicy Skip, while the cache of the Jobs is behind. */
 import { expect, it } from "vitest";
-import type { DecisionTo } from "../../../src/controller/step.ts";
+import type { DecisionTo } from "../../../src/controller/context/step.ts";
 import { recordMiss } from "../../../src/controller/ledger/change.ts";
 import { decide } from "../../../src/domain/wiring/decide.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";

@@ -5,7 +5,7 @@ import { claim } from "../../../src/domain/runs/claim.ts";
 import { endRun } from "../../../src/domain/runs/end.ts";
 import { newLedger, type Ledger } from "../../../src/domain/formats/ledger.ts";
 import { recordStarted } from "../../../src/domain/ledger/ledger.ts";
-import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
+import type { LedgerRecord } from "../../../src/controller/ports/interfaces.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aLockedCronJob } from "../../../tools/samples/objects.ts";
 import { manualTime, type ManualTime } from "../manual-time.ts";

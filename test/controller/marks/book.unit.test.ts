@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import type { MarkStore } from "../../../src/controller/interfaces.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import type { MarkStore } from "../../../src/controller/ports/interfaces.ts";
 import { AWAIT_REDIS_MS, createMarkBook } from "../../../src/controller/marks/book.ts";
 import { createMemory, MAX_ENDED } from "../../../src/controller/marks/memory.ts";
 import { MARK_TTL_MS, markOf } from "../../../src/domain/restore/mark.ts";

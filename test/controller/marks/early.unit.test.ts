@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createAgenda } from "../../../src/controller/queue/agenda.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
 import { createEarlyMarks } from "../../../src/controller/marks/early.ts";
 import { aMachine } from "../../builders/machine.ts";
 import { settle } from "../manual-time.ts";

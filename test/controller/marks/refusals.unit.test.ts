@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { keyOf, type Key } from "../../../src/api/names.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
 import { createMarkRefusals } from "../../../src/controller/marks/refusals.ts";
 
 const KEY = keyOf("team", "bill");

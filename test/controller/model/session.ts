@@ -6,8 +6,8 @@
  */
 import { namesWith } from "../../builders/context.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
 import { createSetbacks } from "../../../src/controller/health/setbacks.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { Clock } from "../../../src/base/clock.ts";
@@ -16,15 +16,15 @@ import type {
   Locks,
   Members,
   Observer,
-} from "../../../src/controller/interfaces.ts";
+} from "../../../src/controller/ports/interfaces.ts";
 import { createAttemptBook } from "../../../src/controller/runs/attempts.ts";
 import { REQUEST_BOUND_MS } from "../../../src/domain/replicas/request-bound.ts";
-import type { AttemptBook } from "../../../src/controller/context.ts";
+import type { AttemptBook } from "../../../src/controller/context/context.ts";
 import { createElections } from "../../../src/controller/locks/elections.ts";
 import { createMarkSweep } from "../../../src/controller/marks/sweep.ts";
 import { createMutexBook } from "../../../src/controller/mutexes/holders.ts";
 import { createMutexSweep } from "../../../src/controller/mutexes/sweep.ts";
-import { createReconciler } from "../../../src/controller/reconciler.ts";
+import { createReconciler } from "../../../src/controller/reconcile/reconciler.ts";
 import { hasReason, isKubeError, KubeError } from "../../../src/kube/index.ts";
 import { ignoring } from "../../builders/ignored.ts";
 import { noStandBy } from "../../builders/standby.ts";
@@ -41,7 +41,7 @@ import type {
   Start,
   Tamper,
 } from "./types.ts";
-import { withExtensions } from "../../../src/controller/extensions.ts";
+import { withExtensions } from "../../../src/controller/wiring/extensions.ts";
 
 /** How a step stands: it waits for an answer, or it is over. */
 export type Standing = { request: Request } | { known: Known; notes: readonly Note[] };

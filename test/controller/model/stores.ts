@@ -2,8 +2,8 @@
 import { keyOf, NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job, StoredRecord } from "../../../src/api/types.ts";
 import type { Clock } from "../../../src/base/clock.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import type { LedgerRecord, MarkStore } from "../../../src/controller/interfaces.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import type { LedgerRecord, MarkStore } from "../../../src/controller/ports/interfaces.ts";
 import { createLedgerStore, type LedgerStore } from "../../../src/controller/ledger/store.ts";
 import { createMarkBook } from "../../../src/controller/marks/book.ts";
 import { createMemory } from "../../../src/controller/marks/memory.ts";

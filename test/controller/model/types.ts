@@ -1,6 +1,6 @@
 /** The world of the model: plain immutable values, so that a state can be kept, compared and gone back to. */
 import type { Job, StoredRecord, LockedCronJob } from "../../../src/api/types.ts";
-import type { ElectionOutcome } from "../../../src/controller/interfaces.ts";
+import type { ElectionOutcome } from "../../../src/controller/ports/interfaces.ts";
 import type { AttemptFate } from "../../../src/domain/decide/types.ts";
 import type { Mark } from "../../../src/domain/formats/mark.ts";
 

@@ -4,7 +4,7 @@ import { lockLost } from "../../../src/controller/locks/lost.ts";
 import { createMutexBook } from "../../../src/controller/mutexes/holders.ts";
 import { createMutexSweep } from "../../../src/controller/mutexes/sweep.ts";
 import { lockMutexes } from "../../../src/controller/mutexes/take.ts";
-import type { MutexRecord } from "../../../src/controller/interfaces.ts";
+import type { MutexRecord } from "../../../src/controller/ports/interfaces.ts";
 import { holderOf } from "../../../src/domain/ledger/lock-terms.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";

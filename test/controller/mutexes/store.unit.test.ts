@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import type { StoredRecord } from "../../../src/api/types.ts";
 import { systemClock } from "../../../src/base/clock.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
 import { createMutexStore } from "../../../src/controller/mutexes/store.ts";
 import { NOON } from "../../../tools/samples/objects.ts";
 import { aClient } from "../../builders/client.ts";

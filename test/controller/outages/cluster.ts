@@ -4,13 +4,13 @@
  */
 import { keyOf } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../../src/api/types.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
-import { createReconciler } from "../../../src/controller/reconciler.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
+import { createReconciler } from "../../../src/controller/reconcile/reconciler.ts";
 import { createAttemptBook } from "../../../src/controller/runs/attempts.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
 import { createSetbacks } from "../../../src/controller/health/setbacks.ts";
-import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
+import type { LedgerRecord } from "../../../src/controller/ports/interfaces.ts";
 import type { Fleet } from "../../../src/domain/fleet/interfaces.ts";
 import { viewOf, type JobView } from "../../../src/domain/job/job.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";

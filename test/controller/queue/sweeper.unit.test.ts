@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { createClocks } from "../../../src/controller/clocks.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
 import { createAgenda } from "../../../src/controller/queue/agenda.ts";
 import { createSweeper, PRIORITY } from "../../../src/controller/queue/sweeper.ts";
 import { HOUR } from "../../../tools/samples/objects.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { createAttemptBook } from "../../../src/controller/runs/attempts.ts";
 import { REQUEST_BOUND_MS } from "../../../src/domain/replicas/request-bound.ts";
-import type { Members } from "../../../src/controller/interfaces.ts";
+import type { Members } from "../../../src/controller/ports/interfaces.ts";
 import { anAttempt, aRun } from "../../../tools/samples/objects.ts";
 import { manualTime, type ManualTime } from "../manual-time.ts";
 

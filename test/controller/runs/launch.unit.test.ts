@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { launch, takeOver } from "../../../src/controller/runs/launch.ts";
 import { send } from "../../../src/controller/runs/send.ts";
-import type { Context } from "../../../src/controller/context.ts";
+import type { Context } from "../../../src/controller/context/context.ts";
 import { Reason } from "../../../src/api/reasons.ts";
 import { keptOfLockedCronJob } from "../../../src/controller/caches/kept.ts";
 import { errorOfAnswer } from "../../../src/kube/errors.ts";

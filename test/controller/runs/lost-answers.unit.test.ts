@@ -1,6 +1,6 @@
 /** The API server did what it was asked to do, and its answer was lost. What follows from it is told all the same. */
 import { expect, it } from "vitest";
-import type { LedgerRecord } from "../../../src/controller/interfaces.ts";
+import type { LedgerRecord } from "../../../src/controller/ports/interfaces.ts";
 import { finish } from "../../../src/controller/runs/end.ts";
 import { recordJob } from "../../../src/controller/jobs/record.ts";
 import { Reason } from "../../../src/api/reasons.ts";

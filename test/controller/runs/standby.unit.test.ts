@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
-import type { Members } from "../../../src/controller/interfaces.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
+import type { Members } from "../../../src/controller/ports/interfaces.ts";
 import { burstMs } from "../../../src/domain/replicas/election.ts";
 import { createStandBy } from "../../../src/controller/runs/standby.ts";
 import { anAttempt, aRun, aDecision, aLedger } from "../../../tools/samples/objects.ts";

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
-import type { ControllerOptions } from "../../../src/controller/options.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
+import type { ControllerOptions } from "../../../src/controller/context/options.ts";
 import { createScheduleCache } from "../../../src/controller/caches/schedules.ts";
 import { createStatusReports } from "../../../src/controller/status/index.ts";
 import { aContext, aRecord } from "../../builders/context.ts";

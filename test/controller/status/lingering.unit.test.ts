@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { createLingeringPods } from "../../../src/controller/status/lingering.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
 import type { JobView } from "../../../src/domain/job/job.ts";
 import { aRecord } from "../../builders/context.ts";
 import { aJobView, aLedger, aStartedRun } from "../../../tools/samples/objects.ts";

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { Condition, LockedCronJob } from "../../../src/api/types.ts";
 import { createTemplateCheck } from "../../../src/controller/status/template-check.ts";
-import { createJobState } from "../../../src/controller/job-state.ts";
+import { createJobState } from "../../../src/controller/caches/job-state.ts";
 import type { CallOptions } from "../../../src/kube/verbs.ts";
 import { aClient, rejected } from "../../builders/client.ts";
 import { aLockedCronJob, at, NOON } from "../../../tools/samples/objects.ts";

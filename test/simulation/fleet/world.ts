@@ -1,7 +1,7 @@
 /** Plays the plan of a fleet, and returns what was seen in each cluster. */
 import { lendTime } from "../world/stand-ins.ts";
 import { runCli } from "../../../src/cli/dispatch/run.ts";
-import { createController } from "../../../src/controller/controller.ts";
+import { createController } from "../../../src/controller/wiring/controller.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";
 import type { FleetSeen, SiteSeen } from "../judge/fleet/seen.ts";

@@ -1,9 +1,9 @@
 /** The wait of a replica for those of an older ledger format. Here they are only their Leases; releases.sim.test.ts has real ones. */
 import { expect, it } from "vitest";
 import type { Lease } from "../../../src/api/types.ts";
-import { createController } from "../../../src/controller/controller.ts";
+import { createController } from "../../../src/controller/wiring/controller.ts";
 import { leaseFor } from "../../../src/controller/membership/lease.ts";
-import type { Controller } from "../../../src/controller/options.ts";
+import type { Controller } from "../../../src/controller/context/options.ts";
 import { LEDGER_VERSION } from "../../../src/domain/formats/ledger.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { withJobs, type World } from "../requests/world.ts";

@@ -1,5 +1,5 @@
 /** Keys with leases, in the place of the quorum lock, and the marks. */
-import type { Locks, MarkStore } from "../../../src/controller/interfaces.ts";
+import type { Locks, MarkStore } from "../../../src/controller/ports/interfaces.ts";
 import type { Host } from "./host.ts";
 import type { Time } from "./time.ts";
 

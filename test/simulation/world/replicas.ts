@@ -1,10 +1,10 @@
 /** The replicas of the operator: the real controller with the defaults of production, and what ends or freezes it. */
 import type { Clock } from "../../../src/base/clock.ts";
 import { OPTIONS } from "../../../src/config/options.ts";
-import { createClocks } from "../../../src/controller/clocks.ts";
-import { createController } from "../../../src/controller/controller.ts";
-import type { Observer } from "../../../src/controller/interfaces.ts";
-import type { Controller, ControllerOptions } from "../../../src/controller/options.ts";
+import { createClocks } from "../../../src/controller/ports/clocks.ts";
+import { createController } from "../../../src/controller/wiring/controller.ts";
+import type { Observer } from "../../../src/controller/ports/interfaces.ts";
+import type { Controller, ControllerOptions } from "../../../src/controller/context/options.ts";
 import { messageOf } from "../../../src/base/text.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { ignoring } from "../../builders/ignored.ts";

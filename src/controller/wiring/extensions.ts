@@ -1,7 +1,7 @@
 /** The wiring of the steps and of the status: fleets and takeovers in their places. */
-import { keepsResult } from "../domain/takeover/jobs.ts";
-import type { Context } from "./context.ts";
-import { decideAgain } from "./step.ts";
+import { keepsResult } from "../../domain/takeover/jobs.ts";
+import type { Context } from "../context/context.ts";
+import { decideAgain } from "../context/step.ts";
 import {
   checkTurn,
   confirmTurn,
@@ -9,13 +9,13 @@ import {
   fleetStep,
   inSight,
   takeFleetMutexes,
-} from "./fleet/index.ts";
-import type { FleetContext } from "./fleet/turn.ts";
-import { addExternal, endExternal, stopExternal } from "./takeover/external-steps.ts";
-import type { Takeovers } from "./takeover/index.ts";
-import { follow, recordOfCronJob } from "./takeover/ledger-steps.ts";
-import { isBriefTurn, standingOf } from "../domain/fleet/standing.ts";
-import type { StatusExtensions } from "./status/writer.ts";
+} from "../fleet/index.ts";
+import type { FleetContext } from "../fleet/turn.ts";
+import { addExternal, endExternal, stopExternal } from "../takeover/external-steps.ts";
+import type { Takeovers } from "../takeover/index.ts";
+import { follow, recordOfCronJob } from "../takeover/ledger-steps.ts";
+import { isBriefTurn, standingOf } from "../../domain/fleet/standing.ts";
+import type { StatusExtensions } from "../status/writer.ts";
 
 export function withExtensions(
   core: Omit<Context, "extensions">,

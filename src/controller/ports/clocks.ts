@@ -2,7 +2,7 @@
  * The two wall clocks of a replica (docs/design/scheduling.md#clocks). `kind` makes the compiler refuse one in place of the other.
  * Both have the same monotonic clock, so a part that only measures durations takes either, as `clock: Pick<Clock, "monotonic">`.
  */
-import { elapsedSince, stampOf, type Stamp, type Clock } from "../base/clock.ts";
+import { elapsedSince, stampOf, type Stamp, type Clock } from "../../base/clock.ts";
 
 /** The clock of this machine, for Leases and for ages. Only this one goes on while the machine is suspended. */
 export interface LocalClock extends Clock {

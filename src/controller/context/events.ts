@@ -1,5 +1,5 @@
 /** The events that steps record on a LockedCronJob. */
-import { EventReason, type Reason } from "../api/reasons.ts";
+import { EventReason, type Reason } from "../../api/reasons.ts";
 import type { Basics, Context } from "./context.ts";
 import type { StepInput } from "./step.ts";
 

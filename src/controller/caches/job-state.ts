@@ -1,5 +1,5 @@
 /** The owner of what a replica remembers of each LockedCronJob. A part takes its maps from here, and never has to clean them. */
-import type { Key } from "../api/names.ts";
+import type { Key } from "../../api/names.ts";
 
 export interface JobMap<T> extends Pick<Map<Key, T>, "get" | "has"> {
   set(key: Key, value: T): void;

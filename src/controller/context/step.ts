@@ -1,14 +1,14 @@
 /** What a step acts on, and how it ends. */
-import type { Stamp } from "../base/clock.ts";
-import type { Key } from "../api/names.ts";
-import type { LockedCronJob } from "../api/types.ts";
-import type { Decision } from "../domain/decide/steps.ts";
-import type { Snapshot } from "../domain/wiring/decide.ts";
-import type { Ledger } from "../domain/formats/ledger.ts";
-import type { Wait } from "../domain/gates/types.ts";
-import type { ParseScheduleResult, Schedule } from "../domain/schedule/index.ts";
-import type { CorrectedClock } from "./clocks.ts";
-import type { LedgerRecord } from "./interfaces.ts";
+import type { Stamp } from "../../base/clock.ts";
+import type { Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Decision } from "../../domain/decide/steps.ts";
+import type { Snapshot } from "../../domain/wiring/decide.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { Wait } from "../../domain/gates/types.ts";
+import type { ParseScheduleResult, Schedule } from "../../domain/schedule/index.ts";
+import type { CorrectedClock } from "../ports/clocks.ts";
+import type { LedgerRecord } from "../ports/interfaces.ts";
 
 /** One LockedCronJob as a decision saw it. */
 export interface ReconcileInput {

@@ -1,16 +1,16 @@
 /** What the controller of one replica needs, and what it offers. */
-import type { Key } from "../api/names.ts";
-import type { Timers } from "../base/clock.ts";
-import type { LockBackend } from "../domain/status/conditions.ts";
-import type { JobFacts } from "../domain/status/job-gauges.ts";
-import type { Suspension } from "../domain/suspend/suspension.ts";
-import type { KubeClient } from "../kube/index.ts";
-import type { Metrics } from "../telemetry/index.ts";
-import type { WatchHealth } from "./caches/watches.ts";
-import type { CorrectedClock, LocalClock } from "./clocks.ts";
-import type { EventSink, Locks, MarkStore, Observer, StepHook } from "./interfaces.ts";
-import type { Fleet } from "../domain/fleet/interfaces.ts";
-import type { WorkQueueOptions } from "./queue/workqueue.ts";
+import type { Key } from "../../api/names.ts";
+import type { Timers } from "../../base/clock.ts";
+import type { LockBackend } from "../../domain/status/conditions.ts";
+import type { JobFacts } from "../../domain/status/job-gauges.ts";
+import type { Suspension } from "../../domain/suspend/suspension.ts";
+import type { KubeClient } from "../../kube/index.ts";
+import type { Metrics } from "../../telemetry/index.ts";
+import type { WatchHealth } from "../caches/watches.ts";
+import type { CorrectedClock, LocalClock } from "../ports/clocks.ts";
+import type { EventSink, Locks, MarkStore, Observer, StepHook } from "../ports/interfaces.ts";
+import type { Fleet } from "../../domain/fleet/interfaces.ts";
+import type { WorkQueueOptions } from "../queue/workqueue.ts";
 
 export interface ControllerOptions {
   client: KubeClient;

@@ -1,20 +1,20 @@
 /** The parts that steps work with. */
-import type { Key } from "../api/names.ts";
-import type { LockedCronJob } from "../api/types.ts";
-import type { Upstreams } from "../domain/after/upstream.ts";
-import type { AttemptFate, LedgerState, DecisionExtensions } from "../domain/decide/types.ts";
-import type { Decision, ExtensionAction } from "../domain/decide/steps.ts";
-import type { Snapshot } from "../domain/wiring/decide.ts";
-import type { Attempt, Run, Manual } from "../domain/formats/run.ts";
-import type { Ledger } from "../domain/formats/ledger.ts";
-import type { MutexQueues } from "../domain/ledger/mutex-queue.ts";
-import type { Mark } from "../domain/formats/mark.ts";
-import type { Schedule } from "../domain/schedule/index.ts";
-import type { Suspension } from "../domain/suspend/suspension.ts";
-import type { Metrics } from "../telemetry/index.ts";
-import type { Calendars } from "./caches/calendars.ts";
-import type { NameCache } from "./caches/names.ts";
-import type { CorrectedClock, LocalClock } from "./clocks.ts";
+import type { Key } from "../../api/names.ts";
+import type { LockedCronJob } from "../../api/types.ts";
+import type { Upstreams } from "../../domain/after/upstream.ts";
+import type { AttemptFate, LedgerState, DecisionExtensions } from "../../domain/decide/types.ts";
+import type { Decision, ExtensionAction } from "../../domain/decide/steps.ts";
+import type { Snapshot } from "../../domain/wiring/decide.ts";
+import type { Attempt, Run, Manual } from "../../domain/formats/run.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { MutexQueues } from "../../domain/ledger/mutex-queue.ts";
+import type { Mark } from "../../domain/formats/mark.ts";
+import type { Schedule } from "../../domain/schedule/index.ts";
+import type { Suspension } from "../../domain/suspend/suspension.ts";
+import type { Metrics } from "../../telemetry/index.ts";
+import type { Calendars } from "../caches/calendars.ts";
+import type { NameCache } from "../caches/names.ts";
+import type { CorrectedClock, LocalClock } from "../ports/clocks.ts";
 import type {
   EventSink,
   Jobs,
@@ -28,11 +28,11 @@ import type {
   Observer,
   Owners,
   StepHook,
-} from "./interfaces.ts";
-import type { Exit } from "../domain/job/evidence.ts";
-import type { Busy } from "../domain/ledger/lock-terms.ts";
+} from "../ports/interfaces.ts";
+import type { Exit } from "../../domain/job/evidence.ts";
+import type { Busy } from "../../domain/ledger/lock-terms.ts";
 import type { ReconcileInput, StepInput, DecisionTo, StepResult } from "./step.ts";
-import type { PastRun } from "../domain/formats/past-run.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
 
 /** What each step has: which process this is, the time, and where to report. */
 export interface Basics {
@@ -116,7 +116,7 @@ export interface Relations {
   slotsOf(semaphore: string): number | undefined;
 }
 
-/** Where fleets and takeovers join the steps; extensions.ts connects them. For a job that uses neither, each one changes nothing. */
+/** Where fleets and takeovers join the steps; wiring/extensions.ts connects them. For a job that uses neither, each one changes nothing. */
 export interface StepExtensions extends Pick<DecisionExtensions, "keepsResult"> {
   /** What they add to a snapshot, and the ledger as they see it. */
   snapshotOf(key: Key, owner: Snapshot["owner"], ledger: LedgerState): Pick<Snapshot, "ledger">;

@@ -1,5 +1,5 @@
-import type { WatchHealth } from "./caches/watches.ts";
-import type { Memory } from "./marks/memory.ts";
+import type { WatchHealth } from "../caches/watches.ts";
+import type { Memory } from "../marks/memory.ts";
 
 /** What one instance of the controller gets for itself. Its hooks do nothing once a newer instance has begun. */
 export interface InstanceOptions {

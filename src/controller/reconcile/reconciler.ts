@@ -2,29 +2,29 @@
  * Reconcile one LockedCronJob: gather what is known, decide, carry out one step, and repeat until there is nothing to do now.
  * The decision is pure (domain/decide). All I/O is in the effects.
  */
-import type { Key } from "../api/names.ts";
-import { decide } from "../domain/wiring/decide.ts";
-import { hasTrait, type Decision } from "../domain/decide/steps.ts";
-import { ledgerOf } from "../domain/decide/types.ts";
-import { standByMs } from "../domain/replicas/election.ts";
-import type { Run } from "../domain/formats/run.ts";
-import { mutexesOf } from "../domain/ledger/lock-terms.ts";
-import type { Context } from "./context.ts";
-import { recordEvent } from "./events.ts";
-import type { ReconcileInput, StepResult } from "./step.ts";
+import type { Key } from "../../api/names.ts";
+import { decide } from "../../domain/wiring/decide.ts";
+import { hasTrait, type Decision } from "../../domain/decide/steps.ts";
+import { ledgerOf } from "../../domain/decide/types.ts";
+import { standByMs } from "../../domain/replicas/election.ts";
+import type { Run } from "../../domain/formats/run.ts";
+import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
+import type { Context } from "../context/context.ts";
+import { recordEvent } from "../context/events.ts";
+import type { ReconcileInput, StepResult } from "../context/step.ts";
 import { carryOut } from "./effects.ts";
-import type { JobState } from "./job-state.ts";
-import { specOfText } from "../domain/schedule/index.ts";
-import { timesOfSpec } from "./ledger/edit.ts";
-import { renameWaitFor } from "./ledger/predecessor.ts";
-import { ledgerFor } from "./ledger/make.ts";
-import type { Agenda } from "./queue/agenda.ts";
-import { duePriority } from "./queue/sweeper.ts";
-import { again, done, retry, type Outcome } from "./queue/workqueue.ts";
-import type { StandBy } from "./runs/standby.ts";
-import type { ScheduleCache } from "./caches/schedules.ts";
-import { keptTemplateHash } from "./caches/templates.ts";
-import type { Setbacks } from "./health/setbacks.ts";
+import type { JobState } from "../caches/job-state.ts";
+import { specOfText } from "../../domain/schedule/index.ts";
+import { timesOfSpec } from "../ledger/edit.ts";
+import { renameWaitFor } from "../ledger/predecessor.ts";
+import { ledgerFor } from "../ledger/make.ts";
+import type { Agenda } from "../queue/agenda.ts";
+import { duePriority } from "../queue/sweeper.ts";
+import { again, done, retry, type Outcome } from "../queue/workqueue.ts";
+import type { StandBy } from "../runs/standby.ts";
+import type { ScheduleCache } from "../caches/schedules.ts";
+import { keptTemplateHash } from "../caches/templates.ts";
+import type { Setbacks } from "../health/setbacks.ts";
 
 export interface ReconcilerOptions {
   context: Context;

@@ -2,16 +2,16 @@
  * What the controller needs from the outside world. The operator plugs in the API server, Redis, winston and prom-client;
  * the model test plugs in a scripted world and explores every interleaving.
  */
-import type { EventReason, Reason } from "../api/reasons.ts";
-import type { Event, KubeObject, LockedCronJob, Pod } from "../api/types.ts";
-import type { NewJob } from "../domain/job/build.ts";
-import type { LedgerState } from "../domain/decide/types.ts";
-import type { PodReport } from "../domain/job/pod-end.ts";
-import type { JobView } from "../domain/job/job.ts";
-import type { Ledger } from "../domain/formats/ledger.ts";
-import type { PastRun } from "../domain/formats/past-run.ts";
-import type { Trace } from "../domain/formats/mark.ts";
-import type { Evidence, Exit, LostPod } from "../domain/job/evidence.ts";
+import type { EventReason, Reason } from "../../api/reasons.ts";
+import type { Event, KubeObject, LockedCronJob, Pod } from "../../api/types.ts";
+import type { NewJob } from "../../domain/job/build.ts";
+import type { LedgerState } from "../../domain/decide/types.ts";
+import type { PodReport } from "../../domain/job/pod-end.ts";
+import type { JobView } from "../../domain/job/job.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import type { PastRun } from "../../domain/formats/past-run.ts";
+import type { Trace } from "../../domain/formats/mark.ts";
+import type { Evidence, Exit, LostPod } from "../../domain/job/evidence.ts";
 
 /** One version of a ledger. A write needs the version that it is based on, so it never overwrites an unread change. */
 export interface LedgerRecord {

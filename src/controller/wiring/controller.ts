@@ -2,10 +2,10 @@
  * The controller of one replica. After a restore of etcd, all that it has read is from a time that no longer exists, and its
  * watches wait for versions that will not come. So it begins again, as a new process would, and keeps only the marks.
  */
-import type { WatchHealth } from "./caches/watches.ts";
+import type { WatchHealth } from "../caches/watches.ts";
 import { createInstance, type Instance } from "./instance.ts";
-import { createMemory } from "./marks/memory.ts";
-import type { Controller, ControllerOptions } from "./options.ts";
+import { createMemory } from "../marks/memory.ts";
+import type { Controller, ControllerOptions } from "../context/options.ts";
 
 export function createController(o: ControllerOptions): Controller {
   const memory = createMemory(o.localClock);

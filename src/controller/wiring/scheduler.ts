@@ -1,26 +1,26 @@
 /** When each LockedCronJob is reconciled: at its scheduled times, and when a watch reports a change. */
-import type { Key } from "../api/names.ts";
-import { jobOf } from "../domain/job/job.ts";
-import { burstMs, newsStandByMs } from "../domain/replicas/election.ts";
-import { createPriorities, type Priorities } from "./caches/priorities.ts";
-import type { Context } from "./context.ts";
-import { withTemplate } from "./caches/templates.ts";
-import { createHistoryBook } from "./history/book.ts";
-import type { Caches } from "./caches/caches.ts";
-import { createElections } from "./locks/elections.ts";
-import { createEarlyMarks, type EarlyMarks } from "./marks/early.ts";
-import type { SharedOptions } from "./options.ts";
-import { createAgenda } from "./queue/agenda.ts";
-import { createSweeper, ownFirst, PRIORITY, type Sweeper } from "./queue/sweeper.ts";
-import { again, createWorkQueue, type WorkQueue } from "./queue/workqueue.ts";
-import { createReconciler, type Reconciler } from "./reconciler.ts";
-import { createAttemptBook } from "./runs/attempts.ts";
-import { createStandBy } from "./runs/standby.ts";
-import type { ScheduleCache } from "./caches/schedules.ts";
-import { createSetbacks, type Setbacks } from "./health/setbacks.ts";
+import type { Key } from "../../api/names.ts";
+import { jobOf } from "../../domain/job/job.ts";
+import { burstMs, newsStandByMs } from "../../domain/replicas/election.ts";
+import { createPriorities, type Priorities } from "../caches/priorities.ts";
+import type { Context } from "../context/context.ts";
+import { withTemplate } from "../caches/templates.ts";
+import { createHistoryBook } from "../history/book.ts";
+import type { Caches } from "./caches.ts";
+import { createElections } from "../locks/elections.ts";
+import { createEarlyMarks, type EarlyMarks } from "../marks/early.ts";
+import type { SharedOptions } from "../context/options.ts";
+import { createAgenda } from "../queue/agenda.ts";
+import { createSweeper, ownFirst, PRIORITY, type Sweeper } from "../queue/sweeper.ts";
+import { again, createWorkQueue, type WorkQueue } from "../queue/workqueue.ts";
+import { createReconciler, type Reconciler } from "../reconcile/reconciler.ts";
+import { createAttemptBook } from "../runs/attempts.ts";
+import { createStandBy } from "../runs/standby.ts";
+import type { ScheduleCache } from "../caches/schedules.ts";
+import { createSetbacks, type Setbacks } from "../health/setbacks.ts";
 import { withExtensions } from "./extensions.ts";
-import { createUserCheck } from "./runs/requester.ts";
-import { largeSizeOf } from "./caches/size.ts";
+import { createUserCheck } from "../runs/requester.ts";
+import { largeSizeOf } from "../caches/size.ts";
 import type { InstanceOptions } from "./instance-options.ts";
 
 /** How soon to look again at a key whose namespace has not been read yet, ms. */

@@ -4,20 +4,20 @@ import {
   isOfExtension,
   type Decision,
   type ExtensionAction,
-} from "../domain/decide/steps.ts";
-import { ledgerOf } from "../domain/decide/types.ts";
-import type { Snapshot } from "../domain/wiring/decide.ts";
-import type { Ledger } from "../domain/formats/ledger.ts";
-import { localStamp } from "./clocks.ts";
-import type { Context } from "./context.ts";
+} from "../../domain/decide/steps.ts";
+import { ledgerOf } from "../../domain/decide/types.ts";
+import type { Snapshot } from "../../domain/wiring/decide.ts";
+import type { Ledger } from "../../domain/formats/ledger.ts";
+import { localStamp } from "../ports/clocks.ts";
+import type { Context } from "../context/context.ts";
 import {
   acceptRequest,
   adoptRequest,
   cancelRequest,
   endRequest,
   extendRequest,
-} from "./ledger/queue.ts";
-import { resolve } from "./ledger/resolve.ts";
+} from "../ledger/queue.ts";
+import { resolve } from "../ledger/resolve.ts";
 import {
   againIn,
   decideAgain,
@@ -26,22 +26,22 @@ import {
   type ReconcileInput,
   type StepInput,
   type StepResult,
-} from "./step.ts";
-import { noteSuspend, recordMiss, releaseLedger, resetFailures, resume } from "./ledger/change.ts";
-import { notePause } from "./ledger/pauses.ts";
-import { rebase } from "./ledger/edit.ts";
-import { initLedger } from "./ledger/make.ts";
-import { migrate } from "./ledger/migrate.ts";
-import { dropRequest, passRequest, skipRun } from "./ledger/requests.ts";
-import { inheritJob, mayBeRestored, restore, noteMoves } from "./restore/index.ts";
-import { lockMutexes } from "./mutexes/take.ts";
-import { discard, prune, replaceJob, stop } from "./jobs/delete.ts";
-import { abandon } from "./runs/abandon.ts";
-import { takeName } from "./jobs/take-name.ts";
-import { close, finish, lookForJob, neverBegan, releaseLock } from "./runs/end.ts";
-import { launch, sendClaimed, takeOver } from "./runs/launch.ts";
-import { lookAtPods } from "./runs/pending.ts";
-import { addCopy, dropFinalizer, recordJob, settleAttempts } from "./jobs/record.ts";
+} from "../context/step.ts";
+import { noteSuspend, recordMiss, releaseLedger, resetFailures, resume } from "../ledger/change.ts";
+import { notePause } from "../ledger/pauses.ts";
+import { rebase } from "../ledger/edit.ts";
+import { initLedger } from "../ledger/make.ts";
+import { migrate } from "../ledger/migrate.ts";
+import { dropRequest, passRequest, skipRun } from "../ledger/requests.ts";
+import { inheritJob, mayBeRestored, restore, noteMoves } from "../restore/index.ts";
+import { lockMutexes } from "../mutexes/take.ts";
+import { discard, prune, replaceJob, stop } from "../jobs/delete.ts";
+import { abandon } from "../runs/abandon.ts";
+import { takeName } from "../jobs/take-name.ts";
+import { close, finish, lookForJob, neverBegan, releaseLock } from "../runs/end.ts";
+import { launch, sendClaimed, takeOver } from "../runs/launch.ts";
+import { lookAtPods } from "../runs/pending.ts";
+import { addCopy, dropFinalizer, recordJob, settleAttempts } from "../jobs/record.ts";
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {
