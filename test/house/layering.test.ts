@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import {
+  floorOf,
   FOLDERS,
   importsOf,
   layeringViolations,
@@ -23,7 +24,12 @@ describe("the project", () => {
   it.each(Object.entries(FOLDERS))("draws the folders of %s in their order", (layer, order) => {
     const page = committedFiles().find(({ path }) => path === "ARCHITECTURE.md")?.text ?? "";
     const drawing = page.split(`\nsrc/${layer}/\n`)[1]?.split(/\n\n|```/)[0] ?? "";
-    expect(drawing.match(/(?<=^\W+)[a-z]+(?=\/)/gm)?.toReversed()).toEqual(order);
+    expect(drawing.match(/(?<=^ +)[\w.-]+/gm)?.toReversed()).toEqual(order);
+  });
+
+  it.each(Object.entries(FOLDERS))("has each floor that the order of %s names", (layer, order) => {
+    const own = files.filter(({ path }) => path.startsWith(`src/${layer}/`));
+    expect(new Set(own.map(({ path }) => floorOf(path)))).toEqual(new Set(order));
   });
 
   it("takes the begin of a period from a schedule only in periods/ and legacy/", () => {
@@ -173,6 +179,55 @@ describe("the check refuses", () => {
       'export type {\n  Ledger,\n} from "../formats/ledger.ts";',
       "re-exports src/domain/formats/ledger.ts",
     ],
+    [
+      "the inside of restores in the loop",
+      "src/controller/reconcile/x.ts",
+      'import "../marks/book.ts";',
+      "and not src/controller/marks/book.ts",
+    ],
+    [
+      "the inside of restores in a step on a Job",
+      "src/controller/jobs/x.ts",
+      'import "../marks/book.ts";',
+      "and not src/controller/marks/book.ts",
+    ],
+    [
+      "the wiring in a part",
+      "src/controller/status/x.ts",
+      'import type { Caches } from "../wiring/caches.ts";',
+      "status/ lies below src/controller/wiring/caches.ts",
+    ],
+    [
+      "the table of commands in a command",
+      "src/cli/commands/x.ts",
+      'await import("../dispatch/table.ts");',
+      "commands/ lies below",
+    ],
+    [
+      "a higher folder in a loose file",
+      "src/lock/errors.ts",
+      'import "./node/node.ts";',
+      "errors.ts lies below src/lock/node/node.ts",
+    ],
+    [
+      "a higher loose file in a folder",
+      "src/kube/auth/x.ts",
+      'import "../index.ts";',
+      "auth/ lies below src/kube/index.ts",
+    ],
+    [
+      "a higher loose file in a loose file",
+      "src/kube/verbs.ts",
+      'import "./client.ts";',
+      "verbs.ts lies below src/kube/client.ts",
+    ],
+    [
+      "a re-export in the index of a folder",
+      "src/controller/status/index.ts",
+      'export { x } from "../ledger/cas.ts";',
+      "re-exports src/controller/ledger/cas.ts",
+    ],
+    ["a loose file without a place in the order", "src/lock/x.ts", "", 'add "x.ts"'],
     ["a folder without a place in the order", "src/domain/misc/x.ts", "", "FOLDERS"],
     ["a file beside the folders", "src/client/x.ts", "", "FOLDERS"],
     ["a folder that is no layer", "src/utils/x.ts", "", 'no layer "utils"'],
@@ -183,7 +238,12 @@ describe("the check refuses", () => {
 
 describe("the check allows", () => {
   it.each<[what: string, path: string, text: string]>([
-    ["an import downwards", "src/controller/x.ts", 'import { x } from "../lock/index.ts";'],
+    [
+      "an import downwards",
+      "src/controller/locks/x.ts",
+      'import { x } from "../../lock/index.ts";',
+    ],
+    ["a re-export in the entry of a layer", "src/lock/index.ts", 'export * from "./errors.ts";'],
     ["an import within the layer", "src/lock/node/x.ts", 'import { x } from "../quorum.ts";'],
     [
       "the clock for everybody",

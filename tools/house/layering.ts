@@ -47,8 +47,8 @@ const FORBIDDEN_PACKAGES: Readonly<Record<string, RegExp>> = {
 };
 
 /**
- * The folders of a layer from the bottom up. A folder imports only those before it. ARCHITECTURE.md says what each is for, and a test
- * compares its drawing with these lists.
+ * The floors of a layer from the bottom up: its folders, and its loose files with their extension. A floor imports only those before it.
+ * ARCHITECTURE.md says what each is for, and a test compares its drawing with these lists.
  */
 // oxfmt-ignore
 export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
@@ -57,6 +57,19 @@ export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     "after", "runs", "restore", "gates", "decide", "status", "conflicts", "fleet", "takeover", "wiring",
   ],
   client: ["yaml", "text", "facts", "time", "advice", "periods", "forecast", "view", "requests", "cluster"],
+  controller: [
+    "ports", "queue", "caches", "context", "membership", "ledger", "marks", "jobs", "restore", "locks", "runs", "mutexes",
+    "relations", "history", "health", "status", "reconcile", "fleet", "takeover", "wiring",
+  ],
+  cli: ["framework", "manifests", "cluster", "chart-jobs", "commands", "dispatch", "main.ts"],
+  lock: [
+    "types.ts", "reasons.ts", "quorum.ts", "validity.ts", "scripts.ts", "errors.ts", "options", "node", "ops", "health.ts",
+    "contact.ts", "nodes.ts", "hold", "once", "quorum-lock.ts", "index.ts",
+  ],
+  kube: [
+    "resources.ts", "errors.ts", "kinds.ts", "verbs.ts", "within.ts", "auth", "transport", "watch", "log.ts", "client.ts",
+    "connect.ts", "events", "dry-run.ts", "history.ts", "index.ts",
+  ],
 };
 
 /** They open stored data, and so import migrations/, which lies above them because it needs the rules of lines and cursors. */
@@ -141,8 +154,8 @@ function coreViolations({ path, text }: SourceFile): string[] {
   ];
 }
 
-/** `src/domain/periods/open-times/record.ts` → `periods`; undefined for a file directly in its layer. */
-const folderOf = (path: string): string | undefined => /^src\/[^/]+\/([^/]+)\//.exec(path)?.[1];
+/** `src/domain/periods/open-times/record.ts` → `periods`, `src/lock/errors.ts` → `errors.ts`. */
+export const floorOf = (path: string): string => path.split("/")[2] ?? "";
 
 const RE_EXPORT = /^export (?:type )?(?:\*|\{)[^;]*?\bfrom "([^"]+)"/gm;
 
@@ -150,28 +163,31 @@ const RE_EXPORT = /^export (?:type )?(?:\*|\{)[^;]*?\bfrom "([^"]+)"/gm;
 function folderViolations({ path, text }: SourceFile, layer: string): string[] {
   const order = FOLDERS[layer];
   if (order === undefined) return [];
-  const folder = folderOf(path) ?? "";
-  if (!order.includes(folder))
+  const floor = floorOf(path);
+  if (!order.includes(floor))
     return [
-      `${path}: move it into a folder that FOLDERS of tools/house/layering.ts has for ${layer}`,
+      `${path}: move it into a folder that FOLDERS of tools/house/layering.ts has for ${layer}, or add "${floor}" there`,
     ];
-  const otherFolders = (specifiers: readonly string[]): string[] =>
+  const otherFloors = (specifiers: readonly string[]): string[] =>
     specifiers
       .filter((specifier) => specifier.startsWith("."))
       .map((specifier) => resolve(path, specifier))
-      .filter((target) => layerOf(target) === layer && folderOf(target) !== folder);
+      .filter((target) => layerOf(target) === layer && floorOf(target) !== floor);
   const isAbove = (target: string): boolean =>
-    order.indexOf(folderOf(target) ?? "") > order.indexOf(folder) &&
-    !(DOORS.includes(path) && folderOf(target) === "migrations");
-  const reExported = [...text.matchAll(RE_EXPORT)].map((match) => match[1] ?? "");
+    order.indexOf(floorOf(target)) > order.indexOf(floor) &&
+    !(DOORS.includes(path) && floorOf(target) === "migrations");
+  const name = path === `src/${layer}/${floor}` ? floor : `${floor}/`;
+  // The entry of a layer exists to re-export.
+  const reExported =
+    floor === "index.ts" ? [] : [...text.matchAll(RE_EXPORT)].map((match) => match[1] ?? "");
   return [
-    ...otherFolders(importsOf(text))
+    ...otherFloors(importsOf(text))
       .filter(isAbove)
       .map(
         (target) =>
-          `${path}: ${folder}/ lies below ${target}; move what it needs down, or take it as a parameter`,
+          `${path}: ${name} lies below ${target}; move what it needs down, or take it as a parameter`,
       ),
-    ...otherFolders(reExported).map(
+    ...otherFloors(reExported).map(
       (target) => `${path}: re-exports ${target}; let its users import that file`,
     ),
   ];
