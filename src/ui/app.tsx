@@ -4,7 +4,7 @@ import { useLayoutEffect, useRef, useState } from "preact/hooks";
 import { keyOf } from "../api/names.ts";
 import type { LockedCronJob } from "../api/types.ts";
 import { messageOf } from "../base/text.ts";
-import { OpenQuestion } from "./actions/question.tsx";
+import { OpenQuestion } from "./dialog/question.tsx";
 import { to, view } from "./address.ts";
 import { ClusterProvider, useCluster, type Cluster } from "./cluster/cluster.ts";
 import { Absence, Connection } from "./cluster/connection.tsx";

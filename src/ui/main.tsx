@@ -7,7 +7,7 @@ import { openScope } from "./cluster/scope.ts";
 import { createPageTransport, linkByToken } from "./cluster/transport.ts";
 import { askAbout } from "./login/about.ts";
 import { refreshLogin, withRefresh } from "./login/refresh.ts";
-import { showSignedIn } from "./login/signed-in.tsx";
+import { showSignedIn } from "./signed-in.tsx";
 import { signIn } from "./login/sign-in.tsx";
 import { followToken, storedToken, takeToken } from "./login/token.ts";
 import { zonedTimeText } from "./parts/time.tsx";

@@ -5,7 +5,7 @@ import { BACKFILL_ANNOTATION, TRIGGER_ANNOTATION } from "../../src/api/names.ts"
 import { suspended } from "../../src/client/requests/suspend.ts";
 import { hasFieldsToDisown } from "../../src/domain/requests/managers.ts";
 import { requestedOf } from "../../src/domain/requests/requested.ts";
-import { changing } from "../../src/ui/actions/steps.ts";
+import { changing } from "../../src/ui/dialog/steps.ts";
 import { variants } from "../../tools/ci/scope.ts";
 import { until } from "../../tools/until.ts";
 import { byApply, byHelm, jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";

@@ -10,8 +10,8 @@ import {
   type SpecChange,
 } from "../../tools/lab/lab.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { planRerun, requestRerun } from "../../src/ui/pipeline/rerun.ts";
-import { readRecords } from "../../src/ui/pipeline/records.ts";
+import { planRerun, requestRerun } from "../../src/ui/actions/rerun.ts";
+import { readRecords } from "../../src/ui/cluster/records.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
 import { barriersOf, excessOf, pagesWith, PHONE } from "./pages.ts";

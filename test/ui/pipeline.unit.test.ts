@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { LockedCronJobSpec } from "../../src/api/types.ts";
-import { pipelineOf } from "../../src/ui/job/graph.ts";
+import { pipelineOf } from "../../src/ui/pipeline/graph.ts";
 import { columnsOf, firstChoice, type Column } from "../../src/ui/pipeline/columns.ts";
 import type { Run, State } from "../../src/ui/runs/run.ts";
 import { aLockedCronJob, HOUR, NOON } from "../../tools/samples/objects.ts";

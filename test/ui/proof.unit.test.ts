@@ -11,18 +11,18 @@ import { asRanges } from "../../src/domain/ledger/open-times.ts";
 import { manualJobName } from "../../src/domain/ledger/run-kind.ts";
 import { specText } from "../../src/domain/schedule/spec.ts";
 import { batchFlags } from "../../src/ui/actions/batches.ts";
-import { voidSkipTimes } from "../../src/ui/periods/void-skips.ts";
-import { offersBackfill, offersRetry } from "../../src/ui/periods/offered.ts";
-import { notablePeriods, periodsAt, periodsOfSheet } from "../../src/ui/periods/periods.ts";
-import { sheetNamed } from "../../src/ui/periods/sheet.ts";
+import { voidSkipTimes } from "../../src/ui/books/void-skips.ts";
+import { offersBackfill, offersRetry } from "../../src/ui/books/offered.ts";
+import { notablePeriods, periodsAt, periodsOfSheet } from "../../src/ui/books/periods.ts";
+import { sheetNamed } from "../../src/ui/books/sheet.ts";
 import {
   jobText,
   missingPartText,
   periodText,
   stateText,
   verdictText,
-} from "../../src/ui/periods/texts.ts";
-import { warningsOf } from "../../src/ui/pipeline/warnings.ts";
+} from "../../src/ui/books/texts.ts";
+import { warningsOf } from "../../src/ui/actions/rerun-warnings.ts";
 import { aLockedCronJob, at, HOUR } from "../../tools/samples/objects.ts";
 import { READY } from "../builders/in-fleet.ts";
 

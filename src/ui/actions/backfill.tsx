@@ -7,18 +7,18 @@ import { shownJobTime } from "../../client/time/local.ts";
 import { harmlessText } from "../../client/requests/repeat-warnings.ts";
 import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { Check, TimeField, TimeHint } from "./fields.tsx";
+import { Check, TimeField, TimeHint } from "../dialog/fields.tsx";
 import { LateStart } from "./late-start.tsx";
-import { Question } from "./question.tsx";
-import { changing, newId, tryOut } from "./steps.ts";
+import { Question } from "../dialog/question.tsx";
+import { changing, newId, tryOut } from "../dialog/steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
 import { readAllowed, withBackfillFacts } from "../../client/cluster/records.ts";
 import type { Readable } from "../../client/facts/records.ts";
-import { periodText } from "../periods/texts.ts";
+import { periodText } from "../books/texts.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { historyIn } from "../cluster/histories.ts";
-import { fieldTime } from "./times.ts";
+import { fieldTime } from "../dialog/times.ts";
 
 interface Props {
   object: LockedCronJob;

@@ -11,11 +11,11 @@ import { merged } from "../../domain/formats/span.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
-import { spanTexts } from "../periods/texts.ts";
-import { NoteField } from "./fields.tsx";
-import { askButton, Question } from "./question.tsx";
-import { recording } from "./recording.ts";
-import { newId } from "./steps.ts";
+import { spanTexts } from "../books/texts.ts";
+import { NoteField } from "../dialog/fields.tsx";
+import { askButton, Question } from "../dialog/question.tsx";
+import { recording } from "../dialog/recording.ts";
+import { newId } from "../dialog/steps.ts";
 
 const KINDS = {
   Confirm: {

@@ -1,10 +1,10 @@
 /** For all jobs that the filter of the grid shows: retry, suspend, resume, and one proof. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
-import { ManyProofs } from "../periods/many-proofs.tsx";
-import { askButton } from "./question.tsx";
+import { ManyProofs } from "./many-proofs.tsx";
+import { askButton } from "../dialog/question.tsx";
 import { RetryMany } from "./retry-many.tsx";
-import { mayChange } from "./rights.ts";
+import { mayChange } from "../dialog/rights.ts";
 import { notesToResume, Resume, Suspend } from "./suspend.tsx";
 
 export function ManyActions({ objects }: { objects: readonly LockedCronJob[] }) {

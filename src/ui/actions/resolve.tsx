@@ -11,14 +11,14 @@ import { isUndecided } from "../../domain/requests/resolve.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
-import { useKept } from "../periods/use-kept.ts";
+import { useKept } from "../runs/use-kept.ts";
 import { namedIn } from "../runs/surroundings.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./batches.ts";
-import { NoteField } from "./fields.tsx";
-import { askButton, Question } from "./question.tsx";
-import { recording } from "./recording.ts";
-import { newId, type Step } from "./steps.ts";
+import { NoteField } from "../dialog/fields.tsx";
+import { askButton, Question } from "../dialog/question.tsx";
+import { recording } from "../dialog/recording.ts";
+import { newId, type Step } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 
 const KINDS = {

@@ -7,9 +7,9 @@ import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { readRecords } from "../pipeline/records.ts";
-import { Question } from "./question.tsx";
-import { changing, newId } from "./steps.ts";
+import { readRecords } from "../cluster/records.ts";
+import { Question } from "../dialog/question.tsx";
+import { changing, newId } from "../dialog/steps.ts";
 
 export function RetryMany({ objects }: { objects: readonly LockedCronJob[] }) {
   const { client, now } = useCluster();

@@ -11,17 +11,17 @@ import { ALL_TIME } from "../../domain/formats/span.ts";
 import { periodsToRetry } from "../../domain/requests/open-times.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { useKept } from "../periods/use-kept.ts";
-import { followersOf } from "../pipeline/followers.ts";
-import { FromHere } from "../pipeline/from-here.tsx";
-import { readRecords } from "../pipeline/records.ts";
+import { useKept } from "../runs/use-kept.ts";
+import { followersOf } from "../cluster/followers.ts";
+import { FromHere } from "./from-here.tsx";
+import { readRecords } from "../cluster/records.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchText, retryBatches, retryOfBatch, tooManyText } from "./batches.ts";
-import { Check } from "./fields.tsx";
+import { Check } from "../dialog/fields.tsx";
 import { LateStart } from "./late-start.tsx";
-import { askButton, Question, QuestionOption } from "./question.tsx";
+import { askButton, Question, QuestionOption } from "../dialog/question.tsx";
 import { Retry, useRunsOfTime } from "./retry.tsx";
-import { changing, newId } from "./steps.ts";
+import { changing, newId } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 
 interface Props {

@@ -14,13 +14,13 @@ import { withUnrecordedJobs } from "../../client/cluster/records.ts";
 import type { Seen } from "../../client/facts/records.ts";
 import { isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { useKept } from "../periods/use-kept.ts";
+import { useKept } from "../runs/use-kept.ts";
 import type { Run } from "../runs/run.ts";
 import { runsIn, useRecords } from "../runs/use-runs.ts";
-import { Check } from "./fields.tsx";
+import { Check } from "../dialog/fields.tsx";
 import { LateStart } from "./late-start.tsx";
-import { Question } from "./question.tsx";
-import { changing, newId, tryOut } from "./steps.ts";
+import { Question } from "../dialog/question.tsx";
+import { changing, newId, tryOut } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 import { objectKey } from "../../kube/resources.ts";
 

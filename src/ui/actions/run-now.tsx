@@ -10,11 +10,11 @@ import { readForTrigger } from "../../client/cluster/trigger-facts.ts";
 import type { Readable } from "../../client/facts/records.ts";
 import { historyIn } from "../cluster/histories.ts";
 import { useTemplate } from "../cluster/use-template.ts";
-import { useKept } from "../periods/use-kept.ts";
+import { useKept } from "../runs/use-kept.ts";
 import { useRecords } from "../runs/use-runs.ts";
-import { Check } from "./fields.tsx";
-import { Question } from "./question.tsx";
-import { changing, newId, tryOut } from "./steps.ts";
+import { Check } from "../dialog/fields.tsx";
+import { Question } from "../dialog/question.tsx";
+import { changing, newId, tryOut } from "../dialog/steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 
 /** What the page has of the facts that `readForTrigger` reads before the write. */

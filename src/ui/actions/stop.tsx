@@ -4,8 +4,8 @@ import { readLedger } from "../../client/cluster/ask.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { useRecords } from "../runs/use-runs.ts";
-import { Question } from "./question.tsx";
-import { changing, tryOut } from "./steps.ts";
+import { Question } from "../dialog/question.tsx";
+import { changing, tryOut } from "../dialog/steps.ts";
 
 export function Stop({ object, job }: { object: LockedCronJob; job: string }) {
   const { client, now } = useCluster();

@@ -13,11 +13,11 @@ import { useCluster } from "../cluster/cluster.ts";
 import { useNote } from "../login/note.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { surroundingsIn } from "../runs/surroundings.ts";
-import { Preview, TimeField, TimeHint } from "./fields.tsx";
-import { Question } from "./question.tsx";
-import { changing, newId } from "./steps.ts";
+import { Preview, TimeField, TimeHint } from "../dialog/fields.tsx";
+import { Question } from "../dialog/question.tsx";
+import { changing, newId } from "../dialog/steps.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { followersOf } from "../pipeline/followers.ts";
+import { followersOf } from "../cluster/followers.ts";
 
 interface Props {
   objects: readonly LockedCronJob[];

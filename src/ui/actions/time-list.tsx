@@ -2,12 +2,12 @@
 import { useMemo } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { periodsAt } from "../periods/periods.ts";
-import { missingPartText, periodText } from "../periods/texts.ts";
-import { useKept } from "../periods/use-kept.ts";
+import { periodsAt } from "../books/periods.ts";
+import { missingPartText, periodText } from "../books/texts.ts";
+import { useKept } from "../runs/use-kept.ts";
 import { namedIn } from "../runs/surroundings.ts";
 import { batchText, type Batch } from "./batches.ts";
-import { tryOut } from "./steps.ts";
+import { tryOut } from "../dialog/steps.ts";
 
 const MOST_LISTED = 8;
 

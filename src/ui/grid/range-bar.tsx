@@ -2,9 +2,9 @@
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { timesIn } from "../../client/facts/schedule.ts";
-import { useAfterAction } from "../actions/finished.ts";
-import { ask } from "../actions/question.tsx";
-import { mayChange } from "../actions/rights.ts";
+import { useAfterAction } from "../dialog/finished.ts";
+import { ask } from "../dialog/question.tsx";
+import { mayChange } from "../dialog/rights.ts";
 import { Backfill } from "../actions/backfill.tsx";
 import { setQuery } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";

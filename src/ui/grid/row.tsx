@@ -7,7 +7,7 @@ import { shownJobTime } from "../../client/time/local.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { setQuery, view, toJob } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { newestResults } from "../job/failures.ts";
+import { newestResults } from "../runs/failures.ts";
 import { scheduleText } from "../job/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import { useNextStep } from "../parts/next-step.ts";

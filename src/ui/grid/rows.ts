@@ -10,7 +10,7 @@ import { problemOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn } from "../../client/advice/fleet.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { reached } from "../job/graph.ts";
+import { reached } from "../pipeline/graph.ts";
 
 export interface Row {
   readonly key: string;

@@ -13,7 +13,7 @@ import { useWatchedJob } from "../run/watch-job.ts";
 import { idOf, jobWithLog, type Run } from "../runs/runs.ts";
 import { adviceFor } from "../why/advice.ts";
 import { causeOf, sentenceOf, subjectOf, type Asked } from "../why/explain.ts";
-import type { Failure, Failures } from "./failures.ts";
+import type { Failure, Failures } from "../runs/failures.ts";
 
 export function FailedRuns({ own, upstream }: Failures) {
   const [first, ...others] = upstream;

@@ -11,7 +11,7 @@ import { PipelineGrid } from "../pipeline/grid.tsx";
 import { labelOf, type Run } from "../runs/run.ts";
 import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
-import { pipelineOf, type Node, type Pipeline } from "./graph.ts";
+import { pipelineOf, type Node, type Pipeline } from "../pipeline/graph.ts";
 import { tryText } from "../../client/facts/tries.ts";
 
 /** In rem. */

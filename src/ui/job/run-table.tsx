@@ -9,7 +9,7 @@ import { tryText, type Folded } from "../../client/facts/tries.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Mark } from "../parts/mark.tsx";
 import { Time } from "../parts/time.tsx";
-import { isPending } from "../run/pods.ts";
+import { isPending } from "../why/pods.ts";
 import { TryLinks } from "../run/try-links.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";

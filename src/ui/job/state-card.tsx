@@ -16,10 +16,10 @@ import { useCluster } from "../cluster/cluster.ts";
 import { Badge } from "../parts/badge.tsx";
 import { Time } from "../parts/time.tsx";
 import { CalendarLink } from "../periods/calendar.tsx";
-import { useKept } from "../periods/use-kept.ts";
+import { useKept } from "../runs/use-kept.ts";
 import { runsIn, useRuns } from "../runs/use-runs.ts";
 import { FailedRuns } from "./failed-run.tsx";
-import { failuresOf, isCovered, type JobRuns } from "./failures.ts";
+import { failuresOf, isCovered, type JobRuns } from "../runs/failures.ts";
 import { troublesOf } from "../../client/facts/troubles.ts";
 import { NextRun, useHeadline } from "./use-headline.ts";
 

@@ -3,8 +3,8 @@ import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
 import { lastOf } from "../../domain/ledger/open-times.ts";
 import { shownRanges } from "../../domain/requests/open-times-status.ts";
-import { useAfterAction } from "../actions/finished.ts";
-import { tryOut } from "../actions/steps.ts";
+import { useAfterAction } from "../dialog/finished.ts";
+import { tryOut } from "../dialog/steps.ts";
 import { setQuery, to, view } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
@@ -13,7 +13,7 @@ import { writtenSchedule } from "../runs/schedule.ts";
 import { namedIn, versionsBefore } from "../runs/surroundings.ts";
 import { SheetCells } from "./cells.tsx";
 import { Choice } from "./choice.tsx";
-import { periodsOfSheet } from "./periods.ts";
+import { periodsOfSheet } from "../books/periods.ts";
 import {
   isWithin,
   sheetAt,
@@ -23,8 +23,8 @@ import {
   type Sheet,
   type Slot,
   type Unit,
-} from "./sheet.ts";
-import { useKept, type KeptRecords } from "./use-kept.ts";
+} from "../books/sheet.ts";
+import { useKept, type KeptRecords } from "../runs/use-kept.ts";
 
 export function PeriodCalendar({ object }: { object: LockedCronJob }) {
   const [cluster, kept] = [useCluster(), useKept(object)];

@@ -12,10 +12,10 @@ import {
   standingText,
   type Group,
   type JobPeriod,
-} from "./periods.ts";
-import { isWithin, type Sheet, type Slot, type Unit } from "./sheet.ts";
-import { periodText } from "./texts.ts";
-import type { KeptRecords } from "./use-kept.ts";
+} from "../books/periods.ts";
+import { isWithin, type Sheet, type Slot, type Unit } from "../books/sheet.ts";
+import { periodText } from "../books/texts.ts";
+import type { KeptRecords } from "../runs/use-kept.ts";
 
 export interface SheetProps {
   readonly kept: KeptRecords;

@@ -10,21 +10,21 @@ import { isUndecided } from "../../domain/requests/resolve.ts";
 import { isManual } from "../../domain/schedule/spec.ts";
 import { Backfill } from "../actions/backfill.tsx";
 import { closeSpansButton } from "../actions/close-spans.tsx";
-import { askButton } from "../actions/question.tsx";
+import { askButton } from "../dialog/question.tsx";
 import { resolveButton } from "../actions/resolve.tsx";
 import { RetryButton } from "../actions/retry-open.tsx";
-import { mayChange } from "../actions/rights.ts";
-import { tryOut } from "../actions/steps.ts";
+import { mayChange } from "../dialog/rights.ts";
+import { tryOut } from "../dialog/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { Cells } from "../job/cells.tsx";
+import { Cells } from "../parts/cells.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { namedIn } from "../runs/surroundings.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import type { SheetProps } from "./cells.tsx";
-import { voidSkipTimes } from "./void-skips.ts";
+import { voidSkipTimes } from "../books/void-skips.ts";
 import { dailyCounts } from "./daily-counts.ts";
 import { PeriodList } from "./list.tsx";
-import { offersBackfill, offersRetry, rangeOf } from "./offered.ts";
+import { offersBackfill, offersRetry, rangeOf } from "../books/offered.ts";
 import {
   groupsOf,
   notablePeriods,
@@ -36,11 +36,11 @@ import {
   standingText,
   ticksWith,
   type JobPeriod,
-} from "./periods.ts";
+} from "../books/periods.ts";
 import { ProofButton } from "./proof.tsx";
-import { isWithin, joinedSlots, type Slot } from "./sheet.ts";
-import { periodText, verdictText } from "./texts.ts";
-import type { KeptRecords } from "./use-kept.ts";
+import { isWithin, joinedSlots, type Slot } from "../books/sheet.ts";
+import { periodText, verdictText } from "../books/texts.ts";
+import type { KeptRecords } from "../runs/use-kept.ts";
 
 /** A choice is a span of its own, which may end with another row after it than the sheet does. */
 function usePeriodsOf({ kept, periods: all, chosen, now }: SheetProps): readonly JobPeriod[] {

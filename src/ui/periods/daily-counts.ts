@@ -3,7 +3,7 @@ import { duration } from "../../base/text.ts";
 import { DAY_COLUMNS, type History } from "../../domain/formats/history.ts";
 import { MAX_PAST_RUNS } from "../../domain/history/history.ts";
 import { OUTCOMES, type Outcome } from "../../domain/formats/past-run.ts";
-import type { Slot } from "./sheet.ts";
+import type { Slot } from "../books/sheet.ts";
 
 const WORST_FIRST = ["Failed", "Stopped", "Missed", "Succeeded", "Skipped"] as const;
 

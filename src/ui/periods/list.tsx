@@ -14,9 +14,9 @@ import { idOf } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
 import { causeOf } from "../why/explain.ts";
 import type { SheetProps } from "./cells.tsx";
-import { hasRestarted, STANDINGS, type JobPeriod } from "./periods.ts";
-import { jobText, missingPartText, periodText, startText, stateText } from "./texts.ts";
-import type { KeptRecords } from "./use-kept.ts";
+import { hasRestarted, STANDINGS, type JobPeriod } from "../books/periods.ts";
+import { jobText, missingPartText, periodText, startText, stateText } from "../books/texts.ts";
+import type { KeptRecords } from "../runs/use-kept.ts";
 
 const [FIRST, MORE] = [5, 50];
 

@@ -4,11 +4,11 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import { periodRows } from "../../client/periods/rows.ts";
 import { periodEntry, periodsCsv, periodsSummary } from "../../client/periods/proof.ts";
-import { useAfterAction } from "../actions/finished.ts";
+import { useAfterAction } from "../dialog/finished.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { saveFile } from "../parts/save.ts";
-import { readRecords } from "../pipeline/records.ts";
-import type { Slot } from "./sheet.ts";
+import { readRecords } from "../cluster/records.ts";
+import type { Slot } from "../books/sheet.ts";
 
 export function ProofButton({
   object,

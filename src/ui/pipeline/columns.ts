@@ -1,6 +1,6 @@
 /** The runs of a pipeline, by job and scheduled time. Pure. */
 import { upstreamNames } from "../../domain/after/graph.ts";
-import { countedRuns, runFor, type Node } from "../job/graph.ts";
+import { countedRuns, runFor, type Node } from "./graph.ts";
 import { isBroken, type Run } from "../runs/run.ts";
 import { writtenSchedule } from "../runs/schedule.ts";
 import { beginAmong } from "../../client/periods/begins.ts";

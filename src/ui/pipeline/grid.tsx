@@ -2,7 +2,7 @@
 import { timeZoneOf } from "../../client/time/local.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 import { toJob } from "../address.ts";
-import { moveFocus } from "../grid/keys.ts";
+import { moveFocus } from "../parts/keys.ts";
 import { cityOf, DATE, dateText } from "../parts/clock.ts";
 import { knownZone, zonedTimeText } from "../parts/time.tsx";
 import { labelOf } from "../runs/run.ts";

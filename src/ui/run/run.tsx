@@ -12,11 +12,11 @@ import { durationText } from "./duration.ts";
 import { Events } from "./events.tsx";
 import { LogSystemLink } from "./log-system.tsx";
 import { Log, shownSource } from "./log.tsx";
-import { isPending } from "./pods.ts";
+import { isPending } from "../why/pods.ts";
 import { TryLinks } from "./try-links.tsx";
 import { useWatchedJob } from "./watch-job.ts";
 import { toJob } from "../address.ts";
-import { repairOf } from "../job/failures.ts";
+import { repairOf } from "../runs/failures.ts";
 import { isBroken, labelOf } from "../runs/run.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {

@@ -4,7 +4,7 @@ import { TROUBLE } from "../../api/trouble-texts.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { isPending, podFacts } from "../run/pods.ts";
+import { isPending, podFacts } from "./pods.ts";
 import type { Run } from "../runs/runs.ts";
 import { surroundingsIn } from "../runs/surroundings.ts";
 import { adviceFor } from "./advice.ts";

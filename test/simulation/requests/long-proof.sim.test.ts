@@ -3,8 +3,8 @@ import { expect, it } from "vitest";
 import { rfc3339 } from "../../../src/base/text.ts";
 import { runsOfLines } from "../../../src/domain/formats/past-run.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { periodsOfSheet, ticksWith } from "../../../src/ui/periods/periods.ts";
-import { sheetNamed } from "../../../src/ui/periods/sheet.ts";
+import { periodsOfSheet, ticksWith } from "../../../src/ui/books/periods.ts";
+import { sheetNamed } from "../../../src/ui/books/sheet.ts";
 import { withJobs, type World } from "./world.ts";
 import { blockWith } from "../../../tools/docs/blocks.ts";
 

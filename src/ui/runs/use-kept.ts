@@ -4,7 +4,7 @@ import type { Records } from "../../client/facts/records.ts";
 import { addRuns } from "../../domain/history/history.ts";
 import type { History } from "../../domain/formats/history.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
-import { useRecords } from "../runs/use-runs.ts";
+import { useRecords } from "./use-runs.ts";
 
 export type KeptRecords = Records & History;
 

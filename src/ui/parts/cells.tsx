@@ -1,6 +1,6 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { shownJobTime } from "../../client/time/local.ts";
-import { Mark } from "../parts/mark.tsx";
+import { Mark } from "./mark.tsx";
 import { labelOf } from "../runs/run.ts";
 import { idOf, type Run } from "../runs/runs.ts";
 import { toJob } from "../address.ts";

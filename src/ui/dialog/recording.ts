@@ -7,7 +7,7 @@ import { ANSWER_MS } from "../../client/view/presence.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-import { readRecords } from "../pipeline/records.ts";
+import { readRecords } from "../cluster/records.ts";
 import { changing, type Step } from "./steps.ts";
 
 const POLL_MS = 250;

@@ -1,16 +1,16 @@
 /** The page for a person who has signed in, until that login ends. */
 import { render, type JSX } from "preact";
 import { useState } from "preact/hooks";
-import type { AboutLogin } from "../../client/text/about.ts";
-import { noAnswer } from "../../kube/errors.ts";
-import { App } from "../app.tsx";
-import { openCluster } from "../cluster/cluster.ts";
-import { openScope } from "../cluster/scope.ts";
-import { createPageTransport, type Link } from "../cluster/transport.ts";
-import { askAbout } from "./about.ts";
-import { keepNote } from "./note.ts";
-import { keepRefreshed, refreshing, withRefresh, type Refresh } from "./refresh.ts";
-import { noteSignedIn, SIGNED_OUT, SignIn } from "./sign-in.tsx";
+import type { AboutLogin } from "../client/text/about.ts";
+import { noAnswer } from "../kube/errors.ts";
+import { App } from "./app.tsx";
+import { openCluster } from "./cluster/cluster.ts";
+import { openScope } from "./cluster/scope.ts";
+import { createPageTransport, type Link } from "./cluster/transport.ts";
+import { askAbout } from "./login/about.ts";
+import { keepNote } from "./login/note.ts";
+import { keepRefreshed, refreshing, withRefresh, type Refresh } from "./login/refresh.ts";
+import { noteSignedIn, SIGNED_OUT, SignIn } from "./login/sign-in.tsx";
 
 /** After a broken connection the page asks again, and another replica answers. */
 function linkByLogin(refresh: Refresh): Link {

@@ -5,8 +5,8 @@ import type { Action, Cause } from "../../client/advice/actions.ts";
 import { foldTries } from "../../client/facts/tries.ts";
 import { countsForFollowers } from "../../domain/after/results.ts";
 import { endOf, isLostInRestore } from "../../domain/ledger/lines.ts";
-import { isBroken, isResultOfTime, type Run } from "../runs/run.ts";
-import { writtenSchedule } from "../runs/schedule.ts";
+import { isBroken, isResultOfTime, type Run } from "./run.ts";
+import { writtenSchedule } from "./schedule.ts";
 import { beginAmong } from "../../client/periods/begins.ts";
 
 export interface JobRuns {

@@ -3,14 +3,14 @@ import { useEffect, useState } from "preact/hooks";
 import { briefOf } from "../../client/requests/retry-refusals.ts";
 import { nameOf } from "../../client/requests/stage.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { batchText } from "../actions/batches.ts";
-import { LateStart } from "../actions/late-start.tsx";
-import { Question } from "../actions/question.tsx";
-import { newId } from "../actions/steps.ts";
+import { batchText } from "./batches.ts";
+import { LateStart } from "./late-start.tsx";
+import { Question } from "../dialog/question.tsx";
+import { newId } from "../dialog/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { periodText } from "../periods/texts.ts";
+import { periodText } from "../books/texts.ts";
 import { planRerun, requestRerun, timesOf, type Rerun, type Wanted } from "./rerun.ts";
-import { warningsOf } from "./warnings.ts";
+import { warningsOf } from "./rerun-warnings.ts";
 
 export function FromHere(wanted: Omit<Wanted, "id">) {
   const { client, now } = useCluster();

@@ -12,9 +12,9 @@ import { Mark } from "../parts/mark.tsx";
 import { LogSystemLink } from "../run/log-system.tsx";
 import { idOf, jobWithLog, runIn, type Run } from "../runs/runs.ts";
 import { useRuns } from "../runs/use-runs.ts";
-import { sentenceOf, unknownText } from "./explain.ts";
-import { chosenCell, useKeys } from "./keys.ts";
-import { Why } from "./why.tsx";
+import { sentenceOf, unknownText } from "../why/explain.ts";
+import { chosenCell, useKeys } from "./panel-keys.ts";
+import { Why } from "../why/why.tsx";
 
 export function WhyPanel() {
   const { jobs } = useCluster();

@@ -2,7 +2,7 @@
 import type { DetailedPod } from "../../api/pod.ts";
 import { sourcesIn } from "../../domain/history/container-log.ts";
 import { podsOfJob, podTrouble, type Found } from "../../domain/job/pods.ts";
-import { codeFact, type Fact } from "../why/facts.ts";
+import { codeFact, type Fact } from "./facts.ts";
 
 /** No container of the Job has started. Without pods, only a warning proves that, because the user may not see them. */
 export function isPending(

@@ -18,11 +18,11 @@ import { asManual } from "../../domain/ledger/request-queue.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
-import { retryOfBatch, type Batch } from "../actions/batches.ts";
-import { changing, type Step } from "../actions/steps.ts";
+import { retryOfBatch, type Batch } from "./batches.ts";
+import { changing, type Step } from "../dialog/steps.ts";
 import { withBackfillFacts, withUnrecordedJobs } from "../../client/cluster/records.ts";
 import { historyIn } from "../cluster/histories.ts";
-import { readRecords } from "./records.ts";
+import { readRecords } from "../cluster/records.ts";
 
 export interface Wanted {
   readonly object: LockedCronJob;

@@ -8,14 +8,14 @@ import { progressText } from "../../client/advice/requests.ts";
 import { cancellationOf } from "../../domain/requests/queued-request.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { askButton, Question } from "../actions/question.tsx";
-import { mayChange } from "../actions/rights.ts";
-import { changing } from "../actions/steps.ts";
+import { askButton, Question } from "../dialog/question.tsx";
+import { mayChange } from "../dialog/rights.ts";
+import { changing } from "../dialog/steps.ts";
 import { toJob } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { Time } from "../parts/time.tsx";
-import { goesOn, refusalsOf, type Listed } from "./listed.ts";
-import { useRequests } from "./use-requests.ts";
+import { goesOn, refusalsOf, type Listed } from "../requests/listed.ts";
+import { useRequests } from "../requests/use-requests.ts";
 
 /** A refusal stays in sight for so long, because its dialog may have been closed before it. */
 const REFUSAL_MS = 3_600_000;

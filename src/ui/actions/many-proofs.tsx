@@ -6,12 +6,12 @@ import { proofOf, proofsCsv, proofsSummary, type JobProof } from "../../client/p
 import { spanIn } from "../../client/time/local.ts";
 import { refusalOf, Refusal } from "../../domain/requests/change.ts";
 import { objectKey } from "../../kube/resources.ts";
-import { TimeField, TimeHint } from "../actions/fields.tsx";
-import { Question } from "../actions/question.tsx";
-import type { Step } from "../actions/steps.ts";
+import { TimeField, TimeHint } from "../dialog/fields.tsx";
+import { Question } from "../dialog/question.tsx";
+import type { Step } from "../dialog/steps.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { saveFile } from "../parts/save.ts";
-import { readRecords } from "../pipeline/records.ts";
+import { readRecords } from "../cluster/records.ts";
 
 const FIELDS = { from: "From", to: "To" };
 
