@@ -70,6 +70,10 @@ export const FOLDERS: Readonly<Record<string, readonly string[]>> = {
     "resources.ts", "errors.ts", "kinds.ts", "verbs.ts", "within.ts", "auth", "transport", "watch", "log.ts", "client.ts",
     "connect.ts", "events", "dry-run.ts", "history.ts", "index.ts",
   ],
+  ui: [
+    "tree.ts", "address.ts", "cluster", "runs", "parts", "books", "requests", "login", "dialog", "actions", "why", "run", "periods",
+    "pipeline", "locks", "job", "grid", "next", "app.tsx", "signed-in.tsx", "main.tsx", "headlamp",
+  ],
 };
 
 /** They open stored data, and so import migrations/, which lies above them because it needs the rules of lines and cursors. */
