@@ -13,8 +13,8 @@ export const LATE: Rows = {
     "If the work is still to do: `lockedcron trigger NAME`. Otherwise delete the job.",
   ],
   BackfillCancelled: [
-    "A person cancelled a backfill or a retry before all its runs had started, or a deploy removed its annotation.",
-    "If the runs are still needed, the message has the command that starts them.",
+    "Its request was cancelled before all its runs had started.",
+    "If the runs are still needed, the message has the command that starts them. It also says who cancelled it. A deploy that removes the annotation `backfill` does that, too.",
   ],
   CatchUpLimit: [
     "More runs were late than `catchUp.limit` allows. The oldest do not start.",
@@ -33,7 +33,7 @@ export const LATE: Rows = {
     "Find out why the active run takes so long, or run less often.",
   ],
   LaunchInProgress: [
-    "The Job of the last run is being created, or its end is being recorded. This run waits.",
+    "The operator has still to record a step of the last run. This run waits.",
     "Nothing.",
   ],
   LockHeld: [
@@ -45,7 +45,7 @@ export const LATE: Rows = {
     "The message says why.",
   ],
   MutexBusy: [
-    "Another run held the mutex, or others held all slots of the semaphore. A run waits for `lock.waitSeconds`, then it is missed.",
+    "Other runs held a lock that it needs. A run waits for `lock.waitSeconds`, then it is missed.",
     "Start one of the jobs at another time, or raise `lock.waitSeconds`.",
   ],
   NoQuorum: [
@@ -61,12 +61,12 @@ export const LATE: Rows = {
     "Run less often, or raise `queueLimit`.",
   ],
   RequestRefused: [
-    "The operator has refused a backfill, a retry, a confirmation or a skip. The event says why.",
+    "The operator has refused a request of a person. The event says why.",
     "Remove the cause, and ask again with a new id.",
   ],
   RetryCancelled: [
-    "A newer time is due, `retry` was removed, another run has done a part of the period, or the job was restored or created again. So the next try of a failed run does not start.",
-    "To retry the time: `lockedcron retry NAME`.",
+    "This further try of a failed run was cancelled.",
+    "The message has the cause, such as a newer run. To retry the time: `lockedcron retry NAME`.",
   ],
   RetryDelay: [
     "The run has failed, and its next try waits for the delay of `retry`.",
@@ -77,13 +77,13 @@ export const LATE: Rows = {
     "The message says why.",
   ],
   ScheduleGoesFirst: [
-    "The schedule has still to start or to skip the next time of a backfill, or a waiting try has the period of that skipped time. The backfill waits.",
+    "The schedule has still to deal with the next time of a backfill. The backfill waits.",
     "Nothing.",
   ],
   ScheduleChanged: ["The schedule was edited, and does not have this time any more.", "Nothing."],
   Superseded: [
-    "Several runs were late, and only the latest starts, or another request replaced it in the annotation.",
-    "If the time is open, retry it. To start each of them, set `catchUp.policy: All`.",
+    "Something newer has taken its place before it started.",
+    "The message says what. If the time is open, retry it. To start each late run, set `catchUp.policy: All`.",
   ],
   Suspended: ["The job was suspended.", "To start runs again: `lockedcron resume NAME`."],
   TooLate: [
@@ -91,15 +91,15 @@ export const LATE: Rows = {
     "To let runs start later, raise `startingDeadlineSeconds`.",
   ],
   UpstreamFailed: [
-    "A job in `after` has failed or missed this time, or had no run for it. The run waits for a retry of that job, and then it is missed.",
+    "A job in `after` has no success for this time. The run waits for a retry of that job, and then it is missed.",
     "Retry that time in that job, or backfill it if it had no run. If this run was missed already, do the same for it.",
   ],
   UpstreamPending: [
-    "A job in `after` has still to start, finish or retry this time, or the run that replaces it. The run waits.",
+    "A job in `after` has not finished the run that this one needs. The run waits.",
     "Look at the status of the job that the message names.",
   ],
   UpstreamSkipped: [
-    "A job in `after` with the same times has left out this one, because of a person, an edit or its own policy. After a policy, a job that needs each time has `UpstreamFailed` instead.",
+    "A job in `after` with the same times has left out this one on purpose. If a policy did that, a job that needs each time has `UpstreamFailed` instead.",
     "Nothing.",
   ],
 };
@@ -181,6 +181,10 @@ export const WELL: Rows = {
   TemplateTaken: ["The API server accepts the Job."],
   Triggered: ["You asked for this run."],
 };
+
+/** Only the operator's message has the cause of this reason, so a view shows that message at once. */
+export const needsMessage = (reason: string): boolean =>
+  reason in TROUBLE || reason === "RetryCancelled" || reason === "BackfillCancelled";
 
 const ROWS = new Map(
   [TROUBLE, LATE, WELL]

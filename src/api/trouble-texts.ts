@@ -8,11 +8,11 @@ export const TROUBLE: Rows = {
     "Find out why it took so long, or raise the limit. Then run `lockedcron retry NAME`.",
   ],
   BackupIncomplete: [
-    "The job was restored from a backup that lacked something, or had something that cannot be read.",
+    "The job was restored from a backup that did not give back all its records.",
     "Follow the message. Then run `lockedcron restored NAME --dismiss`.",
   ],
   CalendarDoubtful: [
-    "A calendar in `excludes` has events that may be working days, or that have a mistake. No run starts during them.",
+    "A calendar in `excludes` has events that are not clearly days off. No run starts during them.",
     "[Choose the events](../calendars.md#choose-events) that count, or correct the file. `lockedcron lint` names them.",
   ],
   CalendarOutdated: [
@@ -20,11 +20,11 @@ export const TROUBLE: Rows = {
     "The operator tries again. If a run must not start on a new date, suspend the LockedCronJob.",
   ],
   CalendarRunsOut: [
-    "A calendar in `excludes` ends within 30 days, or has ended. Later runs start on holidays too.",
+    "A calendar in `excludes` has less than 30 days left. Runs after its end start on holidays too.",
     "Ask your administrator to [add the next days](../calendars.md#when-a-calendar-runs-out).",
   ],
   CalendarUnavailable: [
-    "A calendar in `excludes` does not exist or cannot be read, or `only` chooses none of its events. No run starts.",
+    "A calendar in `excludes` cannot be used. No run starts.",
     "Ask your administrator for the [calendar](../calendars.md#not-on-holidays). The message says what is wrong.",
   ],
   CheckpointRefused: [
@@ -93,7 +93,7 @@ export const TROUBLE: Rows = {
     "Change `fleet.cluster` in the chart of one of them.",
   ],
   HeartbeatFailed: [
-    "`spec.heartbeat` is true, but the monitoring service refused the report of a run, or the operator has no URL for it.",
+    "`spec.heartbeat` is true, but the monitoring service did not get the report of a run.",
     "Read the message. The runs themselves are not affected.",
   ],
   InvalidAnnotation: [
@@ -101,7 +101,7 @@ export const TROUBLE: Rows = {
     "The message says what to write.",
   ],
   "JobGone MissingJob": [
-    "A person or a program deleted its Job before the operator saw its end.",
+    "Its Job was deleted before the operator saw its end.",
     "Check whether its work is done. If it is not, run `lockedcron retry NAME`.",
   ],
   ContinuedElsewhere: [
@@ -117,23 +117,23 @@ export const TROUBLE: Rows = {
     "Delete the old job, and backfill what it has not done.",
   ],
   RenameRefused: [
-    "The annotation `lockedcron.io/formerly` has no valid name, another job names the same one, or the job is in a fleet. No run starts.",
-    "Follow the message.",
+    "The operator cannot continue the job that the annotation `lockedcron.io/formerly` names. No run starts.",
+    "Follow the message. The annotation needs a valid name that no other job has there, and the job must not be in a fleet.",
   ],
   LedgerBlocked: [
     "The Ledger is being deleted, but another finalizer keeps it. No run starts.",
     "Remove the finalizer that the message names.",
   ],
   LedgerUnreadable: [
-    "The ledger is from a newer version, or corrupt. While a condition says so, no run starts.",
-    "Upgrade this replica, or follow the message.",
+    "The operator cannot read the ledger. While a condition says so, no run starts.",
+    "If the ledger is from a newer version, upgrade this replica. If it is corrupt, follow the message.",
   ],
   MigrationFailed: [
     "The operator cannot move a ledger or mutex out of its Lease. Runs that need it wait.",
     "Remove the cause that the message names. See the [upgrade steps](../upgrade-from-0.1.md#upgrade-steps-from-build-1).",
   ],
   NoRecentSuccess: [
-    "Scheduled times keep passing, and no run succeeds. The runs fail, hang, are stopped or do not start.",
+    "Scheduled times keep passing, and no run succeeds.",
     "See [On call](../on-call.md#lockedcronjobsuccessoverdue).",
   ],
   SuccessDeadlineMissed: [
@@ -148,10 +148,7 @@ export const TROUBLE: Rows = {
     "Another program holds the lock of an active run in Redis. The cluster still prevents a second run.",
     "See [On call](../on-call.md#lockedcronlockslost).",
   ],
-  LockStuck: [
-    "A key in Redis blocks the lock for a long time, or for ever.",
-    "Follow the message. It names the key.",
-  ],
+  LockStuck: ["A key in Redis keeps blocking the lock.", "Follow the message. It names the key."],
   MarkIgnored: [
     "The checkpoint of this job in Redis has a time in the future. The operator ignores it, and runs continue.",
     "Check the clocks of the nodes, and who else writes to this Redis.",
@@ -177,8 +174,8 @@ export const TROUBLE: Rows = {
     "Check the date. `0 0 31 2 *` is 31 February.",
   ],
   NeverStarted: [
-    "Its pods did not start within `pendingTimeoutSeconds`, or could not start from a template that has changed since. The run has failed.",
-    "Correct what the message names. Then run `lockedcron retry NAME`.",
+    "Its pods did not start. The run has failed.",
+    "Correct what the message names. Then run `lockedcron retry NAME`. A run waits for its pods for `pendingTimeoutSeconds`, or until the template has changed and the next time is due.",
   ],
   NoBusinessDay: [
     "The job has `businessDays`, and `excludes` leaves none in 366 days. No run starts.",
@@ -229,7 +226,7 @@ export const TROUBLE: Rows = {
     "If a run must still be left out, skip its new time. Remove the old skip with `lockedcron skip --undo`.",
   ],
   RunsAffected: [
-    "At a clock change in the next year, some times do not run, or run twice.",
+    "At a clock change in the next year, some times do not get exactly one run.",
     "Set `dstPolicy: RunOnce`. See [When clocks change](../schedules.md#when-clocks-change).",
   ],
   RunsOutsideFleet: [
@@ -269,8 +266,8 @@ export const TROUBLE: Rows = {
     "Correct the name. `lockedcron fleet status` lists the clusters.",
   ],
   UnknownTimeZone: [
-    "The time zone does not exist, or the CronJob to take over needs a `timeZone`.",
-    "The message suggests a name. Capital letters matter.",
+    "The job has no time zone that the operator knows.",
+    "The message suggests a name. Capital letters matter. A CronJob to take over may need a `timeZone`.",
   ],
   UnparseableSchedule: [
     "The schedule is not valid. No run starts.",
@@ -285,8 +282,8 @@ export const TROUBLE: Rows = {
     "Create that job, or correct the name.",
   ],
   UpstreamUnusable: [
-    "A job in `after` has `fleet`, or more than 100 jobs come before this one. No scheduled run starts.",
-    "See the [limits](../run-policies.md#run-b-after-a).",
+    "The operator cannot follow the jobs in `after`. No scheduled run starts.",
+    "None of them may have `fleet`, and at most 100 jobs may come before this one. See the [limits](../run-policies.md#run-b-after-a).",
   ],
   VotesLost: [
     "Most voters of the fleet do not answer. No run of the fleet starts.",

@@ -79,11 +79,11 @@ describe("a run is explained in one sentence", () => {
       }),
     ],
     [
-      "The run of Thu 1 Jan, 12:00 did not start: another run held the mutex, or others held all slots of the semaphore.",
+      "The run of Thu 1 Jan, 12:00 did not start: other runs held a lock that it needs.",
       asked({ reason: Reason.MutexBusy }, { lock: { mutexes: ["db"], waitSeconds: 3_600 } }),
     ],
     [
-      "3 runs up to Thu 1 Jan, 12:00 did not start: several runs were late, and only the latest starts, or another request replaced it in the annotation.",
+      "3 runs up to Thu 1 Jan, 12:00 did not start: the schedule had gone on to a newer time.",
       asked({
         reason: Reason.Superseded,
         count: 3,

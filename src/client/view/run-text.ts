@@ -14,6 +14,7 @@ import { evictionAdvice, exitText, wasEvicted } from "../text/exit.ts";
 import { clauseOf } from "../text/meaning.ts";
 import { requesterText } from "../text/requested.ts";
 import { tryText } from "../facts/tries.ts";
+import { whySuperseded } from "./superseded.ts";
 
 interface NamedRun {
   readonly replica?: string | undefined;
@@ -103,5 +104,6 @@ export function endCause(object: LockedCronJob, run: PastRun): string | undefine
   const reason = mayHaveFinished(run) ? Reason.MayHaveFinished : run.reason;
   const exit = exitText(run.exitCode, run.exitReason);
   if (reason === "" || reason === Reason.JobFinished) return exit;
+  if (reason === Reason.Superseded) return whySuperseded(object, run);
   return JOB_REASONS[reason] ?? clauseOf(reason, object) ?? exit ?? reason;
 }

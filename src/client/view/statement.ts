@@ -13,7 +13,7 @@ import { countOf, isRepeatable } from "../../domain/ledger/open-times.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { oldestWaiting } from "../../domain/status/oldest-waiting.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
-import { TROUBLE } from "../../api/trouble-texts.ts";
+import { needsMessage } from "../../api/reason-texts.ts";
 import { shownJobTime } from "../time/local.ts";
 import { actionsFor, type Action } from "../advice/actions.ts";
 import { activeIn } from "../advice/fleet.ts";
@@ -122,7 +122,7 @@ export function endStatement(object: LockedCronJob, run: PastRun): Statement {
     reason: outcome,
     sentence: endSentence(object, run),
     details: outcome === "Succeeded" ? undefined : told && withoutChoices(told.message),
-    needsDetails: reason in TROUBLE || told?.reason === Reason.MayHaveFinished,
+    needsDetails: needsMessage(reason) || told?.reason === Reason.MayHaveFinished,
     actions: [],
   };
 }

@@ -88,12 +88,11 @@ export function retryWanted({ retry, request, tick }: Candidate, input: GateInpu
     return { is: "skip", reason: Reason.StopRequested, message: `a person stopped Job ${stopped}` };
   }
   if (isOvertaken(input, retry)) {
-    const message =
-      "a run of another time, or a person, may have done a part of its period meanwhile";
+    const message = "a part of its period may have been done meanwhile";
     return { is: "skip", reason: Reason.RetryCancelled, message };
   }
   if (tryOf(request) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
-  const message = "retry was removed, or its limit was lowered";
+  const message = owner.spec.retry ? "retry.limit was lowered" : "retry was removed from the spec";
   return { is: "skip", reason: Reason.RetryCancelled, message };
 }
 

@@ -70,7 +70,7 @@ function FailedRun({ failure, children }: { failure: Failure; children?: Compone
         object={object}
         actions={[]}
         details={run.message}
-        isOpen={run.reason === Reason.NeverStarted}
+        isOpen={run.reason === Reason.NeverStarted || run.reason === Reason.RetryCancelled}
       >
         {!isRepeated && run.reason !== Reason.AlreadyPast && (
           <RunActions object={object} run={run} isOfOther={children !== undefined} />

@@ -1,6 +1,6 @@
 /** What happened to a run, why, and what to do. */
 import type { ComponentChildren } from "preact";
-import { TROUBLE } from "../../api/trouble-texts.ts";
+import { needsMessage } from "../../api/reason-texts.ts";
 import type { LockedCronJob, Pod } from "../../api/types.ts";
 import { isEnding, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { useCluster } from "../cluster/cluster.ts";
@@ -46,7 +46,7 @@ export function Why({ object, run, found, pod = found?.pods.at(-1), children }: 
           object={object}
           actions={actions}
           details={run.message}
-          isOpen={run.reason in TROUBLE}
+          isOpen={needsMessage(run.reason)}
         />
 
         {children}
