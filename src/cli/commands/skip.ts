@@ -29,7 +29,10 @@ ${TIME_DETAILS}`,
   operand: NAMES,
   flags: [
     RUN,
-    { name: "next", help: "The next scheduled time." },
+    {
+      name: "next",
+      help: "The next scheduled time. During a pause, the first run that would start after it.",
+    },
     ...SPAN_FLAGS,
     NOTE,
     { name: "undo", help: "Take back the skip of a coming time." },
@@ -56,11 +59,14 @@ ${TIME_DETAILS}`,
 
 async function changeFor(cluster: Cluster, call: Call): ReturnType<WordCommand["changeFor"]> {
   const isUndo = call.switches.has("undo");
-  const { named } = isUndo ? await readSurroundings(cluster.client, await read(cluster, call)) : {};
+  const { named } =
+    isUndo || call.switches.has("next")
+      ? await readSurroundings(cluster.client, await read(cluster, call))
+      : {};
   const changeOf = isUndo ? unskipRequested : skipRequested;
   let next: string | undefined;
   return (records: Records, word: Word, now: number): WordChange => {
-    if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now));
+    if (call.switches.has("next")) next ??= rfc3339(comingTime(records, now, named));
     return changeOf(records, { ...word, run: next ?? word.run }, now, named);
   };
 }

@@ -3,6 +3,8 @@ import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/ledger/lines.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { withList } from "../../domain/ledger/open-times.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
 import { isResolved } from "../../domain/requests/taken.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import { queuedResolutions } from "../../domain/requests/queued-request.ts";
@@ -10,7 +12,9 @@ import { isUndecided, MAX_SKIPS } from "../../domain/requests/resolve.ts";
 import { skipAt, voidSkips } from "../../domain/periods/open-times/skips.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime } from "../time/local.ts";
-import { chainOf, skipsOf, type SeenNamed } from "../facts/coming-times.ts";
+import { clusterPauseOf, ownPauses } from "../facts/pauses.ts";
+import { forecastsOf } from "../forecast/forecast.ts";
+import { chainOf, knownTimes, skipsOf, type SeenNamed } from "../facts/coming-times.ts";
 import type { Records } from "../facts/records.ts";
 import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../facts/moved.ts";
 import { outcomeIn, periodRowAt, timeNamed } from "../periods/rows.ts";
@@ -144,8 +148,42 @@ function refuseSkip(records: Records, tick: number): void {
     );
 }
 
-/** The first scheduled time that is not due yet, also if it is skipped. So the same command, typed twice, skips one run. @throws Refusal */
-export function comingTime({ object, ledger }: Records, now: number): number {
+/**
+ * The run that the views call next, if a pause has a say in that. A daily job is paused from Monday to Thursday noon. Its next run is
+ * Thursday's, which starts on resume. To skip Tuesday's would change nothing.
+ */
+function nextAfterPause(
+  { object, ledger }: Records,
+  now: number,
+  named: SeenNamed | undefined,
+): number | undefined {
+  const isHeld = isStopped(object, ledger, now) || clusterPauseOf(object, now) !== undefined;
+  if (!isHeld && ownPauses({ object, ledger }, now).length === 0) return undefined;
+  const unskipped = { object, ledger: withList(ledger, { skips: undefined }) };
+  const { schedule } = knownTimes(unskipped, now, named);
+  const next = forecastsOf(unskipped, now, MOST_DUE, named).find(
+    ({ source, tick }) =>
+      source === "Schedule" && isUndecided(ledger, tick) && (isHeld || schedule.dueAt(tick) > now),
+  );
+  if (next?.isUnsure && (hasHiddenTimes(object) || hasHiddenMoves(object)))
+    throw new Refusal(
+      `--next: which run of ${object.metadata.name} starts after its pause is unknown here. Name it, such as --run ${jobTime(object, next.tick)}`,
+    );
+  return next?.tick;
+}
+
+/** Behind a longer queue, the next run is the next one of the schedule. */
+const MOST_DUE = 10;
+
+/**
+ * The first scheduled time that is not due yet, or that starts after a pause, also if it is skipped. So the same command, typed twice,
+ * skips one run.
+ * @throws Refusal
+ */
+export function comingTime(records: Records, now: number, named?: SeenNamed): number {
+  const { object, ledger } = records;
+  const afterPause = nextAfterPause(records, now, named);
+  if (afterPause !== undefined) return afterPause;
   const { from, schedule } = backlogOf(ledger, scheduleOf(object));
   const written = schedule.next(schedule.lastDue(from, now) ?? from);
   const { metadata, status } = object;

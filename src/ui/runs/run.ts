@@ -16,6 +16,8 @@ export interface Run extends Omit<PastRun, "outcome"> {
   message?: string;
   /** What has become of its scheduled time, in a job with a list of open times. */
   timeState?: OutcomeState;
+  /** The Job of a manual run that may have done the work of its time. */
+  manualJob?: string;
   /** A later Job has the name of its own, which a person has deleted. */
   isNameReused?: true;
   /** What it waits for. */

@@ -29,7 +29,9 @@ import type { Run } from "./run.ts";
 import { scheduleOf, dueAtOf } from "./schedule.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
 import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/forecast/forecast.ts";
-import { openBackfills } from "../../client/facts/requests.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { isUndecided } from "../../domain/requests/resolve.ts";
+import { openBackfills, type OpenBackfill } from "../../client/facts/requests.ts";
 
 export type { Run, State } from "./run.ts";
 
@@ -71,12 +73,12 @@ export function runsOf({ object, ledger, history, named }: Known, now: number): 
     if (one.by === "operator") return one.run.ended === true ? [] : activeRun(object, one.run);
     return one.by === "person" && one.entry !== undefined ? externalRun(one.entry) : [];
   });
+  const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
   const requested = [
     ...requestedRuns(object, ledger, now),
-    ...repeatedRuns(object, ledger, now),
+    ...repeatedRuns({ object, ledger }, [...active, ...coming], now),
     ...nextTries(object, ledger),
   ];
-  const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
   const here = withReusedNames([
     ...known.filter((run) => !isCancelledRepeat(run, known)),
     ...active,
@@ -99,7 +101,8 @@ function pastRuns(
   past: readonly PastRun[],
 ): Run[] {
   const runs = past.map((run) => pastRun(object, withConfirmation(object, run)));
-  if (ledger?.openTimes === undefined) return runs;
+  const hasRepair = past.some(({ mayHaveDone }) => mayHaveDone !== undefined);
+  if (ledger?.openTimes === undefined && !hasRepair) return runs;
   const outcomes = outcomesOf({ owner: object, ledger, past }, { most: 1 });
   const newest = new Map(past.map((run) => [run.tick, run]));
   for (const [tick, { line, listed }] of outcomes) {
@@ -107,7 +110,10 @@ function pastRuns(
     if (own && (listed ? own.outcome === "Succeeded" : isResolution(line) && !isResolution(own)))
       runs.push(pastRun(object, line));
   }
-  return runs.map((run) => present({ ...run, timeState: outcomes.get(run.tick)?.state }));
+  return runs.map((run) => {
+    const { state: timeState, manualJob } = outcomes.get(run.tick) ?? {};
+    return present({ ...run, timeState, manualJob });
+  });
 }
 
 const isCancelled = ({ state, reason, manual }: Run): boolean =>
@@ -223,10 +229,18 @@ function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: n
   });
 }
 
-/** The next run of each retry and backfill. With a calendar, only the operator can tell its time. */
-const repeatedRuns = (object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] =>
+/**
+ * The next run of each retry and backfill. With a calendar, only the operator can tell its time.
+ *
+ * A request passes a time that gets a run after it was made. `load` fails on Monday, `report` waits for it, and a person retries `load`
+ * twice with the jobs after it. Then `report` has a scheduled run and two requests for Monday, and starts one Job.
+ * @param others the runs that are active or due
+ */
+const repeatedRuns = ({ object, ledger }: Seen, others: readonly Run[], now: number): Run[] =>
   openBackfills({ object, ledger }, now)
     .filter(({ request }) => request !== undefined || !hasCalendar(object))
+    .filter((one, i, all) => all.findIndex(({ next }) => next === one.next) === i)
+    .filter((one) => !others.some((run) => isRunFor(one, run, ledger)))
     .map(({ next: tick, job, id, request }) => ({
       tick,
       job,
@@ -237,6 +251,16 @@ const repeatedRuns = (object: LockedCronJob, ledger: Ledger | undefined, now: nu
       }),
       ...waitsFor(object, job),
     }));
+
+function isRunFor({ next, request }: OpenBackfill, run: Run, ledger: Ledger | undefined): boolean {
+  const { tick, state, token, manual, count } = run;
+  if (state === "Planned" || manual === "trigger") return false;
+  if (token !== undefined) return tick === next && token > (request?.token ?? Infinity);
+  // Runs that wait together have one row, at the last of them.
+  return count === undefined || ledger === undefined
+    ? tick === next
+    : next <= tick && isUndecided(ledger, next);
+}
 
 const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
   waitingTries({ object, ledger }).map((run) => ({

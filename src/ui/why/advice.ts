@@ -1,6 +1,6 @@
 /** What to do about a run. */
 import { Reason } from "../../api/reasons.ts";
-import { actionsFor, type Action } from "../../client/advice/actions.ts";
+import { actionsFor, manualWorkText, type Action } from "../../client/advice/actions.ts";
 import { todoOf } from "../../client/text/meaning.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
 import { withRepairs } from "../../client/view/held-up.ts";
@@ -33,6 +33,8 @@ export function adviceFor(asked: Asked & Surroundings): {
   if (isOld) return { actions: [] };
   const cause = { ...run, reason, lacks: run.on && waitOf(object, run.job)?.lacks };
   const actions = withRepairs(asked, cause, actionsFor(object, cause));
+  const repair = manualWorkText(object, run);
+  if (repair !== undefined) return { text: `${repair} ${HINTS[Reason.MayHaveFinished]}`, actions };
   const hasNoJob = ["Waiting", "Missed", "Skipped"].includes(run.state);
   return {
     text: HINTS[reason] ?? (hasNoJob && !actions[0] ? todoOf(reason) : undefined),
