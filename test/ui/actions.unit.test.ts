@@ -14,8 +14,12 @@ test("a failure of one does not stop the others, and closing stops the rest", as
   const step = (text: string) => () => Promise.resolve(text);
   const steps = [step("a"), () => Promise.reject(new Error("b is refused")), step("c"), step("d")];
   const isWanted = (): boolean => (told.at(-1)?.done.length ?? 0) < 2;
-  await carryOut(steps, (progress) => told.push(progress), isWanted);
-  expect(told.at(-1)).toEqual({ count: 4, done: ["a", "c"], failed: ["b is refused"] });
+  await carryOut(steps, { tell: (progress) => told.push(progress), isWanted });
+  expect(told.at(-1)).toEqual({
+    count: 4,
+    done: ["a", "c"],
+    failed: [{ text: "b is refused", again: steps[1] }],
+  });
 });
 
 test("a change decides by the newest state of the object that the person has seen", async () => {

@@ -10,7 +10,7 @@ import {
   type SpecChange,
 } from "../../tools/lab/lab.ts";
 import { resources } from "../../src/kube/kinds.ts";
-import { planRerun, requestRerun } from "../../src/ui/actions/rerun.ts";
+import { planRerun, requestRerun, retryFromHere } from "../../src/ui/actions/rerun.ts";
 import { readRecords } from "../../src/ui/cluster/records.ts";
 import { until } from "../../tools/until.ts";
 import { operatorIn } from "../crd/operated.ts";
@@ -297,7 +297,7 @@ it("names the failed job that a plan leaves out", async () => {
     name: "d-sum",
   });
   const { past } = await readRecords(site.admin, object);
-  const wanted = { object, ticks: [past[0]?.tick ?? NaN], isRetry: true, id: "one" };
+  const wanted = retryFromHere(object, [past[0]?.tick ?? NaN], "one");
   expect((await planRerun(site.admin, wanted, Date.now())).obstacles).toEqual(["d-load"]);
 });
 
@@ -318,12 +318,11 @@ it("a repair that has failed too can be repeated while a later job still waits",
       () => site.admin.get(resources.lockedCronJobs, follower.metadata),
       (later) => later.status?.waiting?.[0]?.reason === "UpstreamFailed",
     );
-    const wanted = {
+    const wanted = retryFromHere(
       object,
-      ticks: [Date.parse(status?.lastScheduleTime ?? "")],
-      isRetry: true,
-      id: `e${failures}`,
-    };
+      [Date.parse(status?.lastScheduleTime ?? "")],
+      `e${failures}`,
+    );
     const plan = await planRerun(site.admin, wanted, Date.now());
     expect(await requestRerun(site.admin, plan, Date.now)()).toContain("are requested");
   }

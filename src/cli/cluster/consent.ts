@@ -1,6 +1,7 @@
 /** The one rule for asking: a command that may repeat finished work says what, and needs an answer or `--yes`. */
 import type { Seen } from "../../client/facts/records.ts";
 import type { AskingChange, Question } from "../../client/requests/question.ts";
+import { newsFor, refuseNews } from "../../client/requests/news.ts";
 import { Refusal } from "../../domain/requests/change.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 import type { Named } from "./cluster.ts";
@@ -47,7 +48,7 @@ export async function askToGoOn(ask: NonNullable<Io["ask"]>, text: string): Prom
 
 /**
  * As `carryOut`, with the question of the change. A person reads it at 01:59 and answers at 02:05, when the night has succeeded too. So
- * the command decides again after each answer, and asks again if the facts have changed.
+ * the command decides again after each answer, and asks again if the question has changed. It refuses if other facts have.
  */
 export function carryOutIfAgreed<Read extends Seen, Result extends AskingChange>(
   named: Named,
@@ -56,18 +57,22 @@ export function carryOutIfAgreed<Read extends Seen, Result extends AskingChange>
   read: () => Promise<Read>,
   changeOf: (seen: Read) => Result | Promise<Result>,
 ): Promise<Read & Result> {
-  let agreed: string | undefined;
+  let agreed: { text: string; seen: Seen } | undefined;
   async function readAgreed(): Promise<Read & { change: Result }> {
     for (;;) {
       const seen = await read();
       const change = await changeOf(seen);
       const { question } = change;
+      const news = newsFor(change, agreed?.seen);
       const isSettled =
         question === undefined ||
-        textOf(question) === agreed ||
-        !(await requireConsent(call, io, question));
-      if (isSettled) return { ...seen, change };
-      agreed = textOf(question);
+        textOf(question) === agreed?.text ||
+        !(await requireConsent(call, io, { ...question, about: [...news, ...question.about] }));
+      if (isSettled) {
+        refuseNews(change, agreed?.seen);
+        return { ...seen, change };
+      }
+      agreed = { text: textOf(question), seen };
     }
   }
   return carryOut(named, io, readAgreed, ({ change }) => change);

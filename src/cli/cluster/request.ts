@@ -9,9 +9,10 @@ import type { Seen } from "../../client/facts/records.ts";
 import { waitOf, whyWaiting, waitText } from "../../client/view/waiting.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { hasReason, isKubeError } from "../../kube/errors.ts";
-import { readSeen, withUser } from "../../client/cluster/ask.ts";
+import { readSeen, withLostReply, withUser } from "../../client/cluster/ask.ts";
 import { change, lockedCronJobs, type Cluster } from "./cluster.ts";
 import { requireConsent } from "./consent.ts";
+import { withWayToRepeat } from "./write.ts";
 import type { Call, Flag, Io } from "../framework/command.ts";
 
 export const ID: Flag = {
@@ -46,7 +47,8 @@ export async function readOrRequest(
     if (unchecked === undefined || !hasReason(error, "Forbidden")) throw error;
     await requireConsent(call, io, uncheckedQuestion(keyOf(cluster.namespace, name)));
     const annotations = await withUser(cluster.client, unchecked);
-    await change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
+    const write = change({ ...cluster, name }, lockedCronJobs, { metadata: { annotations } });
+    await withWayToRepeat(withLostReply(write), annotations);
     await io.out(`${cluster.namespace}/${name}: requested (id ${id})\n`);
     io.error("The request is not checked, because you may not get this LockedCronJob.\n");
     return undefined;

@@ -1,7 +1,8 @@
 /** A command that changes one job, for several: it shows its plan, asks once, and then treats each job as if it was named alone. */
 import { randomUUID } from "node:crypto";
 import { keyOf } from "../../api/names.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { Seen } from "../../client/facts/records.ts";
+import { refuseNews } from "../../client/requests/news.ts";
 import type { AskingChange } from "../../client/requests/question.ts";
 import { commandFor } from "../../client/text/reader.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
@@ -22,8 +23,7 @@ export interface JobCommand {
   forSeveral?(call: Call): Call;
 }
 
-export interface Planned extends AskingChange {
-  object: LockedCronJob;
+export interface Planned extends AskingChange, Seen {
   /** The command would only refuse, because there is nothing to do. */
   isIdle?: boolean;
 }
@@ -78,7 +78,7 @@ async function runForSeveral(
   return failed > 0 ? 1 : 0;
 }
 
-/** A person reads the plan at 01:59 and answers at 02:05. So it is made again after each answer, and shown again if it differs. */
+/** A person reads the plan at 01:59 and answers at 02:05. So it is made again after each answer, and shown again if it differs. A job whose facts have changed is left out. */
 async function agreedSteps(
   command: JobCommand,
   cluster: Cluster,
@@ -88,10 +88,14 @@ async function agreedSteps(
 ): Promise<Step[]> {
   const isUnasked = call.switches.has("yes") || call.switches.has("dry-run");
   const error = onceEach((text) => io.error(text));
+  /** By the id of a job: its state in the first plan that had it. */
+  const shown = new Map<string, Seen>();
   async function stepOf(job: Job, own: Io): Promise<Step> {
     const { namespace, name, id } = job;
     const alone = { ...call, operands: [name] };
     const planned = await command.plan({ ...cluster, namespace, name }, alone, own, id);
+    refuseNews(planned, shown.get(id));
+    if (!shown.has(id)) shown.set(id, planned);
     const { repeats = [] } = planned.question ?? {};
     // A script needs --yes for each plan, so that flag cannot also accept that a customer is billed twice.
     if (repeats.length > 0 && call.switches.has("yes") && !call.switches.has("dry-run"))

@@ -78,7 +78,7 @@ export function wordCommand({
     name,
     async plan(named, call, io, id) {
       const [decide, records] = [await decider(named, call, io, id), await readRecords(named)];
-      return { ...decide(records), object: records.object };
+      return { ...decide(records), object: records.object, ledger: records.ledger };
     },
     run: async (named, call, io, id) => recordWord(named, io, await decider(named, call, io, id)),
   });
@@ -96,7 +96,7 @@ async function recordWord(named: Cluster & Named, io: Io, decide: Decide): Promi
   const isUnheard = await warnIfUnheard(named, [object], io, awaitsResolution);
   if (isRecorded && !isUnheard && !isRecorded(await read()))
     throw new Refusal(
-      `the operator has not recorded all of it, because a run or another person came between. ${toListPeriods(object)}`,
+      `the operator has not recorded all of it, because a newer result has come between. ${toListPeriods(object)}`,
     );
   await io.out(`${objectKey(object)}: ${text}\n`);
   if (body && object.status?.openTimes?.count) await tellOpenFollowers(named, object, io);

@@ -117,7 +117,7 @@ async function planRetry(named: Cluster & Named, call: Call, io: Io, id: string)
     !change.body &&
     openCount(ledger) === 0 &&
     !object.spec.after;
-  return { ...(await withQuestion(named, call, records, change)), object, isIdle };
+  return { ...(await withQuestion(named, call, records, change)), object, ledger, isIdle };
 }
 
 async function retryRun(

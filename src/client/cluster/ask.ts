@@ -4,31 +4,47 @@ import { GROUP, NAME_LABEL, PLURAL } from "../../api/names.ts";
 import type { Job, Lease, LockedCronJob, StoredRecord } from "../../api/types.ts";
 import { systemClock, systemTimers } from "../../base/clock.ts";
 import { present } from "../../base/present.ts";
+import { messageOf } from "../../base/text.ts";
 import { parseLedger } from "../../domain/formats/ledger-json.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { VARIABLES, variablesOf } from "../../domain/objects/variables.ts";
 import { queuedRequests } from "../../domain/requests/queued-request.ts";
 import { REPLICAS } from "../../domain/replicas/replica.ts";
 import { userAnnotations } from "../../domain/requests/requested.ts";
-import { requestsOf } from "../../domain/requests/taken.ts";
+import type { Manual } from "../../domain/formats/run.ts";
+import { asManual, findRequest } from "../../domain/ledger/request-queue.ts";
+import type { Annotated } from "../../domain/objects/annotations.ts";
+import { isTaken, requestsOf } from "../../domain/requests/taken.ts";
 import { patchOf, type Change } from "../../domain/requests/change.ts";
 import { asWritten, withReference } from "../../domain/takeover/reference.ts";
 import type { Annotations } from "../requests/manual-runs.ts";
 import { refuseBeside } from "../requests/resume.ts";
 import type { Seen } from "../facts/records.ts";
 import { mayLag, startsOfJobs, withStarts } from "../view/starts.ts";
-import { hasReason, undefinedIfForbidden, undefinedIfGone } from "../../kube/errors.ts";
+import { hasReason, isUnknown, undefinedIfForbidden, undefinedIfGone } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import { isAllowed, userOf } from "../../kube/auth/rights.ts";
 import { createClient } from "../../kube/client.ts";
 import type { Transport } from "../../kube/transport/transport.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
+import { knownLedger } from "../facts/requests.ts";
 import { find } from "../facts/find.ts";
 import { refuseOlderOperator } from "../requests/older-operator.ts";
 
+/** The API server may have stored the request. To ask again with another id could start a second run. */
+export class LostReply extends Error {}
+
+/** @throws LostReply if the write may have been done, although it has failed */
+export const withLostReply = <T>(write: Promise<T>): Promise<T> =>
+  write.catch((cause: unknown) => {
+    if (!isUnknown(cause)) throw cause;
+    const message = `this may have been requested, but the reply was lost (${messageOf(cause)})`;
+    throw new LostReply(message, { cause });
+  });
+
 /**
  * @returns the new version
- * @throws Refusal if the operator is older than this program
+ * @throws Refusal if the operator is older than this program; LostReply
  */
 export async function writeChange(
   client: KubeClient,
@@ -39,7 +55,32 @@ export async function writeChange(
   refuseOlderOperator(object, await readLedger(client, object));
   const annotations = await withUser(client, body.annotations, object.metadata.uid);
   const patch = { type: "merge", body: patchOf(object, { ...body, annotations }) } as const;
-  return client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager });
+  return withLostReply(
+    client.patch(resources.lockedCronJobs, object.metadata, patch, { fieldManager }),
+  );
+}
+
+/** Whether the job has the requests of this body, or has had them. False for a body without an id, which can be repeated anyway. */
+export function hasRequestsOf(seen: Seen, { annotations }: NonNullable<Change["body"]>): boolean {
+  const [asked, ledger] = [idsIn(withAnnotations(annotations)), knownLedger(seen)];
+  const isThere = (request: Manual): boolean =>
+    idsIn(seen.object).some(({ id }) => id === request.id) ||
+    findRequest(ledger, request.id) !== undefined ||
+    isTaken(seen.object, ledger, request);
+  return asked.length > 0 && asked.every(isThere);
+}
+
+const idsIn = (object: Annotated): Manual[] => [
+  ...requestsOf(object),
+  ...queuedRequests(object).flatMap(({ parsed }) =>
+    parsed.ok && "id" in parsed.value ? asManual(parsed.value) : [],
+  ),
+];
+
+/** An object with the annotations that the patch sets. */
+export function withAnnotations(patch: Annotations): Annotated {
+  const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
+  return { metadata: { annotations: Object.fromEntries(set) } };
 }
 
 /** If the annotations of a patch ask for a manual run, they also get the name of the user. */
@@ -48,8 +89,7 @@ export async function withUser(
   patch: Annotations,
   uid?: string,
 ): Promise<Annotations> {
-  const set = Object.entries(patch).filter((entry): entry is [string, string] => entry[1] !== null);
-  const asked = { metadata: { annotations: Object.fromEntries(set) } };
+  const asked = withAnnotations(patch);
   if (requestsOf(asked).length + queuedRequests(asked).length === 0) return patch;
   return { ...patch, ...userAnnotations(asked, await userOf(client), uid) };
 }

@@ -41,7 +41,6 @@ import { rangesText } from "../advice/open-times.ts";
 import {
   allRows,
   belongsToNextRun,
-  outcomeIn,
   periodRowAt,
   timeNamed,
   toListPeriods,
@@ -52,6 +51,7 @@ import { spansToClose } from "../periods/unproven.ts";
 import { spansText } from "../periods/proof.ts";
 import { knownLedger } from "../facts/requests.ts";
 import { writtenTimes } from "../facts/schedule.ts";
+import { guardOfSpans, guardOfTime, type Closing, type WordGuard } from "./word-guard.ts";
 import { refuseFull, requestAnnotation } from "./queue.ts";
 import { recordsFrom } from "../periods/early.ts";
 
@@ -64,11 +64,9 @@ export interface Word extends SpanTexts {
   isOnlyOpen?: true;
 }
 
-export interface WordChange extends PartialChange {
+export interface WordChange extends PartialChange, WordGuard {
   /** They have all the times that the word closes. */
   closed?: RunPeriod[];
-  /** Whether the records after the operator's answer have the word. Absent if the write alone settles it. */
-  isRecorded?: (after: Records) => boolean;
 }
 
 /** @throws Refusal if the operator has no room for it */
@@ -88,8 +86,6 @@ export function resolutionBody(
   };
   return { annotations: { [requestAnnotation(id, now)]: JSON.stringify(asked) } };
 }
-
-export type Closing = "Confirm" | "GiveUp";
 
 function closedText(
   { object, ledger }: Records,
@@ -154,10 +150,7 @@ export function closeRequested(
     text: closedText(records, action, `the time ${time}`, [spanOf(row)]) + period + early + double,
     closed: [row],
     body: resolutionBody(records, word, { action, ...oneTime(ledger, row) }, now),
-    isRecorded(after) {
-      const outcome = outcomeIn(after, tick);
-      return outcome?.state === wanted && (outcome.line.token ?? 0) > ledger.token;
-    },
+    ...guardOfTime(records, { ...word, action }, tick),
   };
 }
 
@@ -257,10 +250,7 @@ function spanClosed(records: Records, action: Closing, word: Word, now: number):
       { action, ...seen, ...present({ spans: beside?.closed?.map(spanOf), previous }) },
       now,
     ),
-    isRecorded: (after) =>
-      closableIn(after.ledger, seen.from, seen.to).length === 0 &&
-      !closableUnknown(after.ledger, seen.from, seen.to) &&
-      beside?.isRecorded?.(after) !== false,
+    ...guardOfSpans(records, { ...word, action }, spans, beside),
   };
 }
 

@@ -10,6 +10,7 @@ import { parseInstant } from "../../domain/schedule/index.ts";
 import { jobTime } from "../time/local.ts";
 import { notesOnConfirm } from "../periods/manual-runs.ts";
 import { repeatOfManualRun } from "./manual-runs.ts";
+import { guardOfTime } from "./word-guard.ts";
 import type { Records } from "../facts/records.ts";
 import { outcomeIn, toListPeriods } from "../periods/rows.ts";
 import { openBackfills } from "../facts/requests.ts";
@@ -85,6 +86,7 @@ function confirmation(records: Records, word: Word, now: number): WordChange {
   return {
     text,
     closed: [run],
+    ...guardOfTime(records, { ...word, action: "Confirm" }, tick),
     body: { annotations: { ...annotations, ...signed.annotations }, isExact: true },
   };
 }

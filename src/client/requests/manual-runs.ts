@@ -74,7 +74,24 @@ export function runRequested(
   const commands = otherCommands(object, wanted, seen.ledger);
   const requested = `${isAsked ? "the run is requested already" : "run requested"}. Its Job is ${job} (id ${id})`;
   const text = [requested, ...warnings, ...repeats, ...commands].join("\n");
-  return { text, body: { annotations }, question, warnings };
+  const replaced = isAsked ? undefined : replacedJob(seen, wanted);
+  const newsSince = (older: Seen): string[] =>
+    replaced === undefined || openRuns(older).some(({ job: one }) => one === replaced)
+      ? []
+      : [`Job ${replaced} has started, and this run would stop it.`];
+  return { text, body: { annotations }, question, warnings, newsSince };
+}
+
+/** Whether the run does not have to wait for a place among the active ones. */
+const hasRoom = ({ spec, status }: LockedCronJob, { override }: RunNow): boolean =>
+  override || (status?.active?.length ?? 0) < activeLimit(spec);
+
+/** The Job that the run stops. Replace leaves the Jobs that people have created, so the run waits for them. */
+function replacedJob(seen: Seen, wanted: RunNow): string | undefined {
+  const { spec, status } = seen.object;
+  if (spec.concurrencyPolicy !== "Replace" || hasRoom(seen.object, wanted)) return undefined;
+  const own = openRuns(seen).filter(({ alias }) => alias === undefined);
+  return (status?.active?.length ?? 0) - own.length < activeLimit(spec) ? own[0]?.job : undefined;
 }
 
 export const usedIdText = ({ metadata }: LockedCronJob): string =>
@@ -93,13 +110,9 @@ export const triggerAnnotations = (wanted: RunNow, now: number): Annotations => 
 
 /** What a new run means for others. */
 function triggerWarnings({ object, ledger }: Seen, wanted: RunNow, work: ManualWork): string[] {
-  const { concurrencyPolicy: policy, after } = object.spec;
-  const { active: all = [] } = object.status ?? {};
-  // Replace leaves the Jobs that people have created, so the run waits for them.
-  const own = openRuns({ object, ledger }).filter(({ alias }) => alias === undefined);
-  const stopsRun = policy === "Replace" && all.length - own.length < activeLimit(object.spec);
-  const isAlone = wanted.override || all.length < activeLimit(object.spec);
-  const first = stopsRun && own[0] ? `It stops Job ${own[0].job} first.` : AFTER_OTHERS;
+  const { after } = object.spec;
+  const replaced = replacedJob({ object, ledger }, wanted);
+  const first = replaced === undefined ? AFTER_OTHERS : `It stops Job ${replaced} first.`;
   const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
   const repair = `${openText(count)}, and a trigger closes none.`;
@@ -108,7 +121,7 @@ function triggerWarnings({ object, ledger }: Seen, wanted: RunNow, work: ManualW
   const mayDoLastTime = work.is === "usual" || work.is === "unknown";
   const doubt = manualWorkText(object, { tick, manualJob: manualJobAt(object, tick) });
   return [
-    ...(isAlone ? [] : [first]),
+    ...(hasRoom(object, wanted) ? [] : [first]),
     ...passes,
     ...waitingTries({ object, ledger }).map(
       ({ tick }) =>

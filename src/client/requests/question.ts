@@ -1,5 +1,5 @@
 /** What a person is asked before a request that may repeat finished work. The command line and the page show the same words. */
-import type { Change } from "../../domain/requests/change.ts";
+import type { GuardedChange } from "./news.ts";
 
 export interface Question {
   /** What would run. */
@@ -13,7 +13,7 @@ export interface Question {
   instead: readonly string[];
 }
 
-export interface AskingChange extends Change {
+export interface AskingChange extends GuardedChange {
   /** Absent if nobody has to be asked. */
   question?: Question | undefined;
 }

@@ -17,19 +17,21 @@ import {
   requestName,
   requestsIn,
 } from "../../domain/ledger/request-queue.ts";
+import { openAt } from "../../domain/ledger/open-times.ts";
 import { requestStatus } from "../../domain/requests/status.ts";
 import { specText } from "../../domain/schedule/spec.ts";
 import { commandFor } from "../text/reader.ts";
 import { here } from "../advice/fleet.ts";
 import { knownLedger, shownRequests } from "../facts/requests.ts";
 import { outcomeText, rangeText } from "../advice/requests.ts";
-import type { Seen } from "../facts/records.ts";
+import type { Readable, Seen } from "../facts/records.ts";
+import { resultsSince, type GuardedChange } from "./news.ts";
 import type { Annotations } from "./manual-runs.ts";
 import type { BackfillRepeats } from "../periods/repeats.ts";
 
 export type WantedRuns = Omit<QueuedBackfill, "uid" | "schedule" | "token" | "upstream">;
 
-export interface RunsChange extends Change {
+export interface RunsChange extends GuardedChange {
   /** Absent if it was asked for before. */
   asked?: QueuedBackfill;
   /** Of a single retry. With `@every`, the range of the request begins before it. */
@@ -68,11 +70,11 @@ const cancellations = (
  * @throws Refusal when the operator has no room for it
  */
 export function queueRequested(
-  seen: Seen,
+  seen: Readable,
   wanted: WantedRuns,
   now: number,
   token = seen.ledger?.token,
-): Required<Pick<RunsChange, "asked" | "body">> {
+): Required<Pick<RunsChange, "asked" | "body" | "newsSince">> {
   const { object } = seen;
   const { id, retry, downstream, onlyOpen, times, unfinished } = wanted;
   if (backfillOfFields({ ...rangeFields(wanted) }) === undefined)
@@ -91,7 +93,20 @@ export function queueRequested(
   const annotations = {
     [requestAnnotation(id, now)]: JSON.stringify({ ...rangeFields(wanted), ...own }),
   };
-  return { asked: { ...wanted, ...own }, body: { annotations } };
+  const newsSince = (older: Seen): string[] => newsForRuns(older, seen, wanted);
+  return { asked: { ...wanted, ...own }, body: { annotations }, newsSince };
+}
+
+function newsForRuns(seen: Seen, newest: Readable, wanted: WantedRuns): string[] {
+  const { from, to, retry, onlyOpen, times } = wanted;
+  const getsRun = ({ tick }: { tick: number }): boolean =>
+    (times?.includes(tick) ?? true) &&
+    (!onlyOpen || openAt(newest.ledger?.openTimes, tick) !== undefined);
+  const isEdited = specText(seen.object.spec) !== specText(newest.object.spec);
+  return [
+    ...(isEdited ? ["The schedule was edited."] : []),
+    ...resultsSince(seen, newest, [{ from: retry ? to : from, to }], getsRun),
+  ];
 }
 
 export function refuseFull(seen: Seen): void {

@@ -18,6 +18,7 @@ import type { KnownJob } from "../forecast/job.ts";
 import { startSentences } from "../forecast/resume.ts";
 import { commandFor } from "../text/reader.ts";
 import { pauseText, spanAndWhy } from "../view/pauses.ts";
+import type { GuardedChange } from "./news.ts";
 import { changed, foreseen, parts, pauseAnnotation } from "./pause-request.ts";
 
 export interface Resumption {
@@ -29,7 +30,7 @@ export interface Resumption {
   id: string;
 }
 
-export interface ResumeChange extends PartialChange {
+export interface ResumeChange extends PartialChange, GuardedChange {
   /** Its scheduled runs do not start afterwards either. */
   staysPaused: boolean;
 }
@@ -58,7 +59,11 @@ export function resumed(
   const endsFailures = !isBulk && !note && isPaused(object.spec, object.status);
   const left = pauses.filter((pause) => !ended.includes(pause) && pause.from <= now);
   const stays = whyStill(object, left, { now, endsFailures });
-  const outcome = { staysPaused: stays !== undefined, ...(isAll && stays && { fallsShort: true }) };
+  const outcome = {
+    staysPaused: stays !== undefined,
+    ...(isAll && stays && { fallsShort: true }),
+    newsSince: (older: Seen) => pausesSince(older, object, { ended, endsFailures }, now),
+  };
   // The pause after failures ends there, too.
   const off = endsFailures ? undefined : offIn(object);
   if (ended.length === 0 && !endsFailures) {
@@ -82,6 +87,25 @@ export function resumed(
   const after = changed(object, request, { suspend: false, suspendUntil: rfc3339(0) });
   const text = resumedText(object, endsFailures, foreseen(after, around, now, now));
   return { ...outcome, body, text: parts(text, off) };
+}
+
+/** Those that it would end, and that the person has not seen. */
+function pausesSince(
+  seen: Seen,
+  object: LockedCronJob,
+  { ended, endsFailures }: { ended: readonly JobPause[]; endsFailures: boolean },
+  now: number,
+): string[] {
+  const known = new Set(ownPauses(seen, now).map(({ id }) => id));
+  const hasFailed = endsFailures && !isPaused(seen.object.spec, seen.object.status);
+  return [
+    ...ended
+      .filter(({ id }) => !known.has(id))
+      .map((pause) => `It was suspended${pauseText(object, pause, now)}.`),
+    ...(hasFailed
+      ? [`It was paused, because ${failuresText(object.spec.pauseAfterFailures)}.`]
+      : []),
+  ];
 }
 
 /** Lists the pauses, each with the command that ends it. */

@@ -7,8 +7,8 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { confirmedJobs } from "../history/doubt.ts";
-import { isResolution } from "../ledger/lines.ts";
 import { type PastRun, type Requested, type TimeRange, resultsIn } from "../formats/past-run.ts";
+import { isResolution } from "../ledger/lines.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
 import { digestOf, isResolved, withDigests } from "./taken.ts";
@@ -16,6 +16,7 @@ import { isOfTrigger, manualOfTry, runsAtWork, withoutRetries } from "../ledger/
 import { queuedResolutions, type Resolution } from "./queued-request.ts";
 import { asManual } from "../ledger/request-queue.ts";
 import { timesText } from "../ledger/missed-text.ts";
+import { newerResults } from "./newer-results.ts";
 import { spansLeft } from "./confirmed-spans.ts";
 import {
   between,
@@ -108,6 +109,12 @@ export function withResolution(
     return withSkip(finished, asked, signature.by, person);
   const verb = action === "Confirm" ? "confirmed" : "given up";
   const reason = action === "Confirm" ? Reason.Confirmed : Reason.GivenUp;
+  const refused: Resolved = {
+    ledger: finished,
+    message: `nothing is ${verb} for ${person}, because of a result that is newer than the request, from ${rfc3339(from)} on`,
+    isRefused: true,
+  };
+  if (hasUnseenResult(before, asked)) return refused;
   const unknown = closableUnknown(before, from, to);
   const [range = unlistedTime(before, asked), ...rest] = closableIn(before, from, to);
   const closedText = (count: number, first: number, last: number): string =>
@@ -141,28 +148,26 @@ export function withResolution(
       message: closedText(unknown.count, unknown.first, unknown.last),
     };
   }
-  return {
-    ledger: finished,
-    message: `nothing is ${verb} for ${person}, because a run or another person was first at ${rfc3339(from)}`,
-    isRefused: true,
-  };
+  return refused;
 }
 
 /**
- * A range for a time that the list of open times lacks, and that the command has found in the history. undefined if the time is not over,
- * or if the ledger's lines show a success or another word since the person looked.
+ * Whether the word would replace a result that its author has not seen. A person gives up Monday, which has failed. Before the operator
+ * reads that, a retry of Monday ends in doubt, and nobody has checked its work. A listed time that is closed meanwhile is only passed over.
  */
+const hasUnseenResult = (ledger: Ledger, asked: Resolution): boolean =>
+  newerResults(ledger, resultsIn(ledger.past), asked).some(
+    (line) =>
+      asked.isUnlisted ??
+      (!isResolution(line) && openAt(ledger.openTimes, line.tick) !== undefined),
+  );
+
+/** A range for a time that the list of open times lacks, and that the command has found in the history. undefined if the time is not over. */
 function unlistedTime(
   ledger: Ledger,
-  { from: tick, token, isUnlisted, previous = tick }: Resolution,
+  { from: tick, isUnlisted, previous = tick }: Resolution,
 ): OpenRange | undefined {
-  const isOvertaken = resultsIn(ledger.past).some(
-    (line) =>
-      line.tick === tick &&
-      (line.token ?? 0) > token &&
-      (line.outcome === "Succeeded" || isResolution(line)),
-  );
-  return !isUnlisted || isOvertaken || isAtWork(ledger, tick) || isUndecided(ledger, tick)
+  return !isUnlisted || isAtWork(ledger, tick) || isUndecided(ledger, tick)
     ? undefined
     : { first: tick, ms: Math.max(0, tick - previous), count: 1, state: "Missed" };
 }

@@ -13,10 +13,11 @@ import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { offersBackfill, offersRetry } from "../books/offered.ts";
 import { useKept } from "../runs/use-kept.ts";
 import type { Run } from "../runs/runs.ts";
+import { namedIn } from "../runs/surroundings.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { ask, askButton } from "../dialog/question.tsx";
 import { Resolve, resolveButton } from "./resolve.tsx";
-import { RetryButton, WithLaterJobs } from "./retry-open.tsx";
+import { RetryButton } from "./retry-open.tsx";
 import { mayChange } from "../dialog/rights.ts";
 import { Backfill } from "./backfill.tsx";
 import { RunNow } from "./run-now.tsx";
@@ -47,8 +48,9 @@ export function JobActions({ object }: { object: LockedCronJob }) {
 
 function SkipNext({ object }: { object: LockedCronJob }) {
   const [{ ledger }, now] = [useRecords(object), useSlowNow()];
+  const named = namedIn(useCluster(), object);
   const { tick } = ledger
-    ? tryOut(() => ({ tick: comingTime({ object, ledger, past: [] }, now) }))
+    ? tryOut(() => ({ tick: comingTime({ object, ledger, past: [] }, now, named) }))
     : {};
   if (tick === undefined) return null;
   return skipsOf({ object, ledger }).includes(tick)
@@ -106,10 +108,5 @@ export function RunActions({
   // Only a scheduled time can have a backfill.
   if (manual === "trigger") return askButton("Run now", <RunNow object={object} />);
   if (!offered.backfill) return null;
-  const alone = <Backfill object={object} from={tick} to={tick} />;
-  if (run.state !== "Succeeded" || ledger === undefined) return askButton("Backfill", alone);
-  return askButton(
-    "Backfill",
-    <WithLaterJobs object={object} ticks={[tick]} alone={alone} isRetry={false} />,
-  );
+  return askButton("Backfill", <Backfill object={object} from={tick} to={tick} />);
 }

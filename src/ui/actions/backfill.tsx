@@ -8,6 +8,14 @@ import { harmlessText } from "../../client/requests/repeat-warnings.ts";
 import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check, TimeField, TimeHint } from "../dialog/fields.tsx";
+import type { WantedRuns } from "../../client/requests/queue.ts";
+import { specText } from "../../domain/schedule/spec.ts";
+import type { KubeClient } from "../../kube/verbs.ts";
+import { useCurrent } from "../dialog/state.ts";
+import { useRecords } from "../runs/use-runs.ts";
+import { useLaterJobs } from "./later-jobs.tsx";
+import { requestRerun } from "./rerun.ts";
+import { Stages, useRerun } from "./stages.tsx";
 import { LateStart } from "./late-start.tsx";
 import { Question } from "../dialog/question.tsx";
 import { changing, newId, tryOut } from "../dialog/steps.ts";
@@ -29,78 +37,103 @@ interface Props {
 
 const LABELS = { from: "First time", to: "Last time" };
 
-export function Backfill({ object, ...given }: Props) {
-  const { client, now } = useCluster();
-  const [records, setRecords] = useState<Readable>();
-  const [failure, setFailure] = useState<string>();
-  const read = async (job: LockedCronJob): Promise<Readable> =>
-    withBackfillFacts(client, await readAllowed(client, job, historyIn), historyIn);
+const readFacts = async (client: KubeClient, job: LockedCronJob): Promise<Readable> =>
+  withBackfillFacts(client, await readAllowed(client, job, historyIn), historyIn);
+
+/** They are read again after each run and each edit. */
+function useFacts(object: LockedCronJob): { records?: Readable; failure?: string } {
+  const { client } = useCluster();
+  const { ledger } = useRecords(object);
+  const [found, setFound] = useState<ReturnType<typeof useFacts>>({});
   useEffect(() => {
-    read(object).then(setRecords, (error: unknown) => setFailure(messageOf(error)));
-  }, []);
+    let isCurrent = true;
+    readFacts(client, object).then(
+      (records) => isCurrent && setFound({ records }),
+      (error: unknown) => isCurrent && setFound({ failure: messageOf(error) }),
+    );
+    return () => void (isCurrent = false);
+  }, [ledger?.past?.count, specText(object.spec)]);
+  return found;
+}
+
+/** What the person has entered. */
+interface Form extends Pick<WantedRuns, "id" | "policy" | "downstream"> {
+  from: string;
+  to: string;
+  /** So `today` stays the day that the dialog has shown. */
+  openedAt: number;
+}
+
+function backfillOf(seen: Readable, { from, to, openedAt, ...form }: Form, now: number) {
+  const { object } = seen;
+  const span = backfillSpan(seen, { from, to }, openedAt, LABELS);
+  const range = { ...span, to: Math.min(span.to, dueUpTo(object, openedAt)) };
+  const change = backfillRequested(seen, { ...form, ...range }, now);
+  // The history may have a time that the present schedule lacks.
+  const times = timesIn(object, range.from, range.to) ?? {
+    first: range.from,
+    last: range.from,
+    count: 1,
+  };
+  return {
+    ...change,
+    known: seen.past && change.repeats,
+    question: questionOfRuns(seen, change),
+    first: times.first,
+    text: whichText(object, times, form.policy === "Allow"),
+  };
+}
+
+export function Backfill({ object: opened, ...given }: Props) {
+  const { client, now } = useCluster();
+  const object = useCurrent(opened);
+  const { records, failure } = useFacts(object);
   const [id] = useState(newId);
   const [from, setFrom] = useState(given.from ? fieldTime(object, given.from) : "");
   const [to, setTo] = useState(given.to ? fieldTime(object, given.to) : "");
   const [isAtOnce, setAtOnce] = useState(false);
-  // So `today` stays the day that the dialog has shown.
   const [openedAt] = useState(now.peek());
-  const isComplete = from !== "" && to !== "";
-  const policy = isAtOnce ? "Allow" : "Forbid";
-  const changeOf = (seen: Readable) => {
-    const span = backfillSpan(seen, { from, to }, openedAt, LABELS);
-    const range = { ...span, to: Math.min(span.to, dueUpTo(seen.object, openedAt)) };
-    const change = backfillRequested(seen, { id, ...range, policy }, now.peek());
-    const repeats = seen.past && change.repeats;
-    // The history may have a time that the present schedule lacks.
-    const times = timesIn(seen.object, range.from, range.to) ?? {
-      first: range.from,
-      last: range.from,
-      count: 1,
-    };
-    const question = questionOfRuns(seen, change);
-    return {
-      ...change,
-      repeats,
-      question,
-      tick: times.first,
-      text: whichText(object, times, isAtOnce),
-    };
-  };
-  const {
-    text,
-    tick,
-    repeats: shown,
-    question,
-    refusal,
-  } = records && isComplete ? tryOut(() => changeOf(records)) : {};
-  const request = changing(client, object, async (newest) => changeOf(await read(newest)));
+  const later = useLaterJobs(object);
+  const form: Form = { id, from, to, openedAt, policy: isAtOnce ? "Allow" : "Forbid" };
+  const own = records && from && to ? tryOut(() => backfillOf(records, form, now.peek())) : {};
+  const changeOf = (seen: Readable, at: number) =>
+    backfillOf(seen, { ...form, downstream: true }, at);
+  const isPlanned = later.isOn && own.text !== undefined;
+  const planned = useRerun(isPlanned ? { object, changeOf } : undefined, JSON.stringify(form));
+  const { plan } = planned;
+  const alone = changing(client, object, async (newest) =>
+    backfillOf(await readFacts(client, newest), form, now.peek()),
+  );
+  const step = isPlanned ? plan && requestRerun(client, plan, () => now.peek()) : records && alone;
   return (
     <Question
       title={`Backfill ${objectKey(object)}`}
       verb="Backfill"
       object={object}
       request={id}
-      steps={records === undefined ? [] : [request]}
-      refusal={failure ?? refusal}
-      repeats={question?.repeats}
+      steps={step ? [step] : []}
+      refusal={failure ?? own.refusal ?? planned.refusal}
+      repeats={(isPlanned ? plan?.change : own)?.question?.repeats}
     >
+      {later.check}
       {(records ?? failure) === undefined && <p class="quiet">Reading its runs…</p>}
-      {text !== undefined && (
+      {own.text !== undefined && (
         <p>
-          {text} {shown && <strong>{harmlessText(shown)}</strong>}
+          {own.text} {own.known && <strong>{harmlessText(own.known)}</strong>}
         </p>
       )}
-      {shown && (
+      {own.known && !isPlanned && (
         <p class="chosen-times">
-          {periodText(object, [{ tick: shown.last, previous: shown.begin }])}
+          {periodText(object, [{ tick: own.known.last, previous: own.known.begin }])}
         </p>
       )}
-      <LateStart object={object} tick={tick} />
+      {!isPlanned && <LateStart object={object} tick={own.first} />}
       <StillOpen objects={[object]} />
       <TimeField label={LABELS.from} text={from} change={setFrom} isRequired />
       <TimeField label={LABELS.to} text={to} change={setTo} isRequired />
       <TimeHint objects={[object]} />
       <Check label="Start at once, beside active runs" isOn={isAtOnce} change={setAtOnce} />
+      {isPlanned && <Stages {...planned} />}
     </Question>
   );
 }

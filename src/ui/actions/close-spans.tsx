@@ -1,7 +1,8 @@
 /** The dialog that confirms what is unknown or was done more than once, or gives up the time before the first period. */
 import type { VNode } from "preact";
 import { useState } from "preact/hooks";
-import { spansClosed, whyNoSpans, type Closing } from "../../client/requests/close.ts";
+import { spansClosed, whyNoSpans } from "../../client/requests/close.ts";
+import type { Closing } from "../../client/requests/word-guard.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/periods/manual-runs.ts";
 import type { Records, Span } from "../../client/facts/records.ts";
 import { allRows } from "../../client/periods/rows.ts";

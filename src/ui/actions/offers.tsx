@@ -76,7 +76,7 @@ function questionFor(object: LockedCronJob, action: Action): VNode | undefined {
   const { verb, job, tick, words, ticks = tick === undefined ? [] : [tick] } = action;
   if (verb === "retry" && tick !== undefined)
     return words?.includes("--downstream") ? (
-      <FromHere {...{ object, ticks }} isRetry />
+      <FromHere {...{ object, ticks }} />
     ) : (
       <Retry {...{ object, tick }} />
     );

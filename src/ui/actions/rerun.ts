@@ -1,9 +1,7 @@
 /** Repeats scheduled times in a job and in all jobs after it, as `retry --downstream` and `backfill --downstream` do. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { planStages, type Stage } from "../../client/requests/downstream.ts";
-import { fromFor } from "../../client/facts/schedule.ts";
-import { queueRequested, type RunsChange } from "../../client/requests/queue.ts";
-import { repeatsOf } from "../../client/periods/repeats.ts";
+import { type RunsChange } from "../../client/requests/queue.ts";
 import type { Records } from "../../client/facts/records.ts";
 import { openBackfills } from "../../client/facts/requests.ts";
 import { openRuns } from "../../client/facts/runs.ts";
@@ -26,11 +24,8 @@ import { readRecords } from "../cluster/records.ts";
 
 export interface Wanted {
   readonly object: LockedCronJob;
-  /** A backfill has one. */
-  readonly ticks: Batch;
-  /** The person has seen the run fail. It is then refused if it has succeeded since. */
-  readonly isRetry: boolean;
-  readonly id: string;
+  /** The request to the first job, with `downstream`. @throws Refusal */
+  readonly changeOf: (records: Records, now: number) => RunsChange;
 }
 
 export interface Rerun extends Wanted {
@@ -42,14 +37,10 @@ export interface Rerun extends Wanted {
   readonly obstacles: readonly string[];
 }
 
-function changeOf(records: Records, { id, ticks, isRetry }: Wanted, now: number): RunsChange {
-  if (isRetry) return retryOfBatch(records, ticks, { id, hasDownstream: true }, now);
-  const [tick = 0] = ticks;
-  // The plan checks the time. backfillRequested would refuse one that is inherited from a trigger.
-  const range = { from: fromFor(records.object, tick), to: tick };
-  const change = queueRequested(records, { id, ...range, policy: "Forbid", downstream: true }, now);
-  return { ...change, repeats: repeatsOf(records, change.asked, now), text: "backfill requested" };
-}
+export const retryFromHere = (object: LockedCronJob, ticks: Batch, id: string): Wanted => ({
+  object,
+  changeOf: (records, now) => retryOfBatch(records, ticks, { id, hasDownstream: true }, now),
+});
 
 /** Reads everything anew, because the page of a phone may be hours behind. @throws Refusal */
 export async function planRerun(client: KubeClient, wanted: Wanted, now: number): Promise<Rerun> {
@@ -62,7 +53,7 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
     return readRecords(client, withReference(object));
   }
   const first = await withBackfillFacts(client, await recordsOf(name), historyIn);
-  const change = changeOf(first, wanted, now);
+  const change = wanted.changeOf(first, now);
   const { asked, repeats } = change;
   if (asked === undefined) throw new Refusal(change.text);
   const pipeline = {
@@ -72,11 +63,12 @@ export async function planRerun(client: KubeClient, wanted: Wanted, now: number)
   const all = await planStages(first, { asked, repeats }, pipeline, now);
   const stages = all.filter(({ periods }) => periods.length > 0);
   if (stages.length === 0) throw new Refusal(`${name} has no such scheduled time any more`);
+  const ticks = all.slice(0, 1).flatMap(timesOf);
   const obstacles: string[] = [];
   for (const job of new Set(stages.flatMap(({ records }) => upstreamNames(records.object.spec)))) {
     if (stages.some((stage) => nameOf(stage) === job)) continue;
     const newest = new Map((await recordsOf(job)).past.map(({ tick, outcome }) => [tick, outcome]));
-    if (wanted.ticks.some((tick) => (newest.get(tick) ?? "Succeeded") !== "Succeeded"))
+    if (ticks.some((tick) => (newest.get(tick) ?? "Succeeded") !== "Succeeded"))
       obstacles.push(job);
   }
   const question = questionOfRuns(first, change, all.slice(1));

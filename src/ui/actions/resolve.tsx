@@ -18,6 +18,7 @@ import { batchesOf, batchFlags, batchText, tooManyText, type Batch } from "./bat
 import { NoteField } from "../dialog/fields.tsx";
 import { askButton, Question } from "../dialog/question.tsx";
 import { recording } from "../dialog/recording.ts";
+import { useCurrent } from "../dialog/state.ts";
 import { newId, type Step } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 
@@ -66,7 +67,8 @@ export const resolveButton = (
 ): VNode | false =>
   ticks.length > 0 && askButton(KINDS[kind].verb, <Resolve {...{ object, kind, ticks }} />);
 
-export function Resolve({ object, kind, ticks, job }: Props) {
+export function Resolve({ object: given, kind, ticks, job }: Props) {
+  const object = useCurrent(given);
   const cluster = useCluster();
   const { client, now } = cluster;
   const { ledger } = useRecords(object);

@@ -13,19 +13,20 @@ import { changing, newId } from "../dialog/steps.ts";
 
 export function RetryMany({ objects }: { objects: readonly LockedCronJob[] }) {
   const { client, now } = useCluster();
-  const steps = objects.map((object) =>
-    changing(client, object, async (newest) => {
+  const steps = objects.map((object) => {
+    const id = newId();
+    return changing(client, object, async (newest) => {
       const records = await withUnrecordedJobs(client, await readRecords(client, newest));
       // A time that has failed since the dialog was opened is not in its list.
-      const wanted = { id: newId(), to: spanOf(object).to };
+      const wanted = { id, to: spanOf(object).to };
       const change = retryAllRequested(records, wanted, now.peek());
       const { repeats = [] } = questionOfRuns(records, change) ?? {};
       if (repeats.length === 0) return change;
       throw new Refusal(
         `${objectKey(object)}: ${repeats.join(" ")} So it is left out. Decide on its own page.`,
       );
-    }),
-  );
+    });
+  });
   return (
     <Question
       title={`Retry ${objects.length === 1 ? "1 job" : `${objects.length} jobs`}`}

@@ -17,10 +17,11 @@ import { FromHere } from "./from-here.tsx";
 import { readRecords } from "../cluster/records.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { batchText, retryBatches, retryOfBatch, tooManyText } from "./batches.ts";
-import { Check } from "../dialog/fields.tsx";
+import { useLaterJobs } from "./later-jobs.tsx";
 import { LateStart } from "./late-start.tsx";
 import { askButton, Question, QuestionOption } from "../dialog/question.tsx";
 import { Retry, useRunsOfTime } from "./retry.tsx";
+import { useCurrent } from "../dialog/state.ts";
 import { changing, newId } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 
@@ -43,7 +44,7 @@ export function RetryButton({ object, ticks, verb = "Retry" }: Props & { verb?: 
   // Only the dialog of one job asks about a doubt. Several requests could each repeat the same run of a later job.
   if (inDoubt !== undefined || retryBatches(ledger, ticks).length > 1)
     return askButton(verb, alone);
-  return askButton(verb, <WithLaterJobs {...{ object, ticks, alone }} isRetry />);
+  return askButton(verb, <WithLaterJobs {...{ object, ticks, alone }} />);
 }
 
 /** For the times that the list of open times has, without those in doubt or under way. */
@@ -59,22 +60,17 @@ export function RetryAllButton({ object }: Pick<Props, "object">) {
 }
 
 /** The question for the whole pipeline, if jobs come after this one, with a switch to `alone`. */
-export function WithLaterJobs({ alone, ...wanted }: Props & { alone: VNode; isRetry: boolean }) {
-  const { jobs } = useCluster();
-  const [hasLater] = useState(
-    () => followersOf([wanted.object], jobs.found.peek().objects.values()).length > 0,
-  );
-  const [isOn, change] = useState(hasLater);
+function WithLaterJobs({ alone, ...wanted }: Props & { alone: VNode }) {
+  const { isOn, check } = useLaterJobs(wanted.object);
   return (
-    <QuestionOption.Provider
-      value={hasLater && <Check label="With the jobs after it" {...{ isOn, change }} />}
-    >
+    <QuestionOption.Provider value={check}>
       {isOn ? <FromHere {...wanted} /> : alone}
     </QuestionOption.Provider>
   );
 }
 
-function RetryOpen({ object, ticks: chosen }: Props) {
+function RetryOpen({ object: given, ticks: chosen }: Props) {
+  const object = useCurrent(given);
   const { client, now, jobs } = useCluster();
   const kept = useKept(object);
   const { ledger, past = [] } = kept ?? {};
@@ -83,10 +79,11 @@ function RetryOpen({ object, ticks: chosen }: Props) {
   // Another person may close a time while the dialog is open.
   const ticks = chosen.filter((tick) => isOpenState(outcomes.get(tick)?.state ?? "Missed"));
   const batches = ticks.length === 0 ? [] : retryBatches(ledger, ticks);
+  const ids = batches.map((_, i) => (i === 0 ? id : newId()));
   const steps = batches.map((batch, i) =>
     changing(client, object, async (newest) => {
       const records = await withUnrecordedJobs(client, await readRecords(client, newest));
-      const change = retryOfBatch(records, batch, { id: i === 0 ? id : `${id}-${i}` }, now.peek());
+      const change = retryOfBatch(records, batch, { id: ids[i] ?? id }, now.peek());
       const text = `retry requested for ${batchText(object, batch)}.`;
       return change.body === undefined
         ? change

@@ -20,6 +20,7 @@ import { runsIn, useRecords } from "../runs/use-runs.ts";
 import { Check } from "../dialog/fields.tsx";
 import { LateStart } from "./late-start.tsx";
 import { Question } from "../dialog/question.tsx";
+import { useCurrent } from "../dialog/state.ts";
 import { changing, newId, tryOut } from "../dialog/steps.ts";
 import { TimeList } from "./time-list.tsx";
 import { objectKey } from "../../kube/resources.ts";
@@ -47,7 +48,8 @@ export function useRunsOfTime(object: LockedCronJob, tick: number): RunsOfTime {
   return { runs, inDoubt, manualWork: row && manualWorkText(object, row) };
 }
 
-export function Retry({ object, tick }: { object: LockedCronJob; tick: number }) {
+export function Retry({ object: given, tick }: { object: LockedCronJob; tick: number }) {
+  const object = useCurrent(given);
   const { client, now } = useCluster();
   const [id] = useState(newId);
   const [job, setJob] = useState<string>();

@@ -14,6 +14,7 @@ import { useKept } from "../runs/use-kept.ts";
 import { useRecords } from "../runs/use-runs.ts";
 import { Check } from "../dialog/fields.tsx";
 import { Question } from "../dialog/question.tsx";
+import { useCurrent } from "../dialog/state.ts";
 import { changing, newId, tryOut } from "../dialog/steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 
@@ -25,7 +26,8 @@ function useShown(object: LockedCronJob): Readable {
   return { object: { ...object, spec }, ledger, ...present({ past }) };
 }
 
-export function RunNow({ object }: { object: LockedCronJob }) {
+export function RunNow({ object: opened }: { object: LockedCronJob }) {
+  const object = useCurrent(opened);
   const { client } = useCluster();
   const shown = useShown(object);
   const [id] = useState(newId);

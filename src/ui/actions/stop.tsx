@@ -5,9 +5,11 @@ import { useCluster } from "../cluster/cluster.ts";
 import { StillOpen } from "../requests/notes.tsx";
 import { useRecords } from "../runs/use-runs.ts";
 import { Question } from "../dialog/question.tsx";
+import { useCurrent } from "../dialog/state.ts";
 import { changing, tryOut } from "../dialog/steps.ts";
 
-export function Stop({ object, job }: { object: LockedCronJob; job: string }) {
+export function Stop({ object: given, job }: { object: LockedCronJob; job: string }) {
+  const object = useCurrent(given);
   const { client, now } = useCluster();
   const { ledger } = useRecords(object);
   const { notes, refusal } = tryOut(() =>

@@ -15,6 +15,7 @@ import { StillOpen } from "../requests/notes.tsx";
 import { surroundingsIn } from "../runs/surroundings.ts";
 import { Preview, TimeField, TimeHint } from "../dialog/fields.tsx";
 import { Question } from "../dialog/question.tsx";
+import { useAllCurrent } from "../dialog/state.ts";
 import { changing, newId } from "../dialog/steps.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { followersOf } from "../cluster/followers.ts";
@@ -27,17 +28,18 @@ interface Props {
 
 const FIELDS = { from: "From", until: "Until" };
 
-export function Suspend({ objects, isBulk = false }: Props) {
+export function Suspend({ objects: opened, isBulk = false }: Props) {
+  const objects = useAllCurrent(opened);
+  const [id] = useState(newId);
   const cluster = useCluster();
   const { client, now, jobs } = cluster;
   const [from, setFrom] = useState("");
   const [until, setUntil] = useState("");
   const [note, setNote] = useNote(`Suspend ${nameOf(objects)}`);
   const texts = { from: from || undefined, until: until || undefined };
-  const changeOf = (object: LockedCronJob) => {
-    const window = readWindow(texts, clockOf(object, now.peek()), FIELDS);
-    const wanted = { ...window, note, isBulk, id: newId() };
-    return suspended(object, wanted, now.peek(), surroundingsIn(cluster, object));
+  const changeOf = (object: LockedCronJob, at = now.peek()) => {
+    const window = readWindow(texts, clockOf(object, at), FIELDS);
+    return suspended(object, { ...window, note, isBulk, id }, at, surroundingsIn(cluster, object));
   };
   const mistake = refusalOf(() => {
     const clocks = objects.map((object) => clockOf(object, now.peek()));
@@ -92,21 +94,26 @@ export function notesToResume({ objects, isBulk }: Props, now: number): string[]
 }
 
 export function Resume({
-  objects,
+  objects: opened,
   isBulk = false,
   note: given,
 }: Props & { note?: string | undefined }) {
+  const objects = useAllCurrent(opened);
+  const [id] = useState(newId);
   const cluster = useCluster();
   const { client, now } = cluster;
   const notes = notesToResume({ objects, isBulk }, now.peek());
   const mustChoose = isBulk || objects.some((object) => hasSeveralPauses({ object }, now.peek()));
-  const [note, setNote] = useState(given ?? (mustChoose ? notes[0] : undefined));
+  // A pause that another person adds must not take the place of the one that the dialog was opened for.
+  const [[first]] = useState(notes);
+  const [picked, setNote] = useState(given);
+  const note = picked ?? (mustChoose || !notes.includes(first ?? "") ? first : undefined);
   const chosen = objects.filter(
     (object) =>
       !isBulk || ownPauses({ object }, now.peek()).some((one) => isEndedBy(one, { note, isBulk })),
   );
-  const changeOf = (object: LockedCronJob) =>
-    resumed(object, { note, isBulk, id: newId() }, now.peek(), surroundingsIn(cluster, object));
+  const changeOf = (object: LockedCronJob, at = now.peek()) =>
+    resumed(object, { note, isBulk, id }, at, surroundingsIn(cluster, object));
   return (
     <Question
       title={`Resume ${nameOf(chosen)}`}

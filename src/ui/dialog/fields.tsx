@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { timeZoneOf } from "../../client/time/local.ts";
 import type { Change } from "../../domain/requests/change.ts";
+import { useCluster } from "../cluster/cluster.ts";
 import { tryOut } from "./steps.ts";
 import { MAX_NOTE } from "../../domain/requests/queued-request.ts";
 import { objectKey } from "../../kube/resources.ts";
@@ -71,17 +72,22 @@ interface CheckProps {
 
 interface PreviewProps {
   objects: readonly LockedCronJob[];
-  changeOf: (object: LockedCronJob) => Change;
+  changeOf: (object: LockedCronJob, now: number) => Change;
 }
 
-/** What each LockedCronJob will be after the change. */
+/** The preview of more jobs is computed only every few seconds. */
+const FEW = 20;
+
+/** What each LockedCronJob will be after the change. It follows the clock: a late run that starts now may be too late in a second. */
 export function Preview({ objects, changeOf }: PreviewProps) {
+  const { now } = useCluster();
+  const at = objects.length <= FEW ? now.value : now.peek();
   return (
     <>
       <p>Afterwards:</p>
       <ul class="said">
         {objects.map((object) => {
-          const { text, refusal } = tryOut(() => changeOf(object));
+          const { text, refusal } = tryOut(() => changeOf(object, at));
           return (
             <li key={object.metadata.uid} class={refusal === undefined ? undefined : "wrong"}>
               {refusal ?? `${objectKey(object)}: ${text}`}

@@ -1,14 +1,16 @@
 /** Each action asks once, in a dialog that says what it will do. Then the dialog says what happened. */
 import { signal } from "@preact/signals";
 import { createContext, type ComponentChildren, type VNode } from "preact";
-import { useContext, useEffect, useId, useLayoutEffect, useRef, useState } from "preact/hooks";
-import type { LockedCronJob } from "../../api/types.ts";
+import { useContext, useEffect, useId, useLayoutEffect, useMemo, useRef } from "preact/hooks";
+import { newsText } from "../../client/requests/news.ts";
+import { useCluster } from "../cluster/cluster.ts";
 import { Absence } from "../cluster/connection.tsx";
 import { Refused } from "../requests/notes.tsx";
 import { tree } from "../tree.ts";
 import { Repeats, useConsent } from "./consent.tsx";
-import { reportFinished } from "./finished.ts";
-import { carryOut, type Progress, type Step } from "./steps.ts";
+import { Result } from "./result.tsx";
+import { Opened, snapshotOf } from "./state.ts";
+import { useSubmission, type Request } from "./submission.ts";
 import { toJob } from "../address.ts";
 
 /** Above all views: the object or the run whose button opened it may disappear meanwhile. */
@@ -35,39 +37,35 @@ function end(): void {
   if (opener?.contains(tree.activeElement) !== true) opener?.querySelector("button")?.focus();
 }
 
-export const OpenQuestion = () => asked.value ?? null;
+export function OpenQuestion(): VNode | null {
+  const [cluster, question] = [useCluster(), asked.value];
+  const seenOf = useMemo(() => question && snapshotOf(cluster), [question]);
+  return seenOf ? <Opened.Provider value={seenOf}>{question}</Opened.Provider> : null;
+}
 
 /** A choice between two questions, which stands at the top of both. */
 export const QuestionOption = createContext<ComponentChildren>(null);
 
-interface QuestionProps {
-  title: string;
+interface QuestionProps extends Request {
   /** On the button that starts it. */
   verb: string;
   /** On the button that closes it instead. */
   dismissal?: string;
-  steps: readonly Step[];
-  /** Follows the last step, unless the person has stopped them. @returns what happened */
-  finish?: () => string;
   /** Why it cannot be done with what the person has entered. */
   refusal?: string | undefined;
-  object?: LockedCronJob;
-  /** The result leads to the run of this Job. */
-  job?: string | undefined;
-  /** The id of the backfill or retry that it asks for. The result shows if the operator refuses it. */
-  request?: string;
   /** What it may do twice, as far as the page knows. The person has to agree to that. A step may find more. */
   repeats?: readonly string[] | undefined;
-  children: ComponentChildren;
 }
 
 export function Question(props: QuestionProps) {
-  const { title, verb, steps, refusal, object, job, request, children } = props;
+  const { verb, steps, refusal, children } = props;
   const dialog = useRef<HTMLDialogElement>(null);
-  const [progress, setProgress] = useState<Progress>();
-  const [lastWord, setLastWord] = useState<string>();
   const consent = useConsent(props.repeats);
+  const isWanted = (): boolean => dialog.current?.open === true;
+  const { sent, news, submit, ...ways } = useSubmission(props, consent, isWanted);
   const [id, option] = [useId(), useContext(QuestionOption)];
+  // A retry learns the name of its Job only when it is sent.
+  const { title, object, job = props.job, request, children: typed } = sent?.request ?? props;
   const run = object && job && toJob(object.metadata, job);
   useLayoutEffect(() => dialog.current?.showModal(), []);
   const close = (): void => dialog.current?.close();
@@ -78,25 +76,22 @@ export function Question(props: QuestionProps) {
   }, []);
   const start = (event: Event): void => {
     event.preventDefault();
-    const tell = (next: Progress): void => {
-      setProgress(next);
-      if (next.done.length > 0) reportFinished();
-    };
-    const isWanted = (): boolean => dialog.current?.open === true;
-    void carryOut(steps, tell, isWanted, consent.agreed).then((repeats) => {
-      if (repeats === undefined) return setLastWord(isWanted() ? props.finish?.() : undefined);
-      consent.askAbout(repeats);
-      setProgress(undefined);
-    });
+    submit();
   };
   return (
     <dialog ref={dialog} class="question" aria-labelledby={id} onKeyDown={keepInside} onClose={end}>
       <h2 id={id}>{title}</h2>
       {object !== undefined && <Absence objects={[object]} />}
-      {progress === undefined ? (
+      {sent?.progress.failed.some(({ again }) => again) && <fieldset disabled>{typed}</fieldset>}
+      {sent === undefined ? (
         <form onSubmit={start} onInput={consent.forget}>
           {option}
           {children}
+          {news.length > 0 && (
+            <p class="wrong" role="alert">
+              {newsText(news)}
+            </p>
+          )}
           {refusal === undefined && <Repeats consent={consent} />}
           {refusal !== undefined && (
             <p class="wrong" role="alert">
@@ -109,7 +104,7 @@ export function Question(props: QuestionProps) {
               class="main"
               disabled={refusal !== undefined || steps.length === 0 || !consent.isGiven}
             >
-              {verb}
+              {news.length > 0 ? `${verb} anyway` : verb}
             </button>
             <button type="button" onClick={close}>
               {props.dismissal ?? "Cancel"}
@@ -117,8 +112,8 @@ export function Question(props: QuestionProps) {
           </p>
         </form>
       ) : (
-        <Result progress={progress} run={run} close={close}>
-          {lastWord && <p role="status">{lastWord}</p>}
+        <Result progress={sent.progress} run={run} close={close} {...ways}>
+          {sent.lastWord && <p role="status">{sent.lastWord}</p>}
           {object && request && <Refused object={object} id={request} />}
         </Result>
       )}
@@ -131,54 +126,3 @@ function keepInside(event: KeyboardEvent): void {
   event.stopPropagation();
   if (event.key === "Enter" && event.repeat) event.preventDefault();
 }
-
-interface ResultProps {
-  progress: Progress;
-  /** Its address. */
-  run: string | undefined;
-  close: () => void;
-  children: ComponentChildren;
-}
-
-function Result({ progress, run, close, children }: ResultProps) {
-  const { count, done, failed } = progress;
-  const open = count - done.length - failed.length;
-  return (
-    <>
-      <div role="status">
-        {count > 1 && (
-          <p>
-            {done.length} of {count} handled{failed.length > 0 && `, ${failed.length} failed`}
-            {open > 0 && ". Closing stops the rest."}
-          </p>
-        )}
-        {open > 0 && <progress max={count} value={count - open} aria-label="Progress" />}
-      </div>
-      <ul class="said">
-        {failed.map((text, i) => (
-          <li key={i} class="wrong">
-            {text}
-          </li>
-        ))}
-        {done.map((text) => (
-          <li key={text}>
-            {text} {run && <a href={run}>See the run</a>}
-          </li>
-        ))}
-      </ul>
-      {children}
-      <p class="buttons">
-        <button
-          ref={focus}
-          type="button"
-
-          onClick={close}
-        >
-          {open > 0 ? "Stop" : "Close"}
-        </button>
-      </p>
-    </>
-  );
-}
-
-const focus = (element: HTMLElement | null): void => element?.focus();
