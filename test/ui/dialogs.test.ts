@@ -189,7 +189,7 @@ it("Backfill from the header offers the jobs after it, and plans for the times t
 
 it("an open Resume announces a late run only until its deadline", async () => {
   const due = Date.parse(
-    (await until("its status", async () => (await objectOf("paused")).status?.nextScheduleTime))!,
+    await until("its status", async () => (await objectOf("paused")).status?.nextScheduleTime),
   );
   await command("suspend", "paused");
   await visit("paused");
@@ -200,4 +200,5 @@ it("an open Resume announces a late run only until its deadline", async () => {
     .waitFor();
   await page.clock.setFixedTime(due + DAY / 2);
   await dialog().getByText("No missed run starts (startingDeadlineSeconds: 600)").waitFor();
+  expect(await dialog().innerText()).not.toContain("starts now");
 });

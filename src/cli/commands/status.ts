@@ -7,7 +7,7 @@ import { wasEvicted } from "../../client/text/exit.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
 import { overlapText } from "../../client/text/overlap.ts";
 import { recentRuns } from "../../client/facts/recent.ts";
-import { openBackfills } from "../../client/facts/requests.ts";
+import { backfillsWithOwnRun } from "../../client/facts/requested-runs.ts";
 import { endSentence } from "../../client/view/run-text.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
@@ -197,7 +197,7 @@ export function describe(
       "Conditions",
       (told.conditions ?? []).map((c) => [c.type, c.status, c.reason, c.message]),
     ),
-    section("Runs", runRows(object, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
+    section("Runs", runRows({ object, ledger }, found, now), ["NAME", "STATE", "CREATED", "WHY"]),
     (told.active ?? []).length > 0
       ? `  To stop a run: ${commandFor(object.metadata, "stop")}\n`
       : "",
@@ -319,7 +319,7 @@ function suspendedText(object: LockedCronJob, now: number): string {
 }
 
 /** The Jobs, the newest first, after the runs that have none: not yet, or not any more. */
-function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
+function runRows({ object, ledger }: Seen, found: Found, now: number): string[][] {
   const { status } = object;
   const withoutJob = (status?.active ?? []).filter(
     ({ name }) => !found.jobs.some(({ metadata }) => metadata.name === name),
@@ -336,7 +336,7 @@ function runRows(object: LockedCronJob, found: Found, now: number): string[][] {
     ...waitingTries({ object }).map(({ job, tick }) =>
       waiting(job, `tries ${jobTime(object, tick)} again`),
     ),
-    ...openBackfills({ object }, now)
+    ...backfillsWithOwnRun({ object, ledger }, now)
       .toReversed()
       .map(({ job, next }) => waiting(job, `runs ${jobTime(object, next)} again`)),
     ...waitingTriggers({ object })

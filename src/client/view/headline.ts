@@ -9,6 +9,7 @@ import { openCount } from "../../domain/requests/open-times-status.ts";
 import { ALL_TIME } from "../../domain/formats/span.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { countsForHealth } from "../../domain/ledger/health.ts";
+import type { WaitingStatus } from "../../api/status.ts";
 import { writtenTimes } from "../facts/schedule.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
@@ -188,11 +189,15 @@ const isProblem = ({ state }: JobFacts, reason: string): boolean =>
   state.problems.some((problem) => problem.reason === reason);
 
 function waiting(facts: JobFacts): Headline {
-  const statements = (facts.object.status?.waiting ?? [])
-    .filter(
-      ({ reason, source }) =>
-        !isProblem(facts, reason) && !(source === "Schedule" && NO_WAIT.includes(reason)),
-    )
+  const waits = (facts.object.status?.waiting ?? []).filter(
+    ({ reason, source }) => !(source === "Schedule" && NO_WAIT.includes(reason)),
+  );
+  // The request passes that time once the schedule has started it, so the two are one run.
+  const isOfScheduledRun = ({ reason, scheduledTime }: WaitingStatus): boolean =>
+    reason === Reason.ScheduleGoesFirst &&
+    waits.some((one) => one.source === "Schedule" && one.scheduledTime === scheduledTime);
+  const statements = waits
+    .filter((wait) => !isProblem(facts, wait.reason) && !isOfScheduledRun(wait))
     .map((wait) => waitStatement(facts, wait));
   const isBlocked = facts.object.status?.waiting?.some(
     (wait) => blockersFor(facts, causeOfWait(wait)).length > 0,

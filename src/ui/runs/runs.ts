@@ -29,9 +29,7 @@ import type { Run } from "./run.ts";
 import { scheduleOf, dueAtOf } from "./schedule.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
 import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/forecast/forecast.ts";
-import type { Seen } from "../../client/facts/records.ts";
-import { isUndecided } from "../../domain/requests/resolve.ts";
-import { openBackfills, type OpenBackfill } from "../../client/facts/requests.ts";
+import { backfillsWithOwnRun } from "../../client/facts/requested-runs.ts";
 
 export type { Run, State } from "./run.ts";
 
@@ -73,12 +71,12 @@ export function runsOf({ object, ledger, history, named }: Known, now: number): 
     if (one.by === "operator") return one.run.ended === true ? [] : activeRun(object, one.run);
     return one.by === "person" && one.entry !== undefined ? externalRun(one.entry) : [];
   });
-  const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
   const requested = [
     ...requestedRuns(object, ledger, now),
-    ...repeatedRuns({ object, ledger }, [...active, ...coming], now),
+    ...repeatedRuns(object, ledger, now),
     ...nextTries(object, ledger),
   ];
+  const coming = withForecast({ object, ledger, named }, comingRuns(object, ledger, now), now);
   const here = withReusedNames([
     ...known.filter((run) => !isCancelledRepeat(run, known)),
     ...active,
@@ -229,18 +227,10 @@ function requestedRuns(object: LockedCronJob, ledger: Ledger | undefined, now: n
   });
 }
 
-/**
- * The next run of each retry and backfill. With a calendar, only the operator can tell its time.
- *
- * A request passes a time that gets a run after it was made. `load` fails on Monday, `report` waits for it, and a person retries `load`
- * twice with the jobs after it. Then `report` has a scheduled run and two requests for Monday, and starts one Job.
- * @param others the runs that are active or due
- */
-const repeatedRuns = ({ object, ledger }: Seen, others: readonly Run[], now: number): Run[] =>
-  openBackfills({ object, ledger }, now)
+/** The next run of each retry and backfill. With a calendar, only the operator can tell its time. */
+const repeatedRuns = (object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] =>
+  backfillsWithOwnRun({ object, ledger }, now)
     .filter(({ request }) => request !== undefined || !hasCalendar(object))
-    .filter((one, i, all) => all.findIndex(({ next }) => next === one.next) === i)
-    .filter((one) => !others.some((run) => isRunFor(one, run, ledger)))
     .map(({ next: tick, job, id, request }) => ({
       tick,
       job,
@@ -251,16 +241,6 @@ const repeatedRuns = ({ object, ledger }: Seen, others: readonly Run[], now: num
       }),
       ...waitsFor(object, job),
     }));
-
-function isRunFor({ next, request }: OpenBackfill, run: Run, ledger: Ledger | undefined): boolean {
-  const { tick, state, token, manual, count } = run;
-  if (state === "Planned" || manual === "trigger") return false;
-  if (token !== undefined) return tick === next && token > (request?.token ?? Infinity);
-  // Runs that wait together have one row, at the last of them.
-  return count === undefined || ledger === undefined
-    ? tick === next
-    : next <= tick && isUndecided(ledger, next);
-}
 
 const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
   waitingTries({ object, ledger }).map((run) => ({

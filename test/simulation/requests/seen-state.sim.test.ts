@@ -9,7 +9,7 @@ import { retryRequested } from "../../../src/client/requests/retry.ts";
 import { skipRequested } from "../../../src/client/requests/skip.ts";
 import { suspended } from "../../../src/client/requests/suspend.ts";
 import { noAnswer } from "../../../src/kube/errors.ts";
-import { changing, newId } from "../../../src/ui/dialog/steps.ts";
+import { changing, newId, type Unanswered } from "../../../src/ui/dialog/steps.ts";
 import { at, failAt, MINUTELY, openOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
@@ -66,7 +66,7 @@ describe("a dialog", () => {
     withFailure(async (w) => {
       const [shown, step] = [await opened(w), wordStep(w, "skip")];
       await failAgain(w);
-      const { news } = await step(shown).catch((error) => error);
+      const { news } = (await step(shown).catch((error: unknown) => error)) as Unanswered;
       expect([news, openOf(w, "load")]).toEqual([
         [expect.stringContaining("failed")],
         ["12:01 Failed"],

@@ -81,15 +81,31 @@ describe("a dependent job has one row for the one run that it starts", () => {
           await w.ask("retry load --downstream");
           await w.wait(10);
           expect(await coming()).toMatchObject([{ tick: Date.parse(at(1)), state: "Waiting" }]);
+          expect((await w.ask("status report")).match(/^  \S+ +Waiting /gm)).toHaveLength(1);
+          expect((await w.ask("status report -o short")).match(/ waits: /g)).toHaveLength(1);
           await w.wait(30);
         }
         expect(await coming()).toMatchObject([{ state: "Running" }]);
+        expect(await w.ask("status report")).not.toMatch(/^  \S+ +Waiting /m);
         await w.wait(120);
         expect([await coming(), w.times("report")]).toEqual([[], ["12:01"]]);
       },
     ),
   );
 });
+
+it("two backfills of one time that wait together are one row and one run", () =>
+  withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
+    await failAt(w, "load", [1], 1);
+    w.pods("load", { seconds: 60 });
+    await w.ask("trigger load --yes");
+    for (const id of ["a", "b"])
+      await w.ask(`backfill load --from ${at(1)} --to ${at(1)} --id ${id} --yes`);
+    const waiting = (await rowsOf(w, "load")).filter(({ state }) => state === "Waiting");
+    await w.wait(300);
+    const jobs = (await recordsIn(w)).past.slice(2).map(({ job }) => job);
+    expect([jobs.length, waiting.map(({ job }) => job)]).toEqual([1, jobs]);
+  }));
 
 it("the page of a failed run names the manual run that may have repaired it", () =>
   withJobs({ load: { schedule: "1 * * * *" } }, async (w) => {
