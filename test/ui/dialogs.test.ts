@@ -56,8 +56,9 @@ beforeAll(async () => {
       command: "bill",
     },
   ];
+  const cluster = await openCluster(inject("cluster").name);
   [team, browser] = await Promise.all([
-    openTeam(await openCluster(inject("cluster").name), SPACE, { groups }, ACCOUNTS),
+    openTeam(cluster, SPACE, { groups }, ACCOUNTS),
     startBrowser(),
     createSamples(site.admin, samples, { now: NOW }),
   ]);
