@@ -130,8 +130,9 @@ export function outcomesOf(
     if (before !== undefined && !replaces(line, before)) continue;
     const told = stateOfLine(line);
     // Saturday's line says `Failed`. If Saturday is still open, the next loop takes its state from the list. Otherwise it was
-    // closed, and that line is lost or in another cluster.
-    const wasListed = isOpenState(told) && (hasStarted(line) || line.job === undefined);
+    // closed, and that line is lost or in another cluster. The runs of a job with `@manual` are never listed.
+    const wasListed =
+      isOpenState(told) && (hasStarted(line) || line.job === undefined) && !isManual(owner.spec);
     const state = wasListed && wouldBeListed(list, line) ? "Unknown" : told;
     for (const one of isResolution(line) ? linesOfResolution(line, outcomes, window) : [line]) {
       const successes = (outcomes.get(one.tick)?.successes ?? 0) + Number(state === "Done");

@@ -13,7 +13,7 @@ import { rfc3339 } from "../../../src/base/text.ts";
 import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
 import { adviceFor } from "../../../src/ui/why/advice.ts";
-import { at, failAt, MINUTELY } from "./open-times.ts";
+import { at, failAt, MINUTELY, statesOf } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const recordsIn = (w: World) => recordsOf({ client: w.client, ...w.keyOf("load") });
@@ -114,6 +114,17 @@ it("the page of a failed run names the manual run that may have repaired it", ()
     const [failed, repair] = await rowsOf(w, "load");
     const { text } = adviceFor({ object: w.get("load"), run: failed!, now: w.stage.time.now });
     expect(text).toContain(`Job ${repair!.job} was a manual run`);
+  }));
+
+it("the proof of a job without a schedule has how each run has ended", () =>
+  withJobs({ load: { schedule: "@manual" } }, async (w) => {
+    for (const pods of [{ seconds: 600 }, { fails: true }, {}]) {
+      w.pods("load", pods);
+      await w.ask("trigger load");
+      await w.wait(10);
+      if ("seconds" in pods) await w.ask("stop load --wait");
+    }
+    expect(await statesOf(w, "load")).toEqual(["Stopped", "Failed", "Done"]);
   }));
 
 describe("the cause of a miss", () => {
