@@ -5,7 +5,7 @@ import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { durationsOf } from "../../src/ui/job/durations.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
-import { scheduleOf } from "../../src/ui/runs/schedule.ts";
+import { writtenTimes } from "../../src/client/facts/schedule.ts";
 import { objectOfSample, pastRuns, type Sample } from "../../tools/samples/jobs.ts";
 
 const HOUR = 3_600_000;
@@ -31,7 +31,7 @@ describe("the schedule in words", () => {
   it("has a number for each H, as the operator has", () => {
     const object = jobWith({ schedule: "H 4 * * *" });
     const [part] = partsOf(object);
-    expect(part?.expression).toBe(scheduleOf(object)?.resolved[0]?.schedule);
+    expect(part?.expression).toBe(writtenTimes(object)?.resolved[0]?.schedule);
     expect(part?.words).toMatch(/^At 04:\d\d each day$/);
   });
 });

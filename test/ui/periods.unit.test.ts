@@ -9,7 +9,7 @@ import { batchesOf, batchFlags, retryBatches } from "../../src/ui/actions/batche
 import { dailyCounts } from "../../src/ui/periods/daily-counts.ts";
 import { periodsOfSheet, ticksWith, type Standing } from "../../src/ui/books/periods.ts";
 import { sheetNamed, unitFor } from "../../src/ui/books/sheet.ts";
-import { writtenSchedule } from "../../src/ui/runs/schedule.ts";
+import { writtenTimes } from "../../src/client/facts/schedule.ts";
 import { booksSample } from "../../tools/samples/books.ts";
 import { objectOfSample, pastRuns, type Sample } from "../../tools/samples/jobs.ts";
 
@@ -52,7 +52,7 @@ describe("a sheet", () => {
     ["0 4 L * *", "Months"],
     ["@yearly", "Months"],
   ])("of %s has %s", (schedule, unit) => {
-    expect(unitFor(writtenSchedule(objectOfSample({ ...SAMPLE, schedule })), NOW)).toBe(unit);
+    expect(unitFor(writtenTimes(objectOfSample({ ...SAMPLE, schedule })), NOW)).toBe(unit);
   });
 });
 

@@ -9,9 +9,10 @@ import { ticksFrom } from "../../domain/ledger/ledger.ts";
 import { NO_TIMES, specText, type Schedule } from "../../domain/schedule/index.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isStopped, stoppedUntil } from "../../domain/suspend/pause.ts";
+import { isHidden } from "./due.ts";
 import { hasHiddenMoves, isMoved, movedTimeOf } from "./moved.ts";
 import { knownLedger } from "./requests.ts";
-import { hasHiddenTimes, writtenTimes } from "./schedule.ts";
+import { writtenTimes } from "./schedule.ts";
 import type { Seen } from "./records.ts";
 
 /** Finds a job of the same namespace. */
@@ -58,9 +59,6 @@ export const skipsOf = ({ object, ledger }: Seen): number[] =>
   ledger === undefined
     ? (object.status?.skips ?? []).map(({ scheduledTime }) => parseTime(scheduledTime))
     : (ledger.openTimes?.skips ?? []).map(({ tick }) => tick);
-
-const isHidden = (object: LockedCronJob): boolean =>
-  hasHiddenTimes(object) || hasHiddenMoves(object);
 
 export function knownTimes(seen: Seen, now: number, named?: SeenNamed): KnownTimes {
   const { object, ledger } = seen;

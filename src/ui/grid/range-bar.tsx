@@ -1,14 +1,13 @@
 /** Below the grid, while several runs of one row are chosen. */
 import { useEffect } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesIn } from "../../client/facts/schedule.ts";
+import { timesIn, writtenTimes } from "../../client/facts/schedule.ts";
 import { useAfterAction } from "../dialog/finished.ts";
 import { ask } from "../dialog/question.tsx";
 import { mayChange } from "../dialog/rights.ts";
 import { Backfill } from "../actions/backfill.tsx";
 import { setQuery } from "../address.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { writtenSchedule } from "../runs/schedule.ts";
 import { tree } from "../tree.ts";
 import { chosenRange, type Range } from "./range.ts";
 import { dueUpTo } from "../../client/facts/moved.ts";
@@ -19,7 +18,7 @@ export function RangeBar() {
   const object = jobs.found.value.objects.get(range?.job ?? "");
   if (range === undefined || object === undefined) return null;
   // Without a schedule, it has no times to run again.
-  if (writtenSchedule(object) === undefined) return null;
+  if (writtenTimes(object) === undefined) return null;
   if (!mayChange(client, object.metadata.namespace)) return null;
   return <Bar object={object} range={range} />;
 }

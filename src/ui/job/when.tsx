@@ -9,7 +9,7 @@ import { timesFrom } from "../../domain/schedule/spec.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { cityOf } from "../parts/clock.ts";
-import { dueAtOf } from "../runs/schedule.ts";
+import { dueAtOf } from "../../client/facts/due.ts";
 import { surroundingsIn } from "../runs/surroundings.ts";
 import { partsOf, timeInWords, type Part } from "./schedule.ts";
 import { movesInWords } from "../../client/text/schedule.ts";

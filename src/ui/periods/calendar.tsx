@@ -9,7 +9,7 @@ import { setQuery, to, view } from "../address.ts";
 import { useCluster, useSlowNow } from "../cluster/cluster.ts";
 import { isForbidden } from "../cluster/mirror.ts";
 import { knownZone } from "../parts/time.tsx";
-import { writtenSchedule } from "../runs/schedule.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { namedIn, versionsBefore } from "../runs/surroundings.ts";
 import { SheetCells } from "./cells.tsx";
 import { Choice } from "./choice.tsx";
@@ -46,7 +46,7 @@ export function PeriodCalendar({ object }: { object: LockedCronJob }) {
 /** Leads to the sheet that has this time. */
 export function CalendarLink({ object, tick }: { object: LockedCronJob; tick: number }) {
   const { namespace, name } = object.metadata;
-  const sheet = sheetAt(unitFor(writtenSchedule(object), tick), tick, knownZone(object));
+  const sheet = sheetAt(unitFor(writtenTimes(object), tick), tick, knownZone(object));
   return (
     <a href={to(["jobs", namespace, name], { periods: sheet.name })}>
       See {sheet.title} in the calendar
@@ -57,7 +57,7 @@ export function CalendarLink({ object, tick }: { object: LockedCronJob; tick: nu
 function Sheets({ kept }: { kept: KeptRecords }) {
   const { object, ledger } = kept;
   const [cluster, now, zone] = [useCluster(), useSlowNow(), knownZone(object)];
-  const [unit] = useState(() => unitFor(writtenSchedule(object), now));
+  const [unit] = useState(() => unitFor(writtenTimes(object), now));
   // The sheet stays when its last open time is closed.
   const [start] = useState(
     () =>

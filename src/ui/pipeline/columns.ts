@@ -2,7 +2,7 @@
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { countedRuns, runFor, type Node } from "./graph.ts";
 import { isBroken, type Run } from "../runs/run.ts";
-import { writtenSchedule } from "../runs/schedule.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { beginAmong } from "../../client/periods/begins.ts";
 
 export interface Cell {
@@ -36,7 +36,7 @@ export function columnsOf(nodes: readonly Node[], runs: readonly (readonly Run[]
   );
   const origin = same[0]?.node.object;
   return times.slice(-MOST_TIMES).map((time) => {
-    const previous = beginAmong(times, origin && writtenSchedule(origin), time) ?? time;
+    const previous = beginAmong(times, origin && writtenTimes(origin), time) ?? time;
     const cells = rows.map(({ node, runs: own }): Cell => {
       const broken = node.isAllNeeded ? firstBroken(own, previous, time) : undefined;
       const run = broken ?? runFor(node, own, time);

@@ -6,7 +6,7 @@ import { foldTries } from "../../client/facts/tries.ts";
 import { countsForFollowers } from "../../domain/after/results.ts";
 import { endOf, isLostInRestore } from "../../domain/ledger/lines.ts";
 import { isBroken, isResultOfTime, type Run } from "./run.ts";
-import { writtenSchedule } from "./schedule.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { beginAmong } from "../../client/periods/begins.ts";
 
 export interface JobRuns {
@@ -100,7 +100,7 @@ function upstreamFailures(
 ): Failure[] {
   if (!lacksUpstream(run)) return [];
   const times = runs.filter(({ manual }) => manual !== "trigger").map(({ tick }) => tick);
-  const previous = beginAmong(times, writtenSchedule(object), run.tick);
+  const previous = beginAmong(times, writtenTimes(object), run.tick);
   const all = (object.spec.after ?? []).flatMap(({ name, require }) => {
     const known = seen.get(name);
     if (known !== undefined) return known;

@@ -26,7 +26,7 @@ import { rfc3339 } from "../../base/text.ts";
 import { lastIn, passedTo, standsBack } from "../../client/advice/fleet.ts";
 import { runsOfStatus } from "./from-status.ts";
 import type { Run } from "./run.ts";
-import { scheduleOf, dueAtOf } from "./schedule.ts";
+import { dueAtOf, exactTimes } from "../../client/facts/due.ts";
 import { nextScheduledTime } from "../../client/facts/moved.ts";
 import { forecastsOf, isOnSchedule, type SeenNamed } from "../../client/forecast/forecast.ts";
 import { backfillsWithOwnRun } from "../../client/facts/requested-runs.ts";
@@ -252,7 +252,7 @@ const nextTries = (object: LockedCronJob, ledger: Ledger | undefined): Run[] =>
 
 /** The run that is due and has not begun, and the next one. */
 function comingRuns(object: LockedCronJob, ledger: Ledger | undefined, now: number): Run[] {
-  const parsed = scheduleOf(object);
+  const parsed = exactTimes(object);
   const told = Date.parse(nextScheduledTime(object) ?? "");
   if (ledger === undefined || parsed === undefined) {
     const { scheduledTime = "", job } =

@@ -16,7 +16,7 @@ import { waitOf } from "../../client/view/waiting.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import type { Run } from "../runs/runs.ts";
-import { dueAtOf } from "../runs/schedule.ts";
+import { dueAtOf } from "../../client/facts/due.ts";
 
 export interface Asked extends Facts {
   readonly object: LockedCronJob;

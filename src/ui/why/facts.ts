@@ -4,7 +4,8 @@ import { duration, rfc3339 } from "../../base/text.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { changesText, requesterText } from "../../client/text/requested.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
-import { dueAtOf, writtenSchedule } from "../runs/schedule.ts";
+import { dueAtOf } from "../../client/facts/due.ts";
+import { writtenTimes } from "../../client/facts/schedule.ts";
 import { timeText } from "../parts/time.tsx";
 import type { Asked } from "./explain.ts";
 import { hasHiddenMoves, isMoved, movedTimeOf } from "../../client/facts/moved.ts";
@@ -75,7 +76,7 @@ const LATE_MS = 10_000;
 
 /** The time on the clock of its own schedule, if a job has several zones: ` (21:00 +09:00)`. */
 function elsewhere(object: LockedCronJob, tick: number, timeZone: string | undefined): string {
-  const schedule = writtenSchedule(object);
+  const schedule = writtenTimes(object);
   if (schedule === undefined) return "";
   const written = schedule.timestamp(tick);
   const [wall, offset] = [written.slice(0, SECOND), written.slice(SECOND)];
