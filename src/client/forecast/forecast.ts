@@ -20,7 +20,7 @@ import {
 import {
   backfillWith,
   MOST_STEPS,
-  nextOfBackfill,
+  runsOfBackfill,
   scheduledProspect,
   startsAll,
   timeAfter,
@@ -28,6 +28,7 @@ import {
 } from "./prospect.ts";
 import { nextScheduledTime } from "../facts/moved.ts";
 import type { Seen } from "../facts/records.ts";
+import { claimedWaits, delayOf, unforeseenWaits } from "./waits.ts";
 
 export type { SeenNamed };
 
@@ -41,6 +42,8 @@ export interface Forecast {
   readonly waitsFor?: Delay;
   /** It depends on a calendar, a record or a job that the reader cannot see. So a later run may be the next one. */
   readonly isUnsure?: true;
+  /** A wait whose end nobody knows is in its way. Only a timeline has it. */
+  readonly heldBy?: Delay;
 }
 
 /** What makes the forecast of a job more exact, as far as the reader may see it. */
@@ -92,38 +95,44 @@ function plainForecast(seen: Seen, now: number): Forecast | undefined {
 
 /** As forecastsOf. */
 export function forecastsIn(job: KnownJob, most: number): Forecast[] {
-  const { status: { waiting = [], active = [] } = {} } = job.object;
-  const as = (source: RunSource, prospects: readonly Prospect[]): Forecast[] =>
-    prospects.filter(({ is }) => is === "starts").map((one) => forecastFor(job, source, one));
-  const ofWait = ({ source, scheduledTime }: WaitingStatus): Forecast[] => {
-    const start = source === "Schedule" ? job.resumed : job.unpaused;
-    return as(source, [{ ...start, is: "starts", tick: parseTime(scheduledTime) || job.now }]);
-  };
-  const claimed = waiting.filter((wait) => active.some(({ name }) => name === wait.job));
-  const triggers = waiting.filter((wait) => wait.source === "Trigger" && !claimed.includes(wait));
-  const tries = job.tries.filter(({ id }) => !claimed.some(({ request }) => request === id));
-  const scheduled = as("Schedule", scheduledRuns(job, most));
-  const backfills = job.backfills.filter(
-    ({ next }) => !scheduled.some(({ tick }) => tick === next),
-  );
-  // ORDER: as in decideNextRun.
-  const all = [
-    ...claimed.flatMap(ofWait),
-    ...as(
-      "Retry",
-      tries.flatMap((retry) => tryProspect(job, retry) ?? []),
-    ),
-    ...scheduled,
-    ...triggers.flatMap(ofWait),
-    ...as(
-      "Backfill",
-      backfills.flatMap((backfill) => nextOfBackfill(job, backfill) ?? []),
-    ),
-  ];
+  const { first, last } = requestedForecasts(job);
+  const scheduled = as(job, "Schedule", scheduledRuns(job, most));
   // A run that waits for a person stays before the later times of the schedule.
   const placeOf = ({ at, tick }: Forecast): number =>
     at ?? scheduled.find((one) => one.tick > tick && one.at !== undefined)?.at ?? Infinity;
+  const all = [...first, ...scheduled, ...last(scheduled, 1)];
   return all.toSorted((a, b) => placeOf(a) - placeOf(b) || 0);
+}
+
+const as = (job: KnownJob, source: RunSource, prospects: readonly Prospect[]): Forecast[] =>
+  prospects.filter(({ is }) => is === "starts").map((one) => forecastFor(job, source, one));
+
+/** The claims and tries, which go before the scheduled runs, and the requests, which go after them. ORDER: as in decideNextRun. */
+export function requestedForecasts(job: KnownJob): {
+  first: Forecast[];
+  /** @param most runs of each backfill */
+  last(scheduled: readonly Forecast[], most: number): Forecast[];
+} {
+  const ofWait = ({ source, scheduledTime }: WaitingStatus): Forecast[] => {
+    const start = source === "Schedule" ? job.resumed : job.unpaused;
+    return as(job, source, [{ ...start, is: "starts", tick: parseTime(scheduledTime) || job.now }]);
+  };
+  const [claimed, waiting = []] = [claimedWaits(job.object), job.object.status?.waiting];
+  const triggers = waiting.filter((wait) => wait.source === "Trigger" && !claimed.includes(wait));
+  const tries = job.tries
+    .filter(({ id }) => !claimed.some(({ request }) => request === id))
+    .flatMap((retry) => tryProspect(job, retry) ?? []);
+  return {
+    first: [...claimed.flatMap(ofWait), ...as(job, "Retry", tries)],
+    last(scheduled, most) {
+      const isScheduled = (next: number): boolean =>
+        scheduled.some(({ source, tick }) => source === "Schedule" && tick === next);
+      const backfills = job.backfills
+        .flatMap((backfill) => runsOfBackfill(job, backfill, most))
+        .filter(({ tick }) => !isScheduled(tick));
+      return [...triggers.flatMap(ofWait), ...as(job, "Backfill", backfills)];
+    },
+  };
 }
 
 /** With these reasons, no time of the schedule starts, and nothing tells for how long. */
@@ -135,58 +144,52 @@ const WITHOUT_RUNS: readonly (string | undefined)[] = [
 ];
 
 function scheduledRuns(job: KnownJob, most: number): Prospect[] {
-  const { object, schedule } = job;
-  if (standsBack(object) || WITHOUT_RUNS.includes(conditionOf(object, "Ready")?.reason)) return [];
   const runs: Prospect[] = [];
+  const rest = walkSchedule(job, most, (run) => (runs.push(run) < most ? run.tick : undefined));
+  if (rest === undefined || runs.length > 0) return runs;
+  return [{ ...scheduledProspect(job, rest), is: "starts", isUnsure: true }];
+}
+
+/**
+ * Shows each scheduled run that starts to `visit`, oldest first. That answers with the time after which the walk goes on, or ends it.
+ * @returns the time at which the search has ended, if that was before the end of the schedule
+ */
+export function walkSchedule(
+  job: KnownJob,
+  most: number,
+  visit: (run: Prospect) => number | undefined,
+): number | undefined {
+  const { object, schedule } = job;
+  if (standsBack(object) || WITHOUT_RUNS.includes(conditionOf(object, "Ready")?.reason))
+    return undefined;
   let [tick, free, isUnsure] = [schedule.next(job.countsFrom), 0, false];
-  for (let steps = 0; tick !== null && runs.length < most && steps < most + MOST_STEPS; steps++) {
+  for (let steps = 0; tick !== null && steps < most + MOST_STEPS; steps++) {
     const run = scheduledProspect(job, tick);
     const isLeftToBackfill = (backfillWith(job, tick)?.next ?? tick) < tick;
     isUnsure ||= run.isUnsure === true;
-    if (run.is === "starts" && !isLeftToBackfill)
-      runs.push(latest(run, { ...run, at: free, isUnsure }));
+    const isStart = run.is === "starts" && !isLeftToBackfill;
+    const last = isStart ? visit(latest(run, { ...run, at: free, isUnsure })) : tick;
+    if (last === undefined) return undefined;
     // In a queue, the later times wait until this one has started or is given up.
     if (startsAll(job)) free = Math.max(free, run.givesUpAt ?? run.at);
-    tick = timeAfter(job, run);
+    tick = last === tick ? timeAfter(job, run) : schedule.next(last);
   }
-  // The search has ended before the schedule has.
-  if (tick !== null && runs.length === 0)
-    return [{ ...scheduledProspect(job, tick), is: "starts", isUnsure: true }];
-  return runs;
+  return tick ?? undefined;
 }
 
-function forecastFor(job: KnownJob, source: RunSource, run: Prospect): Forecast {
+export function forecastFor(job: KnownJob, source: RunSource, run: Prospect): Forecast {
   const isDue = run.at <= job.now && !run.needsPerson;
-  const wait = job.object.status?.waiting?.find(
-    (one) => isDue && one.source === source && !FORESEEN.includes(one.reason),
-  );
+  const wait = isDue ? unforeseenWaits(job.object).find((one) => one.source === source) : undefined;
   const until = wait?.endsWhen === "TimePasses" ? parseTime(wait.until) : 0;
   const needsPerson = run.needsPerson === true || wait?.endsWhen === "UserActs";
   return {
     tick: run.tick,
     at: needsPerson ? undefined : Math.max(run.at, until),
     source,
-    ...present({ waitsFor: wait ? delayOf(wait) : run.waitsFor }),
+    ...present({ waitsFor: wait ? delayOf(wait) : run.waitsFor, heldBy: run.heldBy }),
     ...(run.isUnsure === true && { isUnsure: true }),
   };
 }
-
-/** A prospect has these waits already. Only the operator knows the others. */
-const FORESEEN: readonly string[] = [
-  Reason.Suspended,
-  Reason.PausedAfterFailures,
-  Reason.ClusterPaused,
-  Reason.RetryDelay,
-  Reason.NotDue,
-  Reason.ScheduleGoesFirst,
-  Reason.UpstreamPending,
-  Reason.UpstreamFailed,
-];
-
-const delayOf = ({ on, endsWhen }: WaitingStatus): Delay =>
-  endsWhen === "JobEnds" && on.kind !== "Cluster"
-    ? { kind: "ActiveRun" }
-    : { kind: "Other", name: `${on.kind} ${on.name}` };
 
 /** To stand behind "Next run", such as `in 9h`, `on resume, in 2m` or `after a retry of load`. */
 export function forecastText(forecast: Forecast | undefined, now: number): string {

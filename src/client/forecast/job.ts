@@ -31,12 +31,17 @@ export interface Delay {
   readonly name?: string | undefined;
 }
 
+export const isPause = (delay: Delay | undefined): boolean =>
+  delay?.kind === "Resume" || delay?.kind === "ClusterResume";
+
 export interface Start {
   /** At the earliest. With `needsPerson`: if that person acts now. */
   readonly at: number;
   readonly waitsFor?: Delay | undefined;
   readonly needsPerson?: boolean;
   readonly isUnsure?: boolean;
+  /** A wait whose end nobody knows is in its way, so it may start much later. Only a timeline looks for those. */
+  readonly heldBy?: Delay | undefined;
 }
 
 export interface Prospect extends Start {
@@ -51,6 +56,26 @@ export interface Prospect extends Start {
   readonly isLate?: boolean;
   /** A run that waits for a retry of another job is missed then. */
   readonly givesUpAt?: number | undefined;
+}
+
+export interface ActiveRun {
+  readonly job: string;
+  /** undefined if the status does not have its start any more. */
+  readonly startedAt: number | undefined;
+  /** When it ends if it takes as long as usual, and not before now. */
+  readonly to: number;
+  readonly isEndKnown: boolean;
+}
+
+/** How long the runs of a job keep others waiting. */
+export interface Room {
+  readonly usual: number | undefined;
+  /** As `usual`, and very short if that is not known. */
+  readonly length: number;
+  readonly active: readonly ActiveRun[];
+  /** The active runs, and those that are foreseen so far, in the order of their starts. */
+  readonly taken: { from: number; to: number }[];
+  readonly heldBy: Delay | undefined;
 }
 
 export interface KnownJob extends Seen, KnownTimes {
@@ -70,6 +95,8 @@ export interface KnownJob extends Seen, KnownTimes {
   other(name: string): KnownJob | undefined;
   /** Each job after it asks about the same times. */
   prospects: Map<number, Prospect>;
+  /** A timeline sets it before its first question. Without it, each run ends at once. */
+  room?: Room;
 }
 
 /** The one that holds a run back longest. Of equal ones, the first. */
@@ -77,12 +104,20 @@ export function latest<T extends Start>(first: T, ...others: T[]): T {
   const all = [first, ...others];
   const at = Math.max(...all.map((one) => one.at));
   const cause = all.find((one) => one.needsPerson) ?? all.find((one) => one.at === at) ?? first;
-  return { ...cause, at, isUnsure: all.some((one) => one.isUnsure) };
+  const heldBy = all.find((one) => one.heldBy)?.heldBy;
+  return { ...cause, at, isUnsure: all.some((one) => one.isUnsure), heldBy };
 }
 
 /** @param until as if the job was suspended until then, whatever its spec says */
-export function knownJob(seen: Seen, now: number, named?: SeenNamed, until?: number): KnownJob {
-  const jobs = new Map<string, KnownJob | undefined>();
+export const knownJob = (seen: Seen, now: number, named?: SeenNamed, until?: number): KnownJob =>
+  knownJobs(now, named)(seen, until);
+
+/** As knownJob, for several jobs of one namespace. Each is read once. */
+export function knownJobs(
+  now: number,
+  named?: SeenNamed,
+): (seen: Seen, until?: number) => KnownJob {
+  const jobs = new Map<string, KnownJob>();
   function read(one: Seen, end: number | undefined, path: readonly string[]): KnownJob {
     const facts = factsOf(one, now, knownTimes(one, now, named), end);
     const before = new Map<string, KnownJob | undefined>();
@@ -90,12 +125,16 @@ export function knownJob(seen: Seen, now: number, named?: SeenNamed, until?: num
     for (const { name } of one.object.spec.after ?? []) {
       if (path.includes(name)) continue;
       const found = jobs.has(name) ? undefined : named?.(name);
-      if (found !== undefined) jobs.set(name, read(found, undefined, [...path, name]));
-      before.set(name, jobs.get(name));
+      before.set(name, found ? read(found, undefined, [...path, name]) : jobs.get(name));
     }
-    return { ...facts, other: (name) => before.get(name) };
+    const job = { ...facts, other: (name: string) => before.get(name) };
+    jobs.set(one.object.metadata.name, job);
+    return job;
   }
-  return read(seen, until, [seen.object.metadata.name]);
+  return (seen, until) => {
+    const { name } = seen.object.metadata;
+    return jobs.get(name) ?? read(seen, until, [name]);
+  };
 }
 
 function factsOf(

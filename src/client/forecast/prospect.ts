@@ -1,5 +1,5 @@
 /**
- * What becomes of one scheduled time if no person acts, and each run succeeds at once. The limits are those of the gates, which
+ * What becomes of one scheduled time if no person acts, and each run succeeds, at once unless its job has a `room`. The limits are those of the gates, which
  * cannot be asked themselves, because they need calendars, Jobs and Histories. test/simulation/forecast compares the two.
  */
 import { decisionsOf } from "../../api/decisions.ts";
@@ -13,6 +13,7 @@ import { backlogRuleOf, catchUpOf, lastStartOf, ON_TIME_MS } from "../../domain/
 import { kindOfMiss } from "../../domain/ledger/misses.ts";
 import { endOf, isSkippedByPerson } from "../../domain/ledger/lines.ts";
 import { dueAfter, listTimes } from "../../domain/ledger/backlog.ts";
+import { needsEachTime } from "../../domain/ledger/open-times.ts";
 import { isOfSchedule } from "../../domain/ledger/retries.ts";
 import { isLeftOut } from "../../domain/history/outcome.ts";
 import { NO_TIMES } from "../../domain/schedule/index.ts";
@@ -28,6 +29,7 @@ import {
   type Prospect,
   type Start,
 } from "./job.ts";
+import { endIn, inRoom } from "./room.ts";
 import { periodBySchedule } from "../../domain/periods/period.ts";
 
 type After = NonNullable<LockedCronJobSpec["after"]>[number];
@@ -51,10 +53,13 @@ function expiredUpTo(job: KnownJob, at: number): number {
 const runsAheadAt = (at: number, before: readonly Prospect[]): number =>
   Math.max(0, ...before.map((one) => (one.at === at ? 1 + (one.runsAhead ?? 0) : 0)));
 
-function startAfter(before: readonly Prospect[], own: Start): Start & { runsAhead: number } {
+type Turn = Start & Pick<Prospect, "runsAhead">;
+
+function startAfter(before: readonly Prospect[], own: Turn): Start & { runsAhead: number } {
   const [first, ...others] = [...before, own];
   const start = latest<Start>(first, ...others);
-  return { ...start, runsAhead: runsAheadAt(start.at, before) };
+  const inQueue = own.at === start.at ? (own.runsAhead ?? 0) : 0;
+  return { ...start, runsAhead: Math.max(inQueue, runsAheadAt(start.at, before)) };
 }
 
 /** The time that starts at `at` in place of this one: the newest that is due, and for which the jobs before it have succeeded. */
@@ -90,7 +95,7 @@ const mayNeedMore = (job: KnownJob, tick: number): boolean =>
   (hasCalendar(job.object) || isWaived(job, periodBySchedule(job.written, tick).previous ?? 0));
 
 /** When the schedule comes to a time. In a queue, that is after the oldest ones have started or are given up. */
-function turnOf(job: KnownJob, tick: number): Start {
+function turnOf(job: KnownJob, tick: number): Turn {
   const { schedule, countsFrom, resumed } = job;
   const due = { at: schedule.dueAt(tick), isUnsure: !job.isSure(tick) || mayNeedMore(job, tick) };
   const own = afterPlannedPause(job, latest<Start>(due, resumed));
@@ -101,7 +106,9 @@ function turnOf(job: KnownJob, tick: number): Start {
     isUnsure ||= run.isUnsure === true;
     if (givesUpAt === undefined) {
       if (is !== "starts" || run.at <= own.at) break;
-      return latest<Start>(own, { at: run.at, waitsFor: run.waitsFor, isUnsure });
+      // If Saturday waits for a backfill of the job before it, Sunday cannot pass it, although its own input comes first.
+      const { at, waitsFor, runsAhead = 0 } = run;
+      return { ...latest<Start>(own, { at, waitsFor, isUnsure }), runsAhead };
     }
     if (givesUpAt > own.at) return { ...own, at: givesUpAt, isUnsure: true };
     if (is !== "starts") break;
@@ -115,14 +122,18 @@ function decide(job: KnownJob, tick: number): Prospect {
   // The skip of an earlier job is in its prospect, because a backfill there may start the time all the same.
   if (tick <= job.countsFrom || skipsOf(job).includes(tick)) return { ...own, tick, is: "leftOut" };
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
-  const start = { ...afterPlannedPause(job, startAfter(before, own)), tick };
+  const ready = { ...afterPlannedPause(job, startAfter(before, own)), tick };
+  const start = inRoom(job, ready);
+  if (start.at > ready.at && job.object.spec.concurrencyPolicy === "Skip")
+    return { ...ready, is: "leftOut" };
   const [lost] = before.filter(({ is }) => is !== "starts").toSorted((a, b) => a.at - b.at);
   const newer = newerTime(job, tick, lost ? own.at : start.at);
   if (lost?.is === "leftOut" || newer !== undefined) {
     const end = lost ? latest<Start>(lost, own) : start;
     // If the time expires here before the other job leaves it out, later jobs may wait for its retry.
     const mayExpire = lost !== undefined && tick <= expiredUpTo(job, end.at);
-    return { ...end, tick, is: "leftOut", newer, ...(mayExpire && { isUnsure: true }) };
+    const is = lost && isDroppedButNeeded(job, tick) ? "failed" : "leftOut";
+    return { ...end, tick, is, newer, ...(mayExpire && { isUnsure: true }) };
   }
   const isLost = lost !== undefined || tick <= expiredUpTo(job, start.at);
   const newest = job.schedule.lastDue(tick, start.at) ?? tick;
@@ -142,6 +153,19 @@ function decide(job: KnownJob, tick: number): Prospect {
   return at > own.at
     ? { ...start, is: "starts", isLate, givesUpAt: at }
     : { ...own, tick, is: "failed", isLate };
+}
+
+/**
+ * `load` drops Saturday with onResume FromNow. `bill` needs each time, so it has Saturday open, and `mail` waits for a retry of it.
+ * After a skip, all three give its hours to Sunday.
+ */
+function isDroppedButNeeded(job: KnownJob, tick: number): boolean {
+  const before = (job.object.spec.after ?? []).flatMap(({ name }) => job.other(name) ?? []);
+  return (
+    needsEachTime(job.object) &&
+    before.some(({ from }) => tick > from) &&
+    !before.some((other) => isWaived(other, tick))
+  );
 }
 
 const deadlineOf = ({ object, schedule }: KnownJob, tick: number): number =>
@@ -194,23 +218,33 @@ function backfillProspect(job: KnownJob, tick: number): Prospect {
   const before = upstreamsFor(job, tick).filter(({ is }) => is !== "succeeded");
   const is = before.find((one) => one.is !== "starts")?.is ?? "starts";
   const start = startAfter(before, own);
+  // Saturday is skipped, and its backfill waits for a resume on Monday. Sunday's run goes first, and has both days.
+  const heir = skipsOf(job).includes(tick) ? schedule.next(tick) : null;
+  const next = heir === null ? undefined : scheduledProspect(job, heir);
+  if (next?.is === "starts" && next.at <= start.at) return { ...start, tick, is: "leftOut" };
   // A scheduled run goes first.
   const isBehind = time !== tick || scheduledProspect(job, tick).is !== "starts";
   return { ...start, tick, is, runsAhead: start.runsAhead + Number(isBehind) };
 }
 
-/** The next run of a backfill. It passes over the times for which a job before it has no success. */
-export function nextOfBackfill(
+/** The next runs of a backfill. It passes over the times for which a job before it has no success. */
+export function runsOfBackfill(
   job: KnownJob,
   { next, to, after }: OpenBackfill,
-): Prospect | undefined {
+  most: number,
+): Prospect[] {
+  const runs: Prospect[] = [];
   let tick: number | null | undefined = next;
-  for (let steps = 0; tick && tick <= to && steps < MOST_STEPS; steps++) {
+  for (let steps = 0; tick && tick <= to && runs.length < most && steps < MOST_STEPS; steps++) {
     const run = backfillProspect(job, tick);
-    if (run.is === "starts" && run.waitsFor?.kind !== "Retry") return run;
+    const before = runs.at(-1);
+    // Without the ledger, only its next time is known.
+    const isUnsure = run.isUnsure === true || (before !== undefined && job.ledger === undefined);
+    if (run.is === "starts" && run.waitsFor?.kind !== "Retry")
+      runs.push({ ...(before ? latest(run, before) : run), tick, isUnsure });
     tick = job.ledger ? after(tick) : job.written.next(tick);
   }
-  return undefined;
+  return runs;
 }
 
 /** Without the ledger, only the next time and the end of a request are known. */
@@ -233,11 +267,18 @@ function prospectOf(job: KnownJob, tick: number): Prospect {
     parseTime(
       told.find((one) => one.job === name)?.scheduledTime ?? job.object.status?.lastScheduleTime,
     );
-  if (openRuns(job).some((run) => (run.tick ?? tickOf(run.job)) === tick))
-    return { tick, is: "starts", at: job.now };
+  const open = openRuns(job).find((run) => (run.tick ?? tickOf(run.job)) === tick);
+  if (open !== undefined) return { ...startOfOpen(job, open.job), tick, is: "starts" };
   const retry = job.tries.find((one) => one.tick === tick);
   if (retry === undefined) return pastProspect(job, tick);
   return tryProspect(job, retry) ?? { ...job.resumed, tick, is: "failed", isUnsure: true };
+}
+
+/** An active run counts as if it had started its usual time before its end. A claim may still wait. */
+function startOfOpen({ room, now }: KnownJob, name: string): Start {
+  const run = room?.active.find(({ job }) => job === name);
+  if (room === undefined || run === undefined) return { at: now, heldBy: room?.heldBy };
+  return { at: run.to - room.length, heldBy: run.isEndKnown ? undefined : { kind: "ActiveRun" } };
 }
 
 function pastProspect(job: KnownJob, tick: number): Prospect {
@@ -284,10 +325,13 @@ function upstreamFor(job: KnownJob, tick: number, entry: After): Prospect {
   // The operator knows more, such as each time of a period, and the rounds of triggers.
   if (needed === undefined || (told && needed.is === "succeeded"))
     return { ...pending, isUnsure: true };
+  // Nobody is going to repair a time from before the creation of the other job.
+  const isAbsent =
+    entry.require !== "All" && needed.tick <= parseTime(other?.object.metadata.creationTimestamp);
   const giveUp = (failedAt: number): number =>
     Math.min(
       Math.max(failedAt, due) + 1000 * waitSeconds,
-      (startsAll(job) ? undefined : dueAfter(schedule, tick)) ?? Infinity,
+      (startsAll(job) && !isAbsent ? undefined : dueAfter(schedule, tick)) ?? Infinity,
     );
   if (needed.is === "failed") {
     if (needed.at <= now && !needed.needsPerson)
@@ -296,10 +340,13 @@ function upstreamFor(job: KnownJob, tick: number, entry: After): Prospect {
     return { tick, is: "failed", at: Math.max(needed.at, giveUp(due)), isUnsure: true };
   }
   const { kind = "Upstream", name: cause = name } = needed.waitsFor ?? {};
+  const isForRun = kind === "Upstream" || kind === "ActiveRun";
   return {
     ...needed,
+    ...(needed.is === "starts" && endIn(other?.room, needed)),
+    heldBy: needed.heldBy && pending.waitsFor,
     isLate: false,
-    waitsFor: kind === "Upstream" ? pending.waitsFor : { kind, name: cause },
+    waitsFor: isForRun ? pending.waitsFor : { kind, name: cause },
     givesUpAt: needed.givesUpAt && Math.max(needed.givesUpAt, giveUp(due)),
   };
 }
@@ -333,10 +380,14 @@ function neededOf(
   let time =
     other.requested().findLast((one) => (scheduled ?? 0) < one && one <= upTo) ?? scheduled;
   // For a job with other times, the next run takes the place of one that is left out, or is too late.
+  let isUnsure = false;
   for (let steps = 0; time !== null && steps < MOST_STEPS; steps++) {
     const prospect = prospectOf(other, time);
     const isLate = prospect.isLate === true && !startsAll(other);
-    if (prospect.is !== "leftOut" && !isLate) return prospect;
+    if (prospect.is !== "leftOut" && !isLate)
+      return isUnsure ? { ...prospect, isUnsure } : prospect;
+    // A skipped time that expires during a pause is recorded as missed, and `require: All` then lacks it.
+    isUnsure ||= pair.needsAll && time > other.from && prospect.isUnsure === true;
     time = anyTimeAfter(other, prospect);
   }
   return undefined;
