@@ -5,8 +5,8 @@ import { TRIGGER_ANNOTATION } from "../../src/api/names.ts";
 import { EMPTY_HISTORY } from "../../src/domain/formats/history.ts";
 import { isShown, rowOf } from "../../src/ui/grid/rows.ts";
 import { troublesOf } from "../../src/client/facts/troubles.ts";
-import { planOf } from "../../src/ui/next/plan.ts";
-import { notesOf } from "../../src/ui/next/words.ts";
+import { planner } from "../../src/ui/next/plan.ts";
+import { notesOf } from "../../src/ui/next/plan-words.ts";
 import { runsOf } from "../../src/ui/runs/runs.ts";
 import { sentenceOf } from "../../src/ui/why/explain.ts";
 import { BEHIND, BUSY, inFleet, OUTSIDE, type InFleet } from "../builders/in-fleet.ts";
@@ -43,7 +43,11 @@ it("a time of a schedule that does not count does not wait", () => {
 it("the job and the next 24 hours say where it does not run", () => {
   const period = { from: NOW, to: NOW + 24 * HOUR };
   const notes = (scene: InFleet): string[] =>
-    notesOf(planOf(rowOf(inFleet(scene), NOW), 1, NOW, period), () => 0, period);
+    notesOf(
+      planner({ now: NOW, usualOf: () => 1000 })(rowOf(inFleet(scene), NOW)),
+      () => 0,
+      period,
+    );
   expect(notes({})).toEqual([]);
   expect(notes(SUSPENDED)).toEqual(["Suspended here"]);
   expect(notes(BEHIND)).toEqual([

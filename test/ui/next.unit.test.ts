@@ -1,34 +1,55 @@
 import { describe, expect, test } from "vitest";
 import type { LockedCronJobSpec, LockedCronJobStatus } from "../../src/api/types.ts";
-import { lineOf } from "../../src/domain/formats/past-run.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
-import { changesOf, hoursOf, rangeOf } from "../../src/ui/next/clock.ts";
-import { loadOf, quietest } from "../../src/ui/next/load.ts";
-import { inOrder } from "../../src/ui/next/pipelines.ts";
-import { planOf, type Plan } from "../../src/ui/next/plan.ts";
+import { changesOf, hoursOf } from "../../src/ui/next/clock.ts";
+import { barsOf, loadOf, quietest } from "../../src/ui/next/load.ts";
+import { barsText, nextText, notesOf, planText } from "../../src/ui/next/plan-words.ts";
+import { planner, plansIn, type Plan } from "../../src/ui/next/plan.ts";
 import { inSteps } from "../../src/ui/next/steps.ts";
-import { barsText, loadText, nextText, notesOf } from "../../src/ui/next/words.ts";
-import { timeOf, utc } from "../../src/ui/parts/clock.ts";
-import { usualSeconds } from "../../src/ui/runs/usual.ts";
+import { endsOn, windowOf } from "../../src/ui/next/window.ts";
+import { loadText, windowText, zoneText } from "../../src/ui/next/words.ts";
+import { utc } from "../../src/ui/parts/clock.ts";
 import { at, aLockedCronJob, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";
 
 const DAY = { from: NOON, to: NOON + 24 * HOUR };
 
-/** Its runs took 10, 30 and 50 minutes. */
-function planned(spec: Partial<LockedCronJobSpec>, status: LockedCronJobStatus = {}): Plan {
-  const lines = [50, 10, 30].map((minutes) =>
-    lineOf({ tick: NOON, outcome: "Succeeded", reason: "", seconds: minutes * 60, replica: "me" }),
-  );
+function planned(
+  spec: Partial<LockedCronJobSpec>,
+  status: LockedCronJobStatus = {},
+  minutes = 30,
+): Plan {
   const row = rowOf({ ...aLockedCronJob(spec), status }, NOON);
-  return planOf(row, usualSeconds(lines), NOON, DAY);
+  return planner({ now: NOON, usualOf: () => minutes * MINUTE })(row);
 }
 
-const textOf = (plan: Plan): string => barsText(plan.bars, utc);
+/** The run of that time is active, and started in time. */
+const runningSince = (time: number): LockedCronJobStatus => ({
+  active: [{ apiVersion: "batch/v1", kind: "Job", namespace: "team", name: "a-1", uid: "1" }],
+  lastScheduleTime: at(time),
+  decisions: [
+    {
+      time: at(time),
+      scheduledTime: at(time),
+      decision: "Launched",
+      reason: "Due",
+      message: "",
+      job: "a-1",
+      replica: "me",
+    },
+  ],
+});
+
+const textOf = (plan: Plan): string => barsText(plan, utc, DAY);
+
+function inWindow(plan: Plan, from: string, to: string): string | undefined {
+  const [found] = plansIn([plan], windowOf({ from, to }, utc, DAY)!);
+  return found && planText(found, utc, DAY);
+}
 
 describe("a job in the next 24 hours", () => {
   test("has runs as long as they usually take", () => {
     const plan = planned({ schedule: "0 3,15 * * *" });
-    expect(textOf(plan)).toBe("15:00 to 15:30, 03:00 to 03:30");
+    expect(textOf(plan)).toBe("15:00 to 15:30, tomorrow 03:00 to 03:30");
     expect(nextText(plan, utc, DAY)).toBe("15:00, takes 30 min");
   });
 
@@ -46,50 +67,92 @@ describe("a job in the next 24 hours", () => {
 
   test("has a moved run at its new time, which only the status knows with a calendar", () => {
     const spec = { schedule: "0 6 3 * *", businessDays: { roll: "Preceding" } } as const;
-    expect(textOf(planned(spec))).toBe("06:00 to 06:30");
-    const withCalendar = (time: number) =>
-      planned({ ...spec, excludes: [{ calendar: "holidays" }] }, { nextScheduleTimes: [at(time)] });
-    expect(textOf(withCalendar(NOON + 18 * HOUR))).toBe("06:00 to 06:30");
-    expect(withCalendar(NOON + 800 * HOUR)).toMatchObject({ bars: [], next: NOON + 800 * HOUR });
+    expect(textOf(planned(spec))).toBe("tomorrow 06:00 to 06:30");
+    const withCalendar = (...times: number[]) =>
+      planned(
+        { ...spec, excludes: [{ calendar: "holidays" }] },
+        { nextScheduleTimes: times.map(at) },
+      );
+    expect(textOf(withCalendar(NOON + 18 * HOUR, NOON + 800 * HOUR))).toBe(
+      "tomorrow 06:00 to 06:30",
+    );
+    expect(notesOf(withCalendar(NOON + 18 * HOUR), utc, DAY)).toEqual([
+      "Its starts after tomorrow 06:00 are not known",
+    ]);
+    expect(withCalendar(NOON + 800 * HOUR)).toMatchObject({
+      runs: [],
+      next: { at: NOON + 800 * HOUR },
+    });
   });
 
   test("counts the run that is active now, and the next one waits for it", () => {
-    const status = { activeCount: 1, lastScheduleTime: at(NOON - 10 * MINUTE) };
-    expect(textOf(planned({ schedule: "10 12 * * *" }, status))).toBe(
-      "12:00 to 12:20, 12:20 to 12:50",
+    const plan = planned({ schedule: "10 12 * * *" }, runningSince(NOON - 10 * MINUTE));
+    expect(textOf(plan)).toBe("12:00 to 12:20, 12:20 to 12:50");
+    expect(planText(plan, utc, DAY)).toBe(
+      "Running since 11:50, until about 12:20. Next: 12:20, takes 30 min, after the active run",
     );
   });
 
-  test("has one bar for runs that follow each other closely", () => {
-    const plan = planned({ schedule: "*/10 * 18 * * *" });
-    expect(textOf(plan)).toBe("360 runs from 18:00 to 19:29");
-    expect(plan.bars[0]?.atOnce).toBe(1);
-    // So many are not all counted.
-    expect(textOf(planned({ schedule: "* * * * * *" }))).toMatch(
-      /^864\d\d runs from 12:00 to 12:\d\d tomorrow$/,
+  test("is in each window in which a run is still active", () => {
+    const plan = planned({ schedule: "0 22 * * *" }, runningSince(NOON - 10 * MINUTE));
+    expect(inWindow(plan, "12:10", "13:00")).toBe("Running since 11:50, until about 12:20");
+    expect(inWindow(plan, "12:30", "13:00")).toBeUndefined();
+    expect(inWindow(plan, "22:15", "23:00")).toBe("22:00, takes 30 min, still running at 22:15");
+    expect(inWindow(plan, "22:30", "23:00")).toBeUndefined();
+  });
+
+  test("has no run that an active one keeps past its deadline, or into a planned pause", () => {
+    const spec = { schedule: "0,10 15 * * *" };
+    expect(textOf(planned({ ...spec, startingDeadlineSeconds: 600 }))).toBe("15:00 to 15:30");
+    const [from, until] = [at(NOON + 200 * MINUTE), at(NOON + 5 * HOUR)];
+    const paused = planned(spec, { pauses: [{ scope: "Job", id: "1", from, until }] });
+    expect(textOf(paused)).toBe("15:00 to 15:30, 17:00 to 17:30");
+    expect(notesOf(paused, utc, DAY)).toEqual(["Suspended from 15:20 until 17:00"]);
+  });
+
+  test("has one bar for runs that follow each other closely, and none of them in a pause", () => {
+    expect(textOf(planned({ schedule: "*/5 18-19 * * *" }, {}, 1))).toMatch(
+      /^2\d runs from 18:00 to 19:/,
     );
+    const [from, until] = [at(NOON + 6 * HOUR), at(NOON + 7 * HOUR + MINUTE)];
+    const plan = planned(
+      { schedule: "*/5 * * * *" },
+      { pauses: [{ scope: "Job", id: "1", from, until }] },
+      1,
+    );
+    expect(inWindow(plan, "18:00", "19:00")).toBeUndefined();
+    expect(inWindow(plan, "18:00", "19:02")).toContain("In the window: 19:01");
+    expect(inWindow(plan, "14:02", "14:04")).toBeUndefined();
+    expect(inWindow(plan, "14:02", "14:06")).toContain("In the window: 14:05");
+  });
+
+  test("estimates the later runs of a job that is always busy", () => {
+    const plan = planned({ schedule: "* * * * * *" }, {}, 0.1);
+    expect(plan.runs.length).toBeLessThan(20);
+    expect(plan.runs.at(-1)!.to).toBeGreaterThan(DAY.to - MINUTE);
+    expect(inWindow(plan, "03:00", "03:05")).toContain("at the earliest");
   });
 
   test("continues the chain of @every", () => {
     const status = { nextScheduleTime: at(NOON + HOUR) };
     expect(textOf(planned({ schedule: "@every 10h" }, status))).toBe(
-      "13:00 to 13:30, 23:00 to 23:30, 09:00 to 09:30",
+      "13:00 to 13:30, 23:00 to 23:30, tomorrow 09:00 to 09:30",
     );
   });
 
   test("has no runs while it is suspended, and then starts the latest one that was missed", () => {
-    expect(planned({ suspend: true }).bars).toEqual([]);
+    expect(planned({ suspend: true }).runs).toEqual([]);
     const plan = planned({ schedule: "0 14 * * *", suspendUntil: at(NOON + 5 * HOUR) });
     expect(textOf(plan)).toBe("17:00 to 17:30");
-    expect(barsText(plan.wanted, utc)).toBe("14:00 to 14:30");
+    expect(plan.leftOut().spans).toEqual([{ from: NOON + 2 * HOUR, to: NOON + 2.5 * HOUR }]);
     expect(notesOf(plan, utc, DAY)).toEqual(["Suspended until 17:00"]);
-    expect(planned({ schedule: "0 14 * * *", suspendUntil: at(DAY.to + HOUR) }).bars).toEqual([]);
+    expect(planned({ schedule: "0 14 * * *", suspendUntil: at(DAY.to + HOUR) }).runs).toEqual([]);
   });
 
   test("tells how many runs are excluded", () => {
     const plan = planned({ schedule: "0 */4 * * *", excludes: [{ dates: ["2026-01-01"] }] });
-    expect(textOf(plan)).toMatch(/^00:00 to/);
-    expect(notesOf(plan, utc, DAY)).toEqual(["2 runs excluded"]);
+    expect(textOf(plan)).toMatch(/^tomorrow 00:00 to/);
+    expect(notesOf(plan, utc, DAY)).toEqual(["2 scheduled times get no run"]);
   });
 
   test("knows of a calendar only what the operator says", () => {
@@ -97,7 +160,10 @@ describe("a job in the next 24 hours", () => {
     const status = { nextScheduleTime: told[0] ?? "", nextScheduleTimes: told };
     const plan = planned({ schedule: "0 */4 * * *", excludes: [{ calendar: "feasts" }] }, status);
     expect(textOf(plan)).toMatch(/^20:00 to/);
-    expect(notesOf(plan, utc, DAY)).toEqual(["1 run excluded", "Calendar feasts unknown"]);
+    expect(notesOf(plan, utc, DAY)).toEqual([
+      "1 scheduled time gets no run",
+      "The calendar feasts may exclude runs from tomorrow 04:00 on",
+    ]);
   });
 });
 
@@ -105,7 +171,8 @@ describe("how many run at once", () => {
   const run = (from: number, minutes: number) => ({
     from: NOON + from * MINUTE,
     to: NOON + (from + minutes) * MINUTE,
-    runs: 1,
+    count: 1,
+    length: minutes * MINUTE,
     atOnce: 1,
   });
 
@@ -118,7 +185,7 @@ describe("how many run at once", () => {
     const often = Array.from({ length: 96 }, (_, i) => run(i * 15, 0.1));
     const load = loadOf([...often, run(60, 120), run(90, 60)], DAY);
     expect(loadText(load, utc, DAY)).toBe(
-      "Busiest: 13:30, 3 runs at once. Longest quiet time: 15:00 to 12:00, few runs.",
+      "Busiest: 13:30, 3 runs at once. Longest quiet time: 15:00 to tomorrow 12:00, few runs.",
     );
     const late = { ...DAY, from: DAY.from + 600_000, to: DAY.to + 600_000 };
     expect(loadText(loadOf([run(15, 1)], late), utc, late)).toBe("Busiest: 12:15, 1 run at once.");
@@ -134,13 +201,13 @@ describe("the clock of the reader", () => {
   const around = (change: number) => ({ from: change - 5 * HOUR, to: change + 19 * HOUR });
 
   test.each([
-    ["back", BACK, "00:00 03:00 06:00 09:00 12:00 15:00 18:00", 4],
-    ["forward", FORWARD, "21:00 00:00 03:00 06:00 09:00 12:00 15:00 18:00 21:00", 2],
+    ["back", BACK, "Sun 03:00 06:00 09:00 12:00 15:00 18:00", 4],
+    ["forward", FORWARD, "21:00 Sun 03:00 06:00 09:00 12:00 15:00 18:00 21:00", 2],
   ])("shows its own hours when clocks go %s", (_, change, hours, apart) => {
     const marks = hoursOf(berlin, around(change));
     expect(marks.map(({ text }) => text).join(" ")).toContain(hours);
     const times = new Map(marks.map((mark) => [mark.text, mark.at]));
-    expect(((times.get("03:00") ?? 0) - (times.get("00:00") ?? 0)) / HOUR).toBe(apart);
+    expect(((times.get("03:00") ?? 0) - (times.get("Sun") ?? 0)) / HOUR).toBe(apart);
     expect(changesOf(berlin, around(change))).toEqual([change]);
   });
 
@@ -151,15 +218,41 @@ describe("the clock of the reader", () => {
       dstPolicy: "WallClock",
     } as const;
     const day = around(FORWARD);
-    const plan = planOf(rowOf(aLockedCronJob(spec), day.from), undefined, day.from, day);
+    const plan = planner({ now: day.from, usualOf: () => undefined })(
+      rowOf(aLockedCronJob(spec), day.from),
+    );
     expect(notesOf(plan, berlin, day)).toEqual(["02:30 does not run: clocks change"]);
   });
 
-  test("finds a maintenance window over midnight", () => {
-    const range = rangeOf("23:00", "01:30", DAY);
-    expect(range).toEqual({ from: NOON + 11 * HOUR, to: NOON + 13.5 * HOUR });
-    expect(rangeOf("23:00", "", DAY)).toBeUndefined();
-    expect(timeOf(utc, NOON)).toBe("12:00");
+  test.each([
+    ["23:00", "01:30", "From 23:00 to tomorrow 01:30"],
+    ["11:45", "12:45", "From now to 12:45"],
+    ["12:00", "12:45", "From now to 12:45"],
+    ["11:00", "03:00", "From now to tomorrow 03:00"],
+    ["11:00", "12:00", "From tomorrow 11:00 to 12:00"],
+    ["09:00", "10:00", "From tomorrow 09:00 to 10:00"],
+  ])("at noon, the window from %s to %s is named: %s", (from, to, text) => {
+    const window = windowOf({ from, to }, utc, DAY)!;
+    expect(windowText([1, 2], window, utc, DAY)).toBe(`${text}: 1 of 2 jobs`);
+  });
+
+  test("has no window until both ends are times of day", () => {
+    expect(windowOf({ from: "23:00", to: "" }, utc, DAY)).toBeUndefined();
+    expect(windowOf({ from: "25:00", to: "01:00" }, utc, DAY)).toBeUndefined();
+  });
+
+  test("keeps a window that has begun on the day before clocks change", () => {
+    const [day, typed] = [around(FORWARD), { from: "20:45", to: "21:45" }];
+    const inUtc = endsOn(utc, typed, berlin, day);
+    expect(inUtc).toEqual({ from: "19:45", to: "20:45" });
+    expect(endsOn(berlin, inUtc, utc, day)).toEqual(typed);
+  });
+
+  test("is named", () => {
+    expect([zoneText(berlin, "Europe/Berlin"), zoneText(utc, "Europe/Berlin")]).toEqual([
+      "All times are in your time zone, Europe/Berlin.",
+      "All times are in UTC.",
+    ]);
   });
 });
 
@@ -181,19 +274,20 @@ describe("a pipeline in the next 24 hours", () => {
       const spec = after.length === 0 ? {} : { after: after.map((one) => ({ name: one })) };
       return { ...aLockedCronJob({ schedule, ...spec }, { name }), status };
     });
-    const plan = inOrder(objects, (object, upstreams) => {
-      const minutes = steps[object.metadata.name]?.[1];
-      return planOf(rowOf(object, NOON), minutes && minutes * 60, NOON, DAY, upstreams);
+    const plan = planner({
+      now: NOON,
+      named(name) {
+        const object = objects.find(({ metadata }) => metadata.name === name);
+        return object && { object };
+      },
+      usualOf({ object }) {
+        const minutes = steps[object.metadata.name]?.[1];
+        return minutes && minutes * MINUTE;
+      },
     });
-    return objects.map(plan);
+    return objects.map((object) => plan(rowOf(object, NOON)));
   }
-  const mostOf = (plans: Plan[]): number =>
-    Math.max(
-      ...loadOf(
-        plans.flatMap(({ bars }) => bars),
-        DAY,
-      ).most,
-    );
+  const mostOf = (plans: Plan[]): number => Math.max(...loadOf(plans.flatMap(barsOf), DAY).most);
 
   test("starts each step when its slowest upstream has ended, and names them all", () => {
     const plans = plansOf("0 15 * * *", {
@@ -227,7 +321,7 @@ describe("a pipeline in the next 24 hours", () => {
       },
     ];
     const plans = plansOf("0 11 1 1 *", {
-      a: [[], 90, { activeCount: 1, lastScheduleTime: at(NOON - HOUR) }],
+      a: [[], 90, runningSince(NOON - HOUR)],
       b: [["a"], 10, { waiting } as LockedCronJobStatus],
     });
     expect(plans.map(textOf)).toEqual(["12:00 to 12:30", "12:30 to 12:40"]);

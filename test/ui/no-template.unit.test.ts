@@ -6,7 +6,7 @@ import { newLedger } from "../../src/domain/formats/ledger.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { fieldsOf } from "../../src/ui/job/fields.ts";
 import { partsOf, timeInWords } from "../../src/ui/job/schedule.ts";
-import { planOf } from "../../src/ui/next/plan.ts";
+import { planner } from "../../src/ui/next/plan.ts";
 import { utc } from "../../src/ui/parts/clock.ts";
 import { periodsOfSheet } from "../../src/ui/books/periods.ts";
 import { sheetAt } from "../../src/ui/books/sheet.ts";
@@ -43,8 +43,8 @@ it("its next run comes from the status", () => {
 });
 
 it("the next 24 hours say that it has no schedule", () => {
-  const plan = planOf(rowOf(object, NOON), undefined, NOON, { from: NOON, to: NOON + 24 * HOUR });
-  expect(plan).toMatchObject({ bars: [], error: expect.stringContaining("schedule") });
+  const plan = planner({ now: NOON, usualOf: () => undefined })(rowOf(object, NOON));
+  expect(plan).toMatchObject({ runs: [], error: expect.stringContaining("schedule") });
 });
 
 it("its log has no main container", () => {

@@ -1,8 +1,15 @@
 /** How many runs take place at once, and when there are many or few. */
-import type { Bar, Period } from "./bars.ts";
+import type { Runs } from "../../client/forecast/timeline.ts";
+import { MINUTE, type Period } from "./period.ts";
+import type { Plan } from "./plan.ts";
 
-export const MINUTE = 60_000;
-export const DAY = 24 * 60 * MINUTE;
+export type Bar = Omit<Runs, "firstAt">;
+
+/** Its active runs and the coming ones. */
+export const barsOf = ({ active, runs, now }: Plan): Bar[] => [
+  ...active.map(({ to }) => ({ from: now, to, count: 1, length: to - now, atOnce: 1 })),
+  ...runs,
+];
 
 /** A number for each minute. */
 export interface Load {
@@ -11,16 +18,25 @@ export interface Load {
   readonly mean: readonly number[];
 }
 
-export function loadOf(bars: Iterable<Omit<Bar, "time">>, { from, to }: Period): Load {
+export function loadOf(bars: Iterable<Bar>, { from, to }: Period): Load {
   const length = (to - from) / 1000;
   const changes = new Int32Array(length + 1);
   const secondOf = (ms: number): number =>
     Math.min(length, Math.max(0, Math.floor((ms - from) / 1000)));
+  function add(start: number, stop: number, runs: number): void {
+    const begin = secondOf(start);
+    const end = Math.min(length, Math.max(begin + 1, secondOf(stop)));
+    changes[begin] = (changes[begin] ?? 0) + runs;
+    changes[end] = (changes[end] ?? 0) - runs;
+  }
   for (const bar of bars) {
-    const begin = secondOf(bar.from);
-    const end = Math.min(length, Math.max(begin + 1, secondOf(bar.to)));
-    changes[begin] = (changes[begin] ?? 0) + bar.atOnce;
-    changes[end] = (changes[end] ?? 0) - bar.atOnce;
+    // Three steps of a minute each, every 5 minutes, are one run at once.
+    const gap = (bar.to - bar.length - bar.from) / (bar.count - 1);
+    if (bar.count === 1 || gap <= Math.max(MINUTE / 2, bar.length))
+      add(bar.from, bar.to, bar.atOnce);
+    else
+      for (let i = 0; i < bar.count; i++)
+        add(bar.from + i * gap, bar.from + i * gap + bar.length, 1);
   }
   const most: number[] = [];
   const mean: number[] = [];

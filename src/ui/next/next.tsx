@@ -6,16 +6,16 @@ import { filterOf, isShown } from "../grid/rows.ts";
 import { Window } from "../grid/window.tsx";
 import { here, utc } from "../parts/clock.ts";
 import { useNextStep } from "../parts/next-step.ts";
-import type { Period } from "./bars.ts";
-import { hoursOf, rangeOf } from "./clock.ts";
-import { loadOf } from "./load.ts";
+import { hoursOf } from "./clock.ts";
+import { barsOf, loadOf } from "./load.ts";
 import { pathOfLines } from "./paths.ts";
-import type { Plan } from "./plan.ts";
+import { plansIn, type Plan } from "./plan.ts";
 import { Range } from "./range.tsx";
 import { PlanRow } from "./row.tsx";
 import { Top, type Axis } from "./top.tsx";
 import { usePlans, type Plans } from "./use-plans.ts";
-import { loadText } from "./words.ts";
+import { windowOf } from "./window.ts";
+import { loadText, openText, windowText, zoneText } from "./words.ts";
 
 export function NextHours() {
   const found = usePlans();
@@ -41,8 +41,11 @@ function Overview({ found }: { found: Plans }) {
     const filter = filterOf(query);
     return found.plans.filter(({ row }) => isShown(row, filter, found.from));
   }, [found, query]);
-  const load = useMemo(() => loadOf(barsIn(shown), found), [shown]);
-  const range = rangeOf(query.get("from") ?? "", query.get("to") ?? "", found);
+  const load = useMemo(() => loadOf(shown.flatMap(barsOf), found), [shown]);
+  const ends = { from: query.get("from") ?? "", to: query.get("to") ?? "" };
+  const range = windowOf(ends, utc, found);
+  const zone = useMemo(() => Intl.DateTimeFormat().resolvedOptions().timeZone, [found]);
+  const open = shown.filter(({ openFrom }) => openFrom !== undefined);
   // It stays open while a person clears it.
   const hasWindow = useRef(false);
   hasWindow.current ||= range !== undefined || clock === utc;
@@ -50,39 +53,36 @@ function Overview({ found }: { found: Plans }) {
   const hit = range === undefined ? shown : plansIn(shown, range);
   return (
     <>
-      <p class="quiet">{loadText(load, clock, found)}</p>
+      <p class="quiet">
+        {zoneText(clock, zone)} {loadText(load, clock, found)} {openText(open.length)}
+      </p>
       <div class="tools">
         <Filters rows={rows} filter={filterOf(query)} />
         <details class="window" open={hasWindow.current}>
           <summary>Time window</summary>
-          <Range clock={clock} period={found}>
-            {range && `${hit.length} of ${shown.length} jobs`}
+          <Range ends={ends} clock={clock} period={found}>
+            {range && windowText([hit.length, shown.length], range, clock, found)}
           </Range>
         </details>
       </div>
       <div class="card plans">
         <Top load={load} {...axis} />
-        {hit.length === 0 && <p>No LockedCronJob matches.</p>}
+        {hit.length === 0 && (
+          <p>
+            {shown.length === 0
+              ? "No LockedCronJob matches."
+              : "No run is expected in this window."}
+          </p>
+        )}
         {hasChart && hit.length > 0 && <Table plans={hit} {...axis} />}
       </div>
       <p class="quiet">
-        A pale bar stands for many runs. A dashed one does not run, because it is excluded, skipped
-        or suspended. Only the operator can read calendars.
+        This is what starts if nobody acts, and each run succeeds after its usual time. A run of a
+        job without a success counts as short. A pale bar stands for many runs, and a dashed one for
+        a scheduled time at which none starts. During an amber bar, a run may be active at any time.
       </p>
     </>
   );
-}
-
-const barsIn = (plans: readonly Plan[]) => plans.flatMap(({ bars }) => bars);
-
-/** Those that run in a period, each with its first run there as the next one. */
-function plansIn(plans: readonly Plan[], { from, to }: Period): Plan[] {
-  const found = plans.flatMap((plan) => {
-    const first = plan.bars.find((bar) => bar.from < to && bar.to >= from);
-    if (first === undefined) return [];
-    return [{ ...plan, next: first.runs === 1 ? first.from : Math.max(first.from, from) }];
-  });
-  return found.toSorted((a, b) => a.next - b.next);
 }
 
 function Table({ plans, clock, period, range }: Axis & { plans: readonly Plan[] }) {

@@ -1,6 +1,5 @@
 /** Bars and lines as paths of SVG. One unit is a minute, so that the browser fits them to the screen. */
-import type { Bar, Period } from "./bars.ts";
-import { MINUTE } from "./load.ts";
+import { MINUTE, type Period } from "./period.ts";
 
 /** The height of a timeline. */
 export const HEIGHT = 20;
@@ -9,7 +8,7 @@ const BAR = { top: 4, height: 12 };
 export const minuteOf = (at: number, { from, to }: Period): number =>
   Number(((Math.min(Math.max(at, from), to) - from) / MINUTE).toFixed(2));
 
-export function pathOfBars(bars: readonly Bar[], period: Period): string {
+export function pathOfBars(bars: readonly Period[], period: Period): string {
   return bars
     .map((bar) => {
       const x = minuteOf(bar.from, period);

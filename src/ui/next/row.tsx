@@ -1,9 +1,10 @@
 import { JobHeader } from "../grid/row.tsx";
 import type { OffsetAt } from "../parts/clock.ts";
-import type { Period } from "./bars.ts";
+import { barsOf } from "./load.ts";
 import { HEIGHT, minuteOf, pathOfBars, pathOfLines } from "./paths.ts";
+import type { Period } from "./period.ts";
 import type { Plan } from "./plan.ts";
-import { barsText, nextText, notesOf } from "./words.ts";
+import { barsText, planText } from "./plan-words.ts";
 
 interface RowProps {
   readonly plan: Plan;
@@ -15,16 +16,12 @@ interface RowProps {
 }
 
 export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
-  const notes = notesOf(plan, clock, period);
-  const isOver = plan.next === undefined && notes.length > 0;
-  const lead = plan.blocked ? "Without that: " : notes.length > 0 ? "Next: " : "";
-  const said = [...notes, ...(isOver ? [] : [lead + nextText(plan, clock, period)])].join(". ");
-  const label = barsText(plan.bars, clock);
+  const label = barsText(plan, clock, period);
   return (
     <div class="row plan" role="row" aria-rowindex={index + 1}>
       <JobHeader object={plan.row.object} />
       <span class={`state ${plan.error === undefined ? "quiet" : "wrong"}`} role="cell">
-        {said}
+        {planText(plan, clock, period)}
       </span>
       <span role="cell">
         <svg
@@ -44,13 +41,16 @@ export function PlanRow({ plan, index, period, clock, lines }: RowProps) {
 }
 
 /** By their class in the style sheet. */
-function pathsOf({ bars, wanted, clockChange }: Plan, period: Period): Record<string, string> {
-  const bands = bars.filter(({ runs }) => runs > 1);
-  const others = bars.filter(({ runs }) => runs === 1);
+function pathsOf(plan: Plan, period: Period): Record<string, string> {
+  const { leftOut, openFrom, clockChange } = plan;
+  const { band = [], bars = [] } = Object.groupBy(barsOf(plan), ({ count }) =>
+    count > 1 ? "band" : "bars",
+  );
   return {
-    wanted: pathOfBars(wanted, period),
-    band: pathOfBars(bands, period),
-    bars: pathOfBars(others, period),
+    open: pathOfBars(openFrom === undefined ? [] : [{ from: openFrom, to: period.to }], period),
+    wanted: pathOfBars(leftOut().spans, period),
+    band: pathOfBars(band, period),
+    bars: pathOfBars(bars, period),
     change: pathOfLines(clockChange === undefined ? [] : [clockChange.at], period),
   };
 }

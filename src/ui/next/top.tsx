@@ -1,10 +1,10 @@
 import { useState } from "preact/hooks";
 import { setQuery } from "../address.ts";
 import { timeOf, utc, type OffsetAt } from "../parts/clock.ts";
-import type { Period } from "./bars.ts";
 import { changesOf, hoursOf } from "./clock.ts";
-import { MINUTE, type Load } from "./load.ts";
+import type { Load } from "./load.ts";
 import { minuteOf, pathOfLines, pathOfLoad } from "./paths.ts";
+import { MINUTE, type Period } from "./period.ts";
 
 const HEIGHT = 48;
 /** A finger is no more exact than that. */

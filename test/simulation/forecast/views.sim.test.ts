@@ -3,13 +3,12 @@ import { expect, it } from "vitest";
 import { comingTimes, knownTimes } from "../../../src/client/facts/coming-times.ts";
 import { forecastOf, forecastText } from "../../../src/client/forecast/forecast.ts";
 import { EMPTY_HISTORY } from "../../../src/domain/formats/history.ts";
-import { rowOf } from "../../../src/ui/grid/rows.ts";
-import { planOf } from "../../../src/ui/next/plan.ts";
-import { barsText, notesOf } from "../../../src/ui/next/words.ts";
+import { barsText, notesOf } from "../../../src/ui/next/plan-words.ts";
 import { utc } from "../../../src/ui/parts/clock.ts";
 import { runsOf } from "../../../src/ui/runs/runs.ts";
 import { withJobs, type World } from "../requests/world.ts";
 import { NAMESPACE } from "../world/replicas.ts";
+import { upcomingOf } from "./upcoming.ts";
 import { createCalendar, seenIn } from "./world.ts";
 
 const DAY = 86_400_000;
@@ -19,11 +18,11 @@ function pageOf(w: World, name: string) {
   const [{ object, ledger }, { now }] = [seenIn(w, name), w.stage.time];
   const named = (other: string) => seenIn(w, other);
   const day = { from: now, to: now + DAY };
-  const plan = planOf(rowOf(object, now), 0, now, day, undefined, { ledger, named });
+  const plan = upcomingOf(name, now, named);
   return {
     plan,
     next: forecastText(forecastOf({ object, ledger }, now, named), now),
-    timeline: [...notesOf(plan, utc, day), barsText(plan.bars, utc)].join(". "),
+    timeline: [...notesOf(plan, utc, day), barsText(plan, utc, day)].join(". "),
     planned: runsOf({ object, ledger, named, history: EMPTY_HISTORY }, now).at(-1),
   };
 }
@@ -113,7 +112,7 @@ it("the third stage behind a failed job does not start now", () =>
     await w.until("12:02:00");
     expect(pageOf(w, "mail").next).toBe("after a retry of load");
     expect(pageOf(w, "mail").timeline).toBe(
-      "A run starts only after a retry of load. 12:01 to 12:01",
+      "A run starts only after a retry of load. tomorrow 12:01 to 12:01",
     );
     expect(await w.ask("list")).toMatch(/^mail .* blocked .* next run after a retry of load$/m);
     const { now } = w.stage.time;
@@ -125,7 +124,10 @@ it("a skip in the first job moves the next run of each later one", () =>
     await w.ask("skip load --next");
     await w.wait(10);
     const tomorrow = at("12:01") + DAY;
-    expect(pageOf(w, "mail")).toMatchObject({ timeline: "No runs", planned: { tick: tomorrow } });
+    expect(pageOf(w, "mail")).toMatchObject({
+      timeline: "1 scheduled time gets no run. No runs",
+      planned: { tick: tomorrow },
+    });
     const named = (name: string) => ({ object: w.get(name) });
     const { now } = w.stage.time;
     expect(
@@ -194,10 +196,10 @@ it("the timeline starts queued runs one after the other, and dashes only the sus
   withJobs(
     { report: { schedule: "*/10 * * * *", suspendUntil: "2027-01-14T12:35:00Z" } },
     async (w) => {
-      const { bars, wanted } = pageOf(w, "report").plan;
-      expect(bars.slice(0, 4).map(({ from }) => from)).toEqual(
+      const { runs, leftOut } = pageOf(w, "report").plan;
+      expect(runs.slice(0, 4).map(({ from }) => from)).toEqual(
         ["12:35:00", "12:35:01", "12:35:02", "12:40:00"].map(at),
       );
-      expect(wanted.map(({ from }) => from)).toEqual(["12:10", "12:20", "12:30"].map(at));
+      expect(leftOut().spans.map(({ from }) => from)).toEqual(["12:10", "12:20", "12:30"].map(at));
     },
   ));
