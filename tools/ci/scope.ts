@@ -118,5 +118,6 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/ui/site.test.ts": "test/house/docs.test.ts",
   "test/ui/spans.test.ts": "test/simulation/requests/spans.sim.test.ts",
   "test/ui/trouble.test.ts": "test/ui/server.unit.test.ts",
+  "test/ui/upcoming.test.ts": "test/simulation/forecast/upcoming.sim.test.ts",
   "test/ui/whole-texts.test.ts": "test/ui/views.test.ts",
 };

@@ -11,8 +11,10 @@ it("the run that the views announce is the one that starts, at that time", async
   const plans = IS_QUICK ? 10 : 300;
   const { seeds, counts } = await playAll(familyOf(["--forecast"]).draw, 1, plans);
   expect(seeds, "see node test/simulation/main.ts --forecast --seed N").toEqual({});
-  for (const reader of ["ledgers", "statuses"])
+  for (const reader of ["ledgers", "statuses"]) {
     expect(counts[`forecasts from ${reader}: exact`]).toBeGreaterThan(10 * plans);
+    expect(counts[`starts in Upcoming from ${reader}: exact`]).toBeGreaterThan(20 * plans);
+  }
 });
 
 /** Each has a mix of calendars, limits and requests that is rare among the plans. */
@@ -25,6 +27,13 @@ if (!IS_QUICK) {
   it.each(RARE)("also in the rare plan %i", async (seed) => {
     expect((await playAll(forecastPlanOf, seed, seed)).seeds).toEqual({});
   });
+
+  it.each([143, 169, 265, 271, 342, 351, 369, 382])(
+    "also in the rare plan %i with planned pauses",
+    async (seed) => {
+      expect((await playAll(familyOf(["--forecast"]).draw, seed, seed)).seeds).toEqual({});
+    },
+  );
 }
 
 const bySchedule: typeof forecastOf = ({ object }) => {

@@ -8,11 +8,13 @@ import { forecastOf, forecastText, type Forecast } from "../../../src/client/for
 import type { Seen } from "../../../src/client/facts/records.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import type { Plan } from "../../../src/ui/next/plan.ts";
 import { diceOf } from "../plan.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import type { Tell } from "../world/stage.ts";
 import { BEGIN } from "../world/time.ts";
 import { MINUTES, type ForecastPlan, type ForecastStep } from "./plan.ts";
+import { upcomingOf } from "./upcoming.ts";
 
 const START = BEGIN + 52 * 60_000;
 
@@ -25,6 +27,8 @@ export interface Taken {
   reader: (typeof READERS)[number];
   forecast: Forecast | undefined;
   text: string;
+  /** Its row in Upcoming. The page has all jobs of a namespace, so one reader has none. */
+  row: Plan | undefined;
 }
 
 export interface Observed {
@@ -117,6 +121,7 @@ export async function playForecasts(
             reader,
             forecast,
             text: forecastText(forecast, time.now),
+            row: reader === "own status" ? undefined : upcomingOf(job, time.now, read),
           });
         }
     }
