@@ -62,7 +62,7 @@ export function seriesLike(job: KnownJob, run: Prospect, to: number, isRough: bo
 const lagOf = ({ schedule }: KnownJob, { tick, at }: Prospect): number => at - schedule.dueAt(tick);
 
 /** A run that has waited for a resume says nothing of the next one. */
-function isLikeNext(job: KnownJob, run: Prospect): boolean {
+export function isLikeNext(job: KnownJob, run: Prospect): boolean {
   const next = scheduledProspect(job, job.schedule.next(run.tick) ?? run.tick);
   const isAsSure = Boolean(next.isUnsure) === Boolean(run.isUnsure);
   return isRegular(job, next) && isAsSure && lagOf(job, next) === lagOf(job, run);

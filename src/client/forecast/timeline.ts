@@ -16,7 +16,7 @@ import type { SeenNamed } from "../facts/coming-times.ts";
 import type { Seen } from "../facts/records.ts";
 import { backfillWith } from "./prospect.ts";
 import { freeAt, replaces, roomOf, takeRoom } from "./room.ts";
-import { seriesLike, type Series } from "./series.ts";
+import { isLikeNext, seriesLike, type Series } from "./series.ts";
 
 export type Start = Forecast & { readonly at: number };
 
@@ -146,7 +146,8 @@ function walk(job: KnownJob, room: Room, to: number) {
     started.push({ ...series, isHeldBack: isPause(run.waitsFor) });
     if (series.count === 1) runs.push(oneRun(start, room.length));
     else {
-      const many = runsOf(job, room, start, series, isRough);
+      const lag = isLikeNext(job, run) ? start.at - job.schedule.dueAt(run.tick) : 0;
+      const many = runsOf(job, isRough ? { ...start, isUnsure: true } : start, series, lag);
       runs.push(many);
       takeRoom(job, room, many.to - room.length);
     }
@@ -173,21 +174,10 @@ function oneRun(start: Start, length: number): Runs {
   return { from, to, count: 1, length, atOnce: 1, firstAt: (at) => (at < to ? start : undefined) };
 }
 
-/**
- * Each run of a series starts as long after it is due as the first one.
- * @param isRough the later ones may catch up, so they start when they are due at the earliest
- */
-function runsOf(
-  job: KnownJob,
-  { length }: Room,
-  own: Start,
-  series: Series,
-  isRough: boolean,
-): Runs {
-  const { schedule, object } = job;
-  const { first, last, count } = series;
-  const start: Start = isRough ? { ...own, isUnsure: true } : own;
-  const lag = isRough ? 0 : start.at - schedule.dueAt(first);
+/** @param lag how long after it is due each later run starts. A queue may catch up, so its runs have none */
+function runsOf(job: KnownJob, start: Start, { first, last, count }: Series, lag: number): Runs {
+  const { schedule, object, room } = job;
+  const length = room?.length ?? 0;
   const gap = (last - first) / (count - 1);
   return {
     from: start.at,
