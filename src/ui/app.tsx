@@ -168,11 +168,13 @@ function RunOf({ object, id }: { object: LockedCronJob; id: string }) {
   return <p>{unknownText(object)}</p>;
 }
 
-export function Failure({ error }: { error: unknown }) {
+export function Failure({ error, triesAgain }: { error: unknown; triesAgain: boolean }) {
   return (
     <main class="failure">
       <h1>The page cannot start</h1>
-      <p>{messageOf(error)}.</p>
+      <p>
+        {messageOf(error)}. {triesAgain && "Trying again."}
+      </p>
     </main>
   );
 }

@@ -98,7 +98,7 @@ function Unread({
       {error.reason === "Forbidden" ? (
         <p>
           Ask an administrator of the cluster for the role <code>view</code>
-          {where}. Then load this page again. {otherNamespace}
+          {where}. The page keeps trying. {otherNamespace}
         </p>
       ) : (
         error.reason !== ENDED && <p>Trying again.</p>

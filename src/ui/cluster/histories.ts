@@ -7,11 +7,12 @@ import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
 import { readHistory, type HistoryContents } from "../../domain/formats/history.ts";
 import type { Past } from "../../domain/formats/past-run.ts";
 import { systemTimers } from "../../base/clock.ts";
-import { undefinedIfForbidden } from "../../kube/errors.ts";
+import { hasReason } from "../../kube/errors.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { pause, retryDelayMs } from "../../kube/transport/waiting.ts";
 import { BATCH } from "../../domain/ledger/results.ts";
+import { askAgain } from "./ask-again.ts";
 
 const BACKOFF = { baseMs: 200, maxMs: 30_000 };
 
@@ -25,14 +26,25 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
   /** By the uid of the LockedCronJob. `count`: the runs that the ledger had counted when it was read. */
   const known = new Map<string, { kept: Signal<HistoryContents | undefined>; count: number }>();
 
+  /** By namespace. A person who may not read the histories of 1,000 jobs asks again for only one of them. */
+  const refused = new Map<string, Promise<unknown>>();
+
   async function read({ metadata }: LockedCronJob): Promise<HistoryContents> {
     const { namespace, name } = metadata;
     const fieldSelector = `metadata.name=${name}`;
     // The rows are drawn before. Until then they have the newest runs, from the ledger.
     await new Promise((resolve) => setTimeout(resolve));
-    const list = client.list(resources.histories, { namespace, fieldSelector });
-    // A person without this right sees what the ledger and the status have.
-    return historyIn((await undefinedIfForbidden(list))?.items[0]);
+    const { items } = await client.list(resources.histories, { namespace, fieldSelector });
+    return historyIn(items[0]);
+  }
+
+  function untilAllowed(object: LockedCronJob): Promise<unknown> {
+    const { namespace } = object.metadata;
+    const allowed =
+      refused.get(namespace) ??
+      askAgain(() => read(object), ended).finally(() => refused.delete(namespace));
+    refused.set(namespace, allowed);
+    return allowed;
   }
 
   /** Until it succeeds, because no view asks again after a failure. */
@@ -45,8 +57,12 @@ export function createHistories(client: KubeClient, ended: AbortSignal): History
         kept.value = await read(object);
         return;
       } catch (error) {
-        const waitMs = retryDelayMs(error, failures, BACKOFF, Math.random);
-        await pause(waitMs, systemTimers, ended);
+        if (hasReason(error, "Forbidden")) {
+          // A person without this right sees what the ledger and the status have.
+          kept.value = await historyIn(undefined);
+          await untilAllowed(object);
+        } else
+          await pause(retryDelayMs(error, failures, BACKOFF, Math.random), systemTimers, ended);
       }
     }
   }

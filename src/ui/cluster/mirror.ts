@@ -1,8 +1,9 @@
 /** The objects of the cluster, kept up to date by watches. The page is drawn again when they change. */
 import { signal, type ReadonlySignal } from "@preact/signals";
-import { createReflector } from "../../kube/watch/reflector.ts";
+import { createReflector, type Reflector } from "../../kube/watch/reflector.ts";
 import type { KubeObject, ResourceType } from "../../kube/resources.ts";
 import type { KubeClient, Selection } from "../../kube/verbs.ts";
+import { askAgain } from "./ask-again.ts";
 
 export interface ReadError {
   readonly reason: string;
@@ -32,6 +33,7 @@ export function mirror<T extends KubeObject>(
   type: ResourceType<T>,
   selection: Wanted<T>,
 ): Mirror<T> {
+  const ended = new AbortController();
   const health = signal<Health>();
   let isComplete = false;
   let isPlanned = false;
@@ -42,26 +44,47 @@ export function mirror<T extends KubeObject>(
     setTimeout(() => {
       isPlanned = false;
       found.value = { objects: reflector.store, isComplete };
+      // The reflector that follows a refusal has had no failure, so it reports no recovery.
+      if (isComplete && reflector.health().lastError === undefined) health.value = undefined;
     });
   };
-  const close = (): void => void reflector[Symbol.asyncDispose]();
-  const reflector = createReflector<T>({
-    client,
-    type,
-    ...selection,
-    changed: tell,
-    deleted: tell,
-    onHealth(now) {
-      health.value = now;
-      // A person without this right has to open the page again when he gets it.
-      if (now.lastError?.reason === "Forbidden" && !isComplete) close();
-    },
-  });
+
+  function open(): Reflector<T> {
+    const opened = createReflector<T>({
+      client,
+      type,
+      ...selection,
+      changed: tell,
+      deleted: tell,
+      onHealth({ lastError }) {
+        if (lastError === undefined) return tell();
+        health.value = { lastError };
+        if (lastError.reason === "Forbidden" && !isComplete) void reopenWhenAllowed();
+      },
+    });
+    opened.start();
+    void opened.synced().then(() => {
+      isComplete = true;
+      tell();
+    });
+    return opened;
+  }
+
+  /** By a list, because Headlamp does not learn why a watch is refused. */
+  async function reopenWhenAllowed(): Promise<void> {
+    await reflector[Symbol.asyncDispose]();
+    const list = () => client.list(type, { ...selection, signal: ended.signal });
+    if ((await askAgain(list, ended.signal)) !== undefined) reflector = open();
+  }
+
+  let reflector = open();
   const found = signal({ objects: reflector.store, isComplete });
-  reflector.start();
-  void reflector.synced().then(() => {
-    isComplete = true;
-    tell();
-  });
-  return { found, health, close };
+  return {
+    found,
+    health,
+    close() {
+      ended.abort();
+      void reflector[Symbol.asyncDispose]();
+    },
+  };
 }

@@ -9,6 +9,7 @@ import { createGate } from "../../kube/transport/gate.ts";
 import { pause, retryDelayMs } from "../../kube/transport/waiting.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { createStore } from "../../kube/watch/store.ts";
+import { pauseAfterMs } from "./ask-again.ts";
 import type { Health, Mirror, Wanted } from "./mirror.ts";
 
 /** Well below the minute after which an old status would make its job look overdue. */
@@ -50,16 +51,20 @@ export function poll<T extends KubeObject>(
 
   async function keep(): Promise<void> {
     let failures = 0;
+    let refusals = 0;
     while (!ended.signal.aborted) {
       try {
         await read();
         failures = 0;
+        refusals = 0;
         await pause(POLL_MS, systemTimers, ended.signal);
       } catch (error) {
         const reason = isKubeError(error) ? error.reason : "Error";
         health.value = { lastError: { reason, message: messageOf(error) } };
-        if (reason === "Forbidden" && !found.peek().isComplete) return;
-        const waitMs = retryDelayMs(error, ++failures, BACKOFF, Math.random);
+        const waitMs =
+          reason === "Forbidden"
+            ? pauseAfterMs(++refusals)
+            : retryDelayMs(error, ++failures, BACKOFF, Math.random);
         await pause(waitMs, systemTimers, ended.signal);
       }
     }

@@ -8,6 +8,7 @@ import { readReplicas } from "../../client/cluster/ask.ts";
 import { isAllowed } from "../../kube/auth/rights.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { pause } from "../../kube/transport/waiting.ts";
+import { askAgain } from "./ask-again.ts";
 
 /** The component that asks is drawn again when the replicas change. */
 export type PresenceOf = (seen: Seen, now: number) => Presence;
@@ -29,7 +30,9 @@ export function createPresence(
   const since = new WeakMap<LockedCronJob, number>();
 
   async function keep(): Promise<void> {
-    if (!(await isAllowed(client, LEASES).catch(() => true))) return;
+    const mayList = async (): Promise<true | undefined> =>
+      (await isAllowed(client, LEASES)) || undefined;
+    if (!(await mayList().catch(() => true))) await askAgain(mayList, ended);
     let before = new Set<string>();
     while (!ended.aborted) {
       const askedAt = Date.now() - (skewMs ?? 0);

@@ -3,6 +3,7 @@ import { render } from "preact";
 import { seesAll } from "../../client/cluster/ask.ts";
 import { followAddress, readAddress } from "../address.ts";
 import { App } from "../app.tsx";
+import { askAgain } from "../cluster/ask-again.ts";
 import { openCluster, type Cluster } from "../cluster/cluster.ts";
 import { openScope } from "../cluster/scope.ts";
 import { standIn } from "../tree.ts";
@@ -52,7 +53,8 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
   // Only the desktop app has its names from the person's kubeconfig. A Headlamp in a cluster calls that one "main".
   setReader(() => ({ context: inDesktopApp && cluster, timeText: zonedTimeText }));
   const transport = createHeadlampTransport(ApiProxy, cluster, expire);
-  let [opened, isOver] = [undefined as Cluster | undefined, false];
+  const ended = new AbortController();
+  let opened: Cluster | undefined;
 
   function close(): void {
     render(null, root);
@@ -60,14 +62,15 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
   }
 
   function expire(): void {
-    if (isOver) return;
-    isOver = true;
+    if (ended.signal.aborted) return;
+    ended.abort();
     close();
     render(<Expired cluster={cluster} />, root);
   }
 
   function open(isAll: boolean): void {
-    if (isOver) return;
+    if (ended.signal.aborted) return;
+    close();
     const scope = isAll ? undefined : openScope(cluster, namespacesInSettings(cluster));
     opened = openCluster(transport, scope);
     render(
@@ -79,12 +82,13 @@ function show(place: HTMLElement, cluster: string, selected: readonly string[]):
     );
   }
 
-  // Without an answer, the views say what is wrong with the connection.
-  void seesAll(transport)
-    .catch(() => true)
-    .then(open);
+  seesAll(transport).then(open, async () => {
+    // Until there is an answer, the views say what is wrong with the connection.
+    open(true);
+    if ((await askAgain(() => seesAll(transport), ended.signal)) === false) open(false);
+  });
   return () => {
-    isOver = true;
+    ended.abort();
     close();
   };
 }
