@@ -107,6 +107,7 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
   let gapMs = 0;
   let wasWrong = false;
   let wasPaused = false;
+  let isPauseNews = false;
 
   /** Another replica ranks first for most keys, and starts their runs. This one looks at them when that should be over. */
   function sweep(keys: readonly string[]): void {
@@ -138,6 +139,10 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
       const paused = parts.paused();
       const resumed = wasPaused && !paused;
       wasPaused = paused;
+      // Tenants learn of the pause from status.pauses, and nothing else would wake a nightly job before its time.
+      if (isPauseNews && paused)
+        for (const key of parts.keys()) parts.add(key, ownFirst(parts.rank(key), PRIORITY.watch));
+      isPauseNews = false;
       if (hasChanged || gapMs < 0) {
         // The moments in the agenda belong to another time, maybe days away.
         for (const key of parts.keys()) parts.add(key, PRIORITY.dueLater);
@@ -152,7 +157,10 @@ export function createSweeper(options: SweeperOptions, parts: SweeperParts): Swe
           parts.add(key, ownFirst(parts.rank(key), PRIORITY.followUp));
       }
     },
-    pauseSeen: () => void (wasPaused = true),
+    pauseSeen() {
+      wasPaused = true;
+      isPauseNews = true;
+    },
     dueAtOnce(key) {
       if (!isWithin(WHOLE_LIFE)) return 1;
       return key === undefined ? burst.size : burst.sizeFor(key);

@@ -153,6 +153,19 @@ it("after a pause of the cluster, every key is looked at, as if all were due at 
   expect(await beat(1_000)).toEqual([]);
 });
 
+it("a pause of the cluster, and each change of it, reaches the status of every job", async () => {
+  const { state, sweeper, beat } = aSweeper(["first", "second"]);
+  state.paused = true;
+  for (let changes = 0; changes < 2; changes++) {
+    sweeper.pauseSeen();
+    expect(await beat(1_000)).toEqual([
+      ["first", PRIORITY.watch],
+      ["second", PRIORITY.standBy],
+    ]);
+    expect(await beat(1_000)).toEqual([]);
+  }
+});
+
 describe("instants that were noted by a wrong clock are noted anew", () => {
   it("when the clock agrees with the API server's again", async () => {
     const { time, agenda, state, beat } = aSweeper(["a", "b"]);
