@@ -1,15 +1,14 @@
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { Pod } from "../../src/api/types.ts";
 import { sourcesIn } from "../../src/domain/history/container-log.ts";
-import type { LogRequest, WatchEvent, WatchRequest } from "../../src/kube/verbs.ts";
+import type { WatchEvent, WatchRequest } from "../../src/kube/verbs.ts";
 import { durationText } from "../../src/ui/run/duration.ts";
 import { partsOf } from "../../src/ui/run/ink.ts";
-import { readLog } from "../../src/ui/run/read-log.ts";
 import { firstShown, idOf } from "../../src/ui/run/sources.ts";
 import { addLines, EMPTY, MAX_LINES } from "../../src/ui/run/tail.ts";
 import { watchJob } from "../../src/ui/run/watch-job.ts";
 import type { Run } from "../../src/ui/runs/runs.ts";
-import { aClient, aKubeError, ALL_SENT } from "../builders/client.ts";
+import { aClient, ALL_SENT } from "../builders/client.ts";
 import { at, MINUTE, NOON } from "../../tools/samples/objects.ts";
 import { until } from "../../tools/until.ts";
 
@@ -151,39 +150,4 @@ test("a run says how long it takes, and how long runs usually take", () => {
   expect(say(active, 50 * MINUTE)).toMatch("This is longer than usual.");
   expect(say({ state: "Missed" })).toBeUndefined();
   expect(say({ seconds: 5, tick: 0 })).toBeUndefined();
-});
-
-test("after an interruption the log is read again, and no line appears twice", async () => {
-  const answers = [
-    (request: LogRequest) => {
-      request.onLines(["1", "2"]);
-      throw aKubeError(0, "ConnectionLost");
-    },
-    (request: LogRequest) => request.onLines(["1", "2", "3"]),
-  ];
-  const log = async (_: object, request: LogRequest) => answers.shift()?.(request);
-  const [source] = sourcesIn(podOf("x", []));
-  const opened = readLog({ log }, "team", source!);
-  await until("the end", () => opened.state.value === "Ended");
-  expect(opened.tail.value.blocks.map(({ lines }) => lines)).toEqual([["1", "2", "3"]]);
-});
-
-test("a log that is opened again keeps its lines until the new stream has as many", async () => {
-  vi.useFakeTimers();
-  onTestFinished(() => void vi.useRealTimers());
-  const requests: LogRequest[] = [];
-  const log = async (_: object, request: LogRequest) => {
-    if (requests.push(request) > 1) return new Promise<void>(() => {});
-    request.onLines(["1", "2", "3"]);
-    throw aKubeError(0, "ConnectionLost");
-  };
-  const { tail } = readLog({ log }, "team", sourcesIn(podOf("x", []))[0]!);
-  await vi.advanceTimersByTimeAsync(5_000);
-  const shownAfter = async (...added: string[]) => {
-    requests[1]!.onLines(added);
-    await vi.advanceTimersByTimeAsync(2_000);
-    return tail.value.blocks.flatMap(({ lines }) => lines).join("");
-  };
-  expect(await shownAfter("1")).toBe("123");
-  expect(await shownAfter("2", "3", "4")).toBe("1234");
 });

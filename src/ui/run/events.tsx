@@ -1,6 +1,7 @@
 /** What Kubernetes says about the Job and its pods. */
 import type { Event } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
+import type { ReadError } from "../cluster/mirror.ts";
 import { shortOf } from "./sources.ts";
 import { timeOf } from "./watch-job.ts";
 
@@ -10,14 +11,15 @@ interface EventsProps {
 }
 
 /** Warnings are seen at once. */
-export function Events({ events, job, isForbidden }: EventsProps & { isForbidden: boolean }) {
+export function Events({ events, job, error }: EventsProps & { error: ReadError | undefined }) {
   const warnings = events.filter(({ type }) => type === "Warning");
-  if (isForbidden) {
+  if (error?.reason === "Forbidden") {
     return (
       <p>You may not see them. You need permission to list events, which the role view grants.</p>
     );
   }
   if (events.length === 0) {
+    if (error !== undefined) return <p class="broken">They cannot be read: {error.message}.</p>;
     return <p class="quiet">There are none. Kubernetes deletes events after an hour.</p>;
   }
   return (

@@ -12,6 +12,7 @@ import { exitText } from "../../client/text/exit.ts";
 import type { Run } from "../runs/runs.ts";
 import { downloadLog } from "./download.ts";
 import { Lines } from "./lines.tsx";
+import type { LogState } from "./read-log.ts";
 import { logCommand, firstShown, idOf, mainOf, nameOf } from "./sources.ts";
 import { addLines, EMPTY } from "./tail.ts";
 import { useKeptLogs } from "./use-kept-logs.ts";
@@ -60,21 +61,27 @@ function LogOf({ source, object, run, watched }: LogProps & { source: LogSource 
   const log = watched.logOf(source);
   const tail = log.tail.value;
   const state = log.state.value;
+  const hasLines = tail.blocks.length > 0;
+  const trouble = troubleText(state, hasLines);
   const { exitCode, reason } = source.end ?? {};
   // The sentence about the run has its exit code already.
   const exit = exitCode === run.exitCode ? undefined : exitText(exitCode, reason);
   return (
     <>
-      {tail.blocks.length > 0 ? (
-        <Lines tail={tail} label={`Log of container ${source.container}`} />
+      {hasLines && <Lines tail={tail} label={`Log of container ${source.container}`} />}
+      {trouble !== undefined ? (
+        <p class="broken" role="status">
+          {trouble}
+        </p>
       ) : (
-        !(state instanceof Error) && (
+        !hasLines && (
           <p class="quiet">{state === "Ended" ? "The log is empty." : "No lines yet."}</p>
         )
       )}
-      {state instanceof Error && <p class="broken">{unreadable(state)}</p>}
       {exit !== undefined && <p>{exit}</p>}
-      {tail.blocks.length > 0 && <Download namespace={object.metadata.namespace} source={source} />}
+      {hasLines && state !== "Gone" && (
+        <Download namespace={object.metadata.namespace} source={source} />
+      )}
       {tail.isCut && (
         <details>
           <summary>Only the last lines are shown</summary>
@@ -86,6 +93,18 @@ function LogOf({ source, object, run, watched }: LogProps & { source: LogSource 
       )}
     </>
   );
+}
+
+function troubleText(state: LogState, hasLines: boolean): string | undefined {
+  if (state === "Reading" || state === "Ended") return undefined;
+  if (state === "Gone") {
+    return hasLines
+      ? "Kubernetes has deleted the container, so the last lines of its log may be missing."
+      : "Kubernetes has deleted the container, and its log with it.";
+  }
+  if (state !== "BrokenOff" && !hasLines) return unreadable(state);
+  const cause = state === "BrokenOff" ? "" : ` The last error was: ${state.message}.`;
+  return `The log broke off, so lines may be missing. The page keeps trying.${cause}`;
 }
 
 function Download({ namespace, source }: { namespace: string; source: LogSource }) {
@@ -114,7 +133,6 @@ function Download({ namespace, source }: { namespace: string; source: LogSource 
 
 function unreadable(error: unknown): string {
   if (hasReason(error, "Forbidden")) return `You may not read this log. ${LOG_RIGHTS}.`;
-  if (hasReason(error, "NotFound")) return "The pod was deleted, and its log with it.";
   return `The log cannot be read: ${messageOf(error)}.`;
 }
 

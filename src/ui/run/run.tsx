@@ -59,7 +59,7 @@ export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
           <h2>Log</h2>
           <Log key={job} object={object} job={job} run={run} watched={watched} />
           <h2>Events</h2>
-          <Events events={watched.events.value} job={job} isForbidden={watched.hidesEvents.value} />
+          <Events events={watched.events.value} job={job} error={watched.eventsError.value} />
         </>
       )}
     </article>

@@ -40,6 +40,14 @@ export function addLines({ blocks, isCut }: Tail, added: readonly string[]): Tai
 export const lengthOf = ({ blocks }: Tail): number =>
   blocks.reduce((sum, { lines }) => sum + lines.length, 0);
 
+export const firstLineOf = ({ blocks }: Tail): string => blocks[0]?.lines[0] ?? "";
+
+/** A stream can break off in the middle of a line. */
+export function beginsWith(whole: Tail, part: Tail): boolean {
+  const known = whole.blocks.flatMap(({ lines }) => lines);
+  return part.blocks.flatMap(({ lines }) => lines).every((line, i) => known[i]?.startsWith(line));
+}
+
 function shorten(lines: readonly string[]): readonly string[] {
   if (lines.every(({ length }) => length <= MAX_LENGTH)) return lines;
   // A part of a string keeps the whole string in memory. These are copies.

@@ -7,7 +7,7 @@ import { JOB_LABEL } from "../../domain/job/pods.ts";
 import { resources } from "../../kube/kinds.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { useCluster } from "../cluster/cluster.ts";
-import { isForbidden, mirror, type Mirror } from "../cluster/mirror.ts";
+import { mirror, type Mirror, type ReadError } from "../cluster/mirror.ts";
 import { readLog, type ContainerLog } from "./read-log.ts";
 import { idOf } from "./sources.ts";
 
@@ -16,12 +16,12 @@ export interface WatchedJob {
   readonly pods: ReadonlySignal<Pod[]>;
   readonly isComplete: ReadonlySignal<boolean>;
   /** Why the pods cannot be read. */
-  readonly error: ReadonlySignal<{ reason: string; message: string } | undefined>;
+  readonly error: ReadonlySignal<ReadError | undefined>;
   /** The oldest first. */
   readonly events: ReadonlySignal<Event[]>;
   readonly warnings: ReadonlySignal<Event[]>;
-  /** The user may not read events. */
-  readonly hidesEvents: ReadonlySignal<boolean>;
+  /** Why the events cannot be read. */
+  readonly eventsError: ReadonlySignal<ReadError | undefined>;
   /** The containers that have started, also of pods that were deleted since. */
   readonly sources: ReadonlySignal<LogSource[]>;
   /** Begins to read it when it is first asked for. */
@@ -64,14 +64,19 @@ export function watchJob(client: KubeClient, namespace: string, job: string): Wa
     error: computed(() => mirrored.health.value?.lastError),
     events: events.found,
     warnings: computed(() => events.found.value.filter(({ type }) => type === "Warning")),
-    hidesEvents: events.areHidden,
+    eventsError: events.error,
     sources: computed(() => {
       for (const source of pods.value.flatMap(sourcesIn)) seen.set(idOf(source), source);
       return [...seen.values()];
     }),
     logOf(source) {
       const id = idOf(source);
-      const log = logs.get(id) ?? readLog(client, namespace, source);
+      const current = (): LogSource | undefined =>
+        pods
+          .peek()
+          .flatMap(sourcesIn)
+          .find((one) => idOf(one) === id);
+      const log = logs.get(id) ?? readLog(client, namespace, current);
       logs.set(id, log);
       return log;
     },
@@ -109,7 +114,9 @@ function watchEvents(client: KubeClient, namespace: string, namesNow: () => stri
         .flatMap(({ found }) => [...found.value.objects.values()])
         .toSorted((a, b) => timeOf(a) - timeOf(b)),
     ),
-    areHidden: computed(() => [...mirrors.value.values()].some(isForbidden)),
+    error: computed(() =>
+      Array.from(mirrors.value.values(), ({ health }) => health.value?.lastError).find(Boolean),
+    ),
     close() {
       stop();
       for (const one of mirrors.peek().values()) one.close();
