@@ -8,6 +8,8 @@ import { OpenQuestion } from "./dialog/question.tsx";
 import { to, view } from "./address.ts";
 import { ClusterProvider, useCluster, type Cluster } from "./cluster/cluster.ts";
 import { Absence, Connection } from "./cluster/connection.tsx";
+import { ClusterPause } from "./cluster/pause.tsx";
+import { Snapshot } from "./cluster/snapshot.tsx";
 import { Grid } from "./grid/grid.tsx";
 import { Job } from "./job/job.tsx";
 import { Locks } from "./locks/locks.tsx";
@@ -66,11 +68,14 @@ export function App({ cluster, context, account }: Props) {
         </Menu>
       </header>
       <main ref={main}>
-        <Connection />
-        <Absence />
-        <Boundary>
-          <Current />
-        </Boundary>
+        <Snapshot>
+          <Connection />
+          <Absence />
+          <ClusterPause />
+          <Boundary>
+            <Current />
+          </Boundary>
+        </Snapshot>
       </main>
       <OpenQuestion />
     </ClusterProvider>

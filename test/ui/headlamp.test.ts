@@ -255,6 +255,41 @@ it.each([
   },
 );
 
+it("shows a viewer's namespaces when the cluster answers at last", async () => {
+  await using page = await open(`#/jobs/${TEAM}/first`, addressOfViewer);
+  await page.route("**/clusters/main/**", (route) =>
+    route.fulfill({ status: 503, json: { message: "starting" } }),
+  );
+  await page.reload();
+  await page.getByRole("heading", { name: "cannot read the LockedCronJobs" }).waitFor();
+  await page.unrouteAll();
+  await page.getByRole("heading", { name: "first" }).waitFor();
+  expect(await page.locator(".namespaces li").count()).toBe(1);
+});
+
+it("says that the state is unknown when Headlamp loses the cluster", async () => {
+  await using page = await open("#/");
+  const cuts: (() => Promise<void>)[] = [];
+  let isDown = false;
+  await page.routeWebSocket(/clusters/, (socket) => {
+    if (isDown) return socket.close();
+    const server = socket.connectToServer();
+    cuts.push(() => server.close());
+  });
+  await page.reload();
+  await page.getByRole("link", { name: `${TEAM}/first` }).waitFor();
+  isDown = true;
+  await page.route("**/clusters/main/**", (route) => route.abort());
+  await Promise.all(cuts.map((cut) => cut()));
+  await page.getByRole("heading", { name: "The state is unknown since" }).waitFor();
+  expect(
+    await page
+      .getByRole("row", { name: `${TEAM}/first` })
+      .locator(".badge")
+      .innerText(),
+  ).toBe("Unknown");
+});
+
 it("opens a job at the top of the part of Headlamp that scrolls", async () => {
   await using page = await open(`#/?search=${TEAM}`);
   await page.setViewportSize({ width: 390, height: 150 });

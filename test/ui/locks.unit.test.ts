@@ -163,6 +163,13 @@ describe("the operator", () => {
     });
   });
 
+  it("is unknown to a person who may not read its Leases, while no run is late", () => {
+    expect(verdictOf([aLockedCronJob()], undefined, NOW)).toEqual({
+      tone: "unknown",
+      text: "The page cannot tell whether the operator runs. No run is overdue so far.",
+    });
+  });
+
   it.each([
     "",
     "{",

@@ -150,8 +150,10 @@ it.each(CASES)(
     const terminal = statusText(object, NOTHING, NOW, presence);
     const state = /^State: +(?:runs start as scheduled; )?(.*)/m.exec(terminal)?.[1];
     expect(state?.slice(0, text.length)).toBe(text);
-    expect(rowOf(object, NOW, undefined, presence).problem).toBe(reason);
     const { problems } = stateOf(object, NOTHING, NOW, presence);
+    // The badge has the pause of the cluster, and the overview counts only what is wrong besides.
+    const counted = reason === "ClusterPaused" ? problems[1]?.reason : reason;
+    expect(rowOf(object, NOW, undefined, presence).problem).toBe(counted);
     expect(problems[0]).toMatchObject({ reason, text: expect.stringContaining(text) });
     const commands = [...terminal.matchAll(/^ {2}To [^:]+: +(.*)$/gm)].map(([, one = ""]) => one);
     const offered = problems.flatMap(({ actions }) => actions.map((one) => commandOf(object, one)));

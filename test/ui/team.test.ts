@@ -423,6 +423,20 @@ describe("on a phone", () => {
     await page.getByText(`may not see the LockedCronJobs in namespace ${SPACE}`).waitFor();
   });
 
+  itInAll(
+    "the page starts by itself when the API server no longer refuses its server",
+    async () => {
+      const page = await open("onCall", "");
+      await page.getByRole("link", { name: "report" }).first().waitFor();
+      const json = { kind: "Status", code: 403, reason: "Forbidden", message: "not yet" };
+      await page.route("**/about", (route) => route.fulfill({ status: 403, json }));
+      await page.reload();
+      await page.getByText("not yet. Trying again.").waitFor();
+      await page.unrouteAll();
+      await page.getByRole("link", { name: "report" }).first().waitFor();
+    },
+  );
+
   it("one view has both namespaces of a person, and names a third that is forbidden", async () => {
     await create("reindex", OTHER);
     const page = await open("both", "");

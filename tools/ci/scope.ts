@@ -106,6 +106,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/takeover/takeover.test.ts": "test/e2e/core.test.ts",
   "test/ui/coordination.test.ts": "test/ui/pipeline.unit.test.ts",
   "test/ui/dialogs.test.ts": "test/simulation/requests/seen-state.sim.test.ts",
+  "test/ui/evidence.test.ts": "test/ui/recovery.unit.test.ts",
   "test/ui/failed-run.test.ts": "test/ui/failures.unit.test.ts",
   "test/ui/grid.test.ts": "test/ui/views.test.ts",
   "test/ui/headlamp.test.ts": "test/ui/views.test.ts",

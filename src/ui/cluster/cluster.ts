@@ -1,6 +1,6 @@
 /** What the views know of the cluster. */
 import { memoized } from "../../base/memo.ts";
-import { signal, useComputed, type ReadonlySignal } from "@preact/signals";
+import { computed, signal, useComputed, type ReadonlySignal } from "@preact/signals";
 import { createContext } from "preact";
 import { useContext } from "preact/hooks";
 import { keyOf, NAME_LABEL } from "../../api/names.ts";
@@ -34,7 +34,14 @@ export interface Cluster {
   readonly historyOf: HistoryOf;
   /** Whether an operator works for it. @param now see useSlowNow */
   readonly presenceOf: (object: LockedCronJob, now: number) => Presence;
-  /** Wall clock, ms; changes each second. */
+  /** Why the page cannot tell that, as a clause. undefined if it can, or is finding out. */
+  readonly whyNoPresence: ReadonlySignal<string | undefined>;
+  /**
+   * Since when the page has had no news of the jobs that it has read, ms. A component that asks is drawn again when that changes.
+   * @param namespace undefined: of any job
+   */
+  readonly unknownSince: (namespace?: string) => number | undefined;
+  /** Wall clock, ms; changes each second. In the views it stands still while the state is unknown: see snapshot.tsx. */
   readonly now: ReadonlySignal<number>;
   /** The template of links to the company's log system: see client/facts/log-link.ts. */
   readonly logsUrl?: string | undefined;
@@ -72,6 +79,7 @@ export function openCluster(
     fieldSelector: "status.phase=Pending",
   });
   const presence = createPresence(client, now, skewMs, ended.signal);
+  const unknownSince = followLosses(jobs, skewMs ?? 0);
   return {
     client: {
       ...client,
@@ -92,15 +100,16 @@ export function openCluster(
     presenceOf(object, at) {
       const { namespace } = object.metadata;
       // Old data proves nothing.
-      if (jobs.gaps.peek().some((gap) => gap.namespace === namespace)) return "unknown";
-      if (jobs.health.peek()?.lastError !== undefined) return "unknown";
+      if (unknownSince(namespace) !== undefined) return "unknown";
       // Only a stop needs the ledger. Parsing all of them would take long.
       const records = ledgers.found.peek().objects;
       const ledger = jobsToStop(object).length === 0 ? undefined : ledgerOf(object, records);
       // In a polled namespace, the page learns of the operator's answer that much later.
       const lagMs = scope?.watched.peek().includes(namespace) === false ? POLL_MS : 0;
-      return presence({ object, ledger }, at - lagMs);
+      return presence.of({ object, ledger }, at - lagMs);
     },
+    whyNoPresence: presence.whyUnknown,
+    unknownSince,
     now,
     close() {
       clearInterval(clock);
@@ -110,6 +119,23 @@ export function openCluster(
       pending.close();
       scope?.close();
     },
+  };
+}
+
+function followLosses(
+  { health, gaps }: Merged<LockedCronJob>,
+  skewMs: number,
+): Cluster["unknownSince"] {
+  // Each try that fails changes the health, but not these.
+  const times = new Map<string | undefined, ReadonlySignal<number | undefined>>();
+  function since(namespace: string | undefined): number | undefined {
+    const { knownAt } = gaps.value.find((gap) => gap.namespace === namespace) ?? health.value ?? {};
+    return knownAt === undefined ? undefined : knownAt - skewMs;
+  }
+  return (namespace) => {
+    const time = times.get(namespace) ?? computed(() => since(namespace));
+    times.set(namespace, time);
+    return time.value;
   };
 }
 

@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { NO_ANSWER } from "../../client/view/presence.ts";
 import { view } from "../address.ts";
 import { useCluster, useSlowNow } from "./cluster.ts";
-import { Gaps, namespacesText } from "./gaps.tsx";
+import { Gaps, Missing, namespacesText } from "./gaps.tsx";
 import type { Gap } from "./merged.ts";
 import { isForbidden, type ReadError } from "./mirror.ts";
 import { namespaceOfPage } from "./scope.ts";
@@ -42,7 +42,7 @@ export function Connection() {
           You may not read the Ledgers. So the page knows only the newest runs of each job.
         </p>
       ) : (
-        <Gaps gaps={ofLedgers} kinds="Ledgers" />
+        <Missing of={ledgers} gaps={ofLedgers} kinds="Ledgers" />
       )}
     </>
   );

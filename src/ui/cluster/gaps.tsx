@@ -1,5 +1,7 @@
 /** Names the namespaces that a view lacks, so that nobody takes a part for the whole. */
 import type { Gap } from "./merged.ts";
+import type { Health } from "./mirror.ts";
+import type { ReadonlySignal } from "@preact/signals";
 
 /** The menu has the state of each namespace. */
 const MOST_NAMED = 5;
@@ -25,6 +27,24 @@ export function Gaps({ gaps, kinds }: { gaps: readonly Gap[]; kinds: string }) {
       {causeOf(group[0]?.error)}
     </p>
   ));
+}
+
+interface MissingProps {
+  readonly of: { readonly health: ReadonlySignal<Health | undefined> };
+  readonly gaps: readonly Gap[];
+  readonly kinds: string;
+}
+
+/** As Gaps, also for one watch of all namespaces, which has none. */
+export function Missing({ of, gaps, kinds }: MissingProps) {
+  const { lastError, knownAt } = of.health.value ?? {};
+  if (gaps.length > 0 || lastError === undefined) return <Gaps gaps={gaps} kinds={kinds} />;
+  return (
+    <p class="broken" role="status">
+      {knownAt === undefined ? "Not included" : "Not up to date"}: the {kinds}
+      {causeOf(lastError)}
+    </p>
+  );
 }
 
 function causeOf(error: Gap["error"]): string {

@@ -13,6 +13,8 @@ export interface Gap {
   readonly wasRead: boolean;
   /** undefined: it has not answered yet. */
   readonly error: ReadError | undefined;
+  /** See Health. */
+  readonly knownAt: number | undefined;
 }
 
 /** It can be complete in spite of gaps, and its health has an error only if each namespace has one. */
@@ -77,7 +79,9 @@ export function merged<T extends KubeObject>(
     health: computed(() => {
       const errors = gaps.value.flatMap(({ error }) => error ?? []);
       const lastError = errors.find(({ reason }) => reason !== "Forbidden") ?? errors[0];
-      return lastError && errors.length === parts.value.size ? { lastError } : undefined;
+      if (lastError === undefined || errors.length < parts.value.size) return undefined;
+      const times = gaps.value.flatMap(({ knownAt }) => knownAt ?? []);
+      return { lastError, knownAt: times.length === 0 ? undefined : Math.min(...times) };
     }),
     refresh(name) {
       if (parts.peek().get(name)?.isWatched === false)
@@ -99,14 +103,19 @@ function continuing<T extends KubeObject>(
   before: Health | undefined,
   { found, health, close }: Mirror<T>,
 ): Mirror<T> {
+  const knownAt = known.isComplete ? (before?.knownAt ?? Date.now()) : undefined;
   return {
     found: computed(() => (found.value.isComplete ? found.value : known)),
-    health: computed(() => health.value ?? (found.value.isComplete ? undefined : before)),
+    health: computed(() => {
+      if (found.value.isComplete) return health.value;
+      return health.value === undefined ? before : { ...health.value, knownAt };
+    }),
     close,
   };
 }
 
 function gapOf(namespace: string, { found, health }: Mirror<KubeObject>): Gap | undefined {
   const [wasRead, error] = [found.value.isComplete, health.value?.lastError];
-  return wasRead && error === undefined ? undefined : { namespace, wasRead, error };
+  if (wasRead && error === undefined) return undefined;
+  return { namespace, wasRead, error, knownAt: health.value?.knownAt };
 }

@@ -13,6 +13,8 @@ export interface ReadError {
 export interface Health {
   /** Removed by the next success. */
   readonly lastError?: ReadError;
+  /** Until then the objects were up to date, ms on this machine's clock. undefined if they were never read. */
+  readonly knownAt?: number | undefined;
 }
 
 export type Wanted<T> = Selection & { transform?: (object: T) => T };
@@ -37,6 +39,7 @@ export function mirror<T extends KubeObject>(
   const health = signal<Health>();
   let isComplete = false;
   let isPlanned = false;
+  let knownAt: number | undefined;
   /** Once for all changes that arrive together. */
   const tell = (): void => {
     if (isPlanned) return;
@@ -49,16 +52,22 @@ export function mirror<T extends KubeObject>(
     });
   };
 
+  /** By the wall clock, which also runs while a laptop sleeps. */
+  const noteContact = (): void => {
+    if (reflector.health().lastError === undefined) knownAt = Date.now();
+  };
+
   function open(): Reflector<T> {
     const opened = createReflector<T>({
-      client,
+      client: { list: client.list, watch: noting(client, noteContact) },
       type,
       ...selection,
       changed: tell,
       deleted: tell,
+      onAll: noteContact,
       onHealth({ lastError }) {
         if (lastError === undefined) return tell();
-        health.value = { lastError };
+        health.value = { lastError, knownAt: isComplete ? knownAt : undefined };
         if (lastError.reason === "Forbidden" && !isComplete) void reopenWhenAllowed();
       },
     });
@@ -86,5 +95,23 @@ export function mirror<T extends KubeObject>(
       ended.abort();
       void reflector[Symbol.asyncDispose]();
     },
+  };
+}
+
+/** Each sign of life of a watch calls `note`: its start, its events and bookmarks, and its normal end. */
+function noting(client: KubeClient, note: () => void): KubeClient["watch"] {
+  return async (type, request) => {
+    await client.watch(type, {
+      ...request,
+      onOpen() {
+        request.onOpen?.();
+        note();
+      },
+      onEvent(event) {
+        request.onEvent(event);
+        note();
+      },
+    });
+    note();
   };
 }

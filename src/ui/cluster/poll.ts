@@ -31,6 +31,7 @@ export function poll<T extends KubeObject>(
   const store = createStore<T>({ changed: note, deleted: note });
   const found = signal({ objects: store.objects, isComplete: false });
   const health = signal<Health>();
+  let knownAt: number | undefined;
 
   async function read(): Promise<void> {
     const turn = gate.enter(type.kind === resources.lockedCronJobs.kind ? "high" : "normal");
@@ -46,6 +47,7 @@ export function poll<T extends KubeObject>(
     }
     if (hasNews) found.value = { objects: store.objects, isComplete: true };
     hasNews = false;
+    knownAt = Date.now();
     health.value = undefined;
   }
 
@@ -60,7 +62,7 @@ export function poll<T extends KubeObject>(
         await pause(POLL_MS, systemTimers, ended.signal);
       } catch (error) {
         const reason = isKubeError(error) ? error.reason : "Error";
-        health.value = { lastError: { reason, message: messageOf(error) } };
+        health.value = { lastError: { reason, message: messageOf(error) }, knownAt };
         const waitMs =
           reason === "Forbidden"
             ? pauseAfterMs(++refusals)

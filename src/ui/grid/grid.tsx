@@ -4,9 +4,11 @@ import { blocksOf } from "../../domain/job/pods.ts";
 import { ManyActions } from "../actions/many.tsx";
 import { setQuery, view } from "../address.ts";
 import { currentOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
+import { useClusterPause } from "../cluster/pause.tsx";
 import { Boundary } from "../parts/boundary.tsx";
 import { Mark } from "../parts/mark.tsx";
 import { STATES } from "../runs/run.ts";
+import { headingOf } from "./heading.ts";
 import { WhyPanel } from "./panel.tsx";
 import { moveFocus } from "../parts/keys.ts";
 import { useCells } from "./measure.ts";
@@ -18,7 +20,7 @@ import { command } from "../../client/text/reader.ts";
 
 export function Grid() {
   const cluster = useCluster();
-  const { jobs, pending, presenceOf } = cluster;
+  const { jobs, pending } = cluster;
   const { objects, isComplete } = jobs.found.value;
   const pods = pending.found.value;
   const blocks = useMemo(
@@ -27,22 +29,23 @@ export function Grid() {
   );
   const now = useSlowNow();
   const current = Array.from(objects.values(), (object) => currentOf(cluster, object));
-  const rows = rowsOf(current, now, blocks, presenceOf);
+  const rows = rowsOf(current, now, blocks, cluster);
   const filter = filterOf(view.value.query);
   if (!isComplete) return <p class="quiet">Reading the LockedCronJobs…</p>;
   const shown = rows.filter((row) => isShown(row, filter, now));
   return (
     <>
       <div class="title">
-        <Summary rows={rows.filter((row) => isShown(row, { ...filter, only: "" }, now))} />
+        <Heading rows={rows.filter((row) => isShown(row, { ...filter, only: "" }, now))} />
         <ManyActions objects={shown.map(({ object }) => object)} />
       </div>
+      {rows.length > 0 && <OperatorDoubt />}
       <div class="tools">
         <Filters rows={rows} filter={filter} />
       </div>
       {shown.length > 0 && <Table rows={shown} />}
       {rows.length > 0 && shown.length === 0 && <p>No LockedCronJob matches.</p>}
-      {rows.length === 0 && (
+      {rows.length === 0 && cluster.unknownSince() === undefined && (
         <p>
           There is no LockedCronJob yet here. To create one, run{" "}
           <code>{command("kubectl", "apply", "-f", "examples/every-minute.yaml")}</code> in your
@@ -59,18 +62,23 @@ export function Grid() {
 }
 
 /** Whether everything is well, before all else. */
-function Summary({ rows }: { rows: readonly Row[] }) {
-  const wrong = rows.filter(({ problem }) => problem !== undefined).length;
-  const isPartial = useCluster().jobs.gaps.value.length > 0;
-  if (rows.length === 0) return <h1>No jobs</h1>;
-  const what = rows.length === 1 ? "1 job" : `${rows.length} jobs`;
+function Heading({ rows }: { rows: readonly Row[] }) {
+  const { jobs, unknownSince } = useCluster();
+  const isClusterPaused = useClusterPause() !== undefined;
+  const isPartial = jobs.gaps.value.length > 0;
+  return <h1>{headingOf({ rows, unknownSince: unknownSince(), isPartial, isClusterPaused })}</h1>;
+}
+
+/** A job whose operator is gone looks healthy until its next time. */
+function OperatorDoubt() {
+  const { whyNoPresence, unknownSince } = useCluster();
+  const why = whyNoPresence.value;
+  if (why === undefined || unknownSince() !== undefined) return null;
   return (
-    <h1>
-      {wrong === 0
-        ? `${isPartial ? "No problem in" : "All is well:"} ${what}`
-        : `${wrong} of ${what} ${wrong === 1 ? "needs" : "need"} attention`}
-      {isPartial && ", and some are not read"}
-    </h1>
+    <p class="doubt quiet">
+      The page cannot tell whether the operator runs, because {why}. It warns when a run is a minute
+      overdue.
+    </p>
   );
 }
 

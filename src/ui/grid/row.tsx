@@ -23,8 +23,10 @@ export function JobRow({ row, cells, index }: { row: Row; cells: number; index: 
   // A thousand cells at once would stop the page while it scrolls.
   const hasRuns = useNextStep();
   const schedule = useMemo(() => scheduleText(object), [object]);
+  const isOutdated = useCluster().unknownSince(object.metadata.namespace) !== undefined;
+  const classes = ["row", row.isFollower && "follower", isOutdated && "outdated"];
   return (
-    <div class={object.spec.after ? "row follower" : "row"} role="row" aria-rowindex={index + 1}>
+    <div class={classes.filter(Boolean).join(" ")} role="row" aria-rowindex={index + 1}>
       <JobHeader object={object}>
         <span class="schedule">{schedule}</span>
       </JobHeader>
@@ -36,8 +38,10 @@ export function JobRow({ row, cells, index }: { row: Row; cells: number; index: 
 }
 
 /** The newest run that has started or was missed. */
-function LastRun({ runs }: { runs: readonly Run[] }) {
-  const now = useCluster().now.value;
+function LastRun({ namespace, runs }: { namespace: string; runs: readonly Run[] }) {
+  const cluster = useCluster();
+  if (cluster.unknownSince(namespace) !== undefined) return <span class="quiet">unknown</span>;
+  const now = cluster.now.value;
   const run = runs.findLast(({ state }) => state !== "Planned" && state !== "Waiting");
   if (run === undefined) return <span class="quiet">None yet</span>;
   const { tick, startedAt = tick, seconds, state } = run;
@@ -70,7 +74,7 @@ function Runs({ job, object, count }: { job: string; object: LockedCronJob; coun
     () => (
       <>
         <span class="last" role="cell">
-          <LastRun runs={runs} />
+          <LastRun namespace={object.metadata.namespace} runs={runs} />
         </span>
         <span class="cells">
           {newestResults(runs)

@@ -1,22 +1,27 @@
 /** Which LockedCronJobs the grid shows, and in which order. */
 import { keyOf } from "../../api/names.ts";
+import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { forecastOf } from "../../client/forecast/forecast.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { blocksOf } from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
-import { problemOf, blockIn } from "../../client/view/problem.ts";
+import { problemsOf, blockIn } from "../../client/view/problem.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn } from "../../client/advice/fleet.ts";
 import { objectKey } from "../../kube/resources.ts";
+import type { Cluster } from "../cluster/cluster.ts";
 import { reached } from "../pipeline/graph.ts";
 
 export interface Row {
   readonly key: string;
   readonly object: LockedCronJob;
-  /** In one word; undefined when all is well. */
+  /** In one word; undefined when none is known. */
   readonly problem: string | undefined;
+  readonly presence: Presence | undefined;
+  /** It stands below a job that it waits for. */
+  readonly isFollower?: boolean;
 }
 
 /** What a person wants to see. Empty texts: everything. */
@@ -45,30 +50,38 @@ export function rowOf(
   presence?: Presence,
 ): Row {
   const block = blockIn(object, blocks);
-  return { key: objectKey(object), object, problem: problemOf(object, now, block, presence) };
+  // The pause of the cluster holds each job, and must not hide the one that has failed.
+  const problem = problemsOf(object, { now, block, presence }).find(
+    ({ reason }) => reason !== Reason.ClusterPaused,
+  )?.reason;
+  return { key: objectKey(object), object, problem, presence };
 }
 
 type Blocks = ReturnType<typeof blocksOf>;
 
-/** Those with a problem come first, then those that run next. A pipeline stays together, in the place of its first row. */
+/**
+ * Those with a problem come first, then those that run next. In each of the two parts, a pipeline stays together, in the place of its
+ * first row. When step 7 fails, six healthy steps before it would push the problems of other jobs off the screen.
+ */
 export function rowsOf(
   objects: Iterable<LockedCronJob>,
   now: number,
   blocks?: Blocks,
-  presenceOf?: (object: LockedCronJob, now: number) => Presence,
+  sight?: Pick<Cluster, "presenceOf" | "unknownSince">,
 ): Row[] {
-  const rows = Array.from(objects, (object) => ({
-    ...rowOf(object, now, blocks, presenceOf?.(object, now)),
-    next: startOf(object, now),
-  }));
-  return withPipelines(
-    rows.toSorted(
-      (a, b) =>
-        Number(b.problem !== undefined) - Number(a.problem !== undefined) ||
-        a.next - b.next ||
-        (a.key < b.key ? -1 : 1),
-    ),
+  const rows = Array.from(objects, (object) => {
+    // A job does not become overdue because the page gets no news of its namespace.
+    const at = sight?.unknownSince(object.metadata.namespace) ?? now;
+    return {
+      ...rowOf(object, at, blocks, sight?.presenceOf(object, at)),
+      next: startOf(object, at),
+    };
+  });
+  const { wrong = [], others = [] } = Object.groupBy(
+    rows.toSorted((a, b) => a.next - b.next || (a.key < b.key ? -1 : 1)),
+    ({ problem }) => (problem === undefined ? "others" : "wrong"),
   );
+  return [...withPipelines(wrong), ...withPipelines(others)];
 }
 
 /** The order is computed every few seconds, and the forecast of a suspended job takes long. */
@@ -97,8 +110,9 @@ function withPipelines(rows: readonly Row[]): Row[] {
   function place(row: Row): void {
     if (visited.has(row)) return;
     visited.add(row);
-    earlier(row).forEach(place);
-    sorted.push(row);
+    const before = earlier(row);
+    before.forEach(place);
+    sorted.push(before.length === 0 ? row : { ...row, isFollower: true });
   }
   for (const row of rows) if (!visited.has(row)) reached(row, neighbours).forEach(place);
   return sorted;

@@ -1,29 +1,23 @@
 /** How a job is now and when it runs next, with a sentence if something is wrong or suspended. */
-import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { progressText } from "../../client/advice/requests.ts";
-import { ProblemReason } from "../../client/view/problem-reasons.ts";
+import type { Statement } from "../../client/view/headline.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { Offers } from "../actions/offers.tsx";
 import { pendingIn, useCluster } from "../cluster/cluster.ts";
 import { NextRun, useHeadline } from "../job/use-headline.ts";
 import { Badge } from "../parts/badge.tsx";
+import { causesOf, shownStatements } from "./message.ts";
 import type { Row } from "./rows.ts";
 
-/** The top of the page explains them once for all jobs. */
-const ABOVE: readonly string[] = [ProblemReason.NoOperator, ProblemReason.Unanswered];
-
-export function State({ row: { object, problem } }: { row: Row }) {
+export function State({ row }: { row: Row }) {
+  const { object, problem } = row;
   const cluster = useCluster();
-  const { tone, title, statements, state, forecast } = useHeadline(
+  const { tone, title, statements, forecast } = useHeadline(
     object,
     pendingIn(cluster, object.metadata.namespace).pods,
   );
-  const shown = statements.filter(
-    ({ reason }, i) =>
-      reason === Reason.Suspended ||
-      reason === ProblemReason.OpenTimes ||
-      (i === 0 && problem !== undefined && !ABOVE.includes(problem)),
-  );
+  const shown = shownStatements(row, statements);
   const requests = object.status?.requests?.filter(isOpenRequest) ?? [];
   return (
     <>
@@ -32,19 +26,11 @@ export function State({ row: { object, problem } }: { row: Row }) {
           <Badge tone={tone} title={title} />
         </span>
         {shown.length > 0 && (
-          <div class="message">
-            {shown.map(({ sentence }) => sentence).join(" ")}{" "}
-            <Offers
-              object={object}
-              details={problem && shown[0]?.details}
-              actions={
-                shown[0]?.actions.filter(({ verb }) =>
-                  ["logs", "locks", "kubectl"].includes(verb),
-                ) ?? []
-              }
-            />
-          </div>
+          <Message object={object} statements={shown} details={problem && shown[0]?.details} />
         )}
+        {causesOf(row, statements).map((cause) => (
+          <Message key={cause.reason} object={object} statements={[cause]} />
+        ))}
         {requests[0] && (
           <div class="message quiet">
             {requests.length === 1
@@ -56,8 +42,27 @@ export function State({ row: { object, problem } }: { row: Row }) {
       </span>
       <span class="next quiet" role="cell">
         <span class="label">Next </span>
-        <NextRun {...{ state, forecast }} />
+        <NextRun forecast={forecast} />
       </span>
     </>
+  );
+}
+
+interface MessageProps {
+  readonly object: LockedCronJob;
+  readonly statements: readonly Statement[];
+  readonly details?: string | undefined;
+}
+
+/** With the links of the first statement. The buttons are on the job's page. */
+function Message({ object, statements, details }: MessageProps) {
+  const links = statements[0]?.actions.filter(({ verb }) =>
+    ["logs", "locks", "kubectl"].includes(verb),
+  );
+  return (
+    <div class="message">
+      {statements.map(({ sentence }) => sentence).join(" ")}{" "}
+      <Offers object={object} details={details} actions={links ?? []} />
+    </div>
   );
 }

@@ -25,7 +25,8 @@ import { NextRun, useHeadline } from "./use-headline.ts";
 
 /** What counts for a job such as a backup, whichever run it was. */
 function LastSuccess({ object, runs }: JobRuns) {
-  const now = useCluster().now.value;
+  const cluster = useCluster();
+  const now = cluster.now.value;
   // A job that was created again has its older successes only in the history.
   const at =
     parseTime(object.status?.lastSuccessfulTime) ||
@@ -34,6 +35,13 @@ function LastSuccess({ object, runs }: JobRuns) {
       ...runs.filter((run) => run.state === "Succeeded" && !isResolution(run)).map(endOf),
     );
   if (at === 0) return <p class="last-success">No success is recorded</p>;
+  if (cluster.unknownSince(object.metadata.namespace) !== undefined) {
+    return (
+      <p class="last-success">
+        Last known success on <Time at={at} of={object} />
+      </p>
+    );
+  }
   return (
     <p class="last-success">
       Last success <strong>{duration(Math.max(0, now - at))} ago</strong>, on{" "}
@@ -77,7 +85,7 @@ export function StateCard({ object, pods }: { object: LockedCronJob; pods: reado
         </h2>
         {!needsEachTime(object) && <LastSuccess {...{ object, runs }} />}
         <p class="quiet">
-          Next run <NextRun {...{ state, forecast }} />
+          Next run <NextRun forecast={forecast} />
         </p>
       </header>
       {failures && <FailedRuns {...failures} />}

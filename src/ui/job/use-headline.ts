@@ -4,11 +4,14 @@ import { forecastOf, forecastText, type Forecast } from "../../client/forecast/f
 import { headlineOf, type Headline, type Unproven } from "../../client/view/headline.ts";
 import { stateOf, type State } from "../../client/view/state.ts";
 import { ledgerOf, useCluster, useSlowNow } from "../cluster/cluster.ts";
+import type { Tone } from "../parts/badge.tsx";
 import { namedIn } from "../runs/surroundings.ts";
 
-interface Told extends Headline {
+interface Told extends Pick<Headline, "title" | "statements"> {
+  readonly tone: Tone;
   readonly state: State;
-  readonly forecast: Forecast | undefined;
+  /** "Unknown" while the page gets no news of the job, or no operator acts on it. */
+  readonly forecast: Forecast | "Unknown" | undefined;
 }
 
 /** @param unproven a list of jobs leaves it out, because a proof for each row would slow it down */
@@ -18,20 +21,22 @@ export function useHeadline(
   unproven: Unproven = () => undefined,
 ): Told {
   const cluster = useCluster();
+  const since = cluster.unknownSince(object.metadata.namespace);
   // It is computed every few seconds, with the exact time.
-  const now = Math.max(useSlowNow(), cluster.now.peek());
+  const present = Math.max(useSlowNow(), cluster.now.peek());
+  const now = since ?? present;
   const seen = { object, ledger: ledgerOf(object, cluster.ledgers.found.value.objects) };
   const named = namedIn(cluster, object);
   const state = stateOf(object, { pods, warnings: [] }, now, cluster.presenceOf(object, now));
-  return {
-    ...headlineOf(seen, state, now, named, unproven),
-    state,
-    forecast: forecastOf(seen, now, named),
-  };
+  const headline = headlineOf(seen, state, now, named, unproven);
+  if (since !== undefined)
+    return { ...headline, tone: "Unknown", title: "Unknown", state, forecast: "Unknown" };
+  const isUnattended = state.problems[0]?.effect === "Unattended";
+  return { ...headline, state, forecast: isUnattended ? "Unknown" : forecastOf(seen, now, named) };
 }
 
 /** To stand behind "Next run". Only this is drawn again each second. */
-export function NextRun({ state, forecast }: Pick<Told, "state" | "forecast">): string {
+export function NextRun({ forecast }: Pick<Told, "forecast">): string {
   const now = useCluster().now.value;
-  return state.problems[0]?.effect === "Unattended" ? "unknown" : forecastText(forecast, now);
+  return forecast === "Unknown" ? "unknown" : forecastText(forecast, now);
 }

@@ -1,6 +1,5 @@
 /** Whether the operator is well: its replicas and its Redis nodes, as their Leases say. Pure. */
 import type { Condition, Lease, LockedCronJob } from "../../api/types.ts";
-import { Reason } from "../../api/reasons.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isClockWrong } from "../../domain/replicas/clock.ts";
 import { overdueSince } from "../../client/view/problem.ts";
@@ -92,12 +91,12 @@ function nodesOf(replicas: readonly Replica[]): SeenNode[] {
 }
 
 export interface Verdict {
-  /** `wrong`: runs do not start. `wait`: something does not work, or a person has paused the runs. */
-  readonly tone: "wrong" | "wait" | "well";
+  /** `wrong`: runs do not start. `wait`: something does not work. */
+  readonly tone: "wrong" | "wait" | "well" | "unknown";
   readonly text: string;
 }
 
-/** @param installations undefined for users who may not read them */
+/** @param installations undefined if their Leases cannot be read */
 export function verdictOf(
   objects: readonly LockedCronJob[],
   installations: readonly Installation[] | undefined,
@@ -112,8 +111,6 @@ export function verdictOf(
     const runs = late === 1 ? "a run that is" : `${late} runs that are`;
     return { tone: "wrong", text: `The operator has not started ${runs} due.` };
   }
-  const paused = said(objects, "Ready", ({ reason }) => reason === Reason.ClusterPaused);
-  if (paused !== undefined) return { tone: "wait", text: paused };
   const lost = said(objects, "LockBackendAvailable", ({ status }) => status === "False");
   if (lost !== undefined) {
     const text = `${lost}. Runs start, except those with lock.onQuorumLoss: Wait.`;
@@ -121,7 +118,12 @@ export function verdictOf(
   }
   const trouble = troubleIn(installations ?? []);
   if (trouble !== undefined) return { tone: "wait", text: trouble };
-  if (works === undefined) return { tone: "well", text: "The operator works: no run is late." };
+  // An operator that has ended at noon leaves no run overdue until the night.
+  if (works === undefined)
+    return {
+      tone: "unknown",
+      text: "The page cannot tell whether the operator runs. No run is overdue so far.",
+    };
   return { tone: "well", text: `The operator is well: ${works.join(", ")}.` };
 }
 

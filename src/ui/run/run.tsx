@@ -20,14 +20,15 @@ import { repairOf } from "../runs/failures.ts";
 import { isBroken, labelOf } from "../runs/run.ts";
 
 export function OneRun({ object, run }: { object: LockedCronJob; run: Run }) {
-  const { now } = useCluster();
+  const { now, unknownSince } = useCluster();
   const runs = useRuns(object);
   const { namespace, name } = object.metadata;
   const job = jobWithLog(run);
   const watched = useWatchedJob(namespace, job);
   const found = watched && { pods: watched.pods.value, warnings: watched.warnings.value };
   const waits = found !== undefined && isPending(found, job ?? "", now.value);
-  const took = waits ? undefined : durationText(run, runs, now.value);
+  const mayHaveEnded = run.state === "Running" && unknownSince(namespace) !== undefined;
+  const took = waits || mayHaveEnded ? undefined : durationText(run, runs, now.value);
   const shown = watched && shownSource(object, watched);
   const repair = repairOf(runs, run);
   const pod = found?.pods.find(({ metadata }) => metadata.name === shown?.pod);
