@@ -25,7 +25,7 @@ type Fault = "Forbidden" | "ServiceUnavailable" | undefined;
 
 /** An API server with one job in each namespace. While it refuses, a review of a right says no. */
 function open(fault: Fault, names?: readonly string[], skewMs = 0) {
-  const api = { fault, only: "", calls: [] as string[] };
+  const api = { fault, only: "", mayWatch: true, calls: [] as string[] };
   const watches = new Set<{ path: string; reject: (error: Error) => void }>();
   const errorAt = (path: string): Error | undefined =>
     api.fault && path.includes(api.only) ? errorOfStatus({ reason: api.fault }, 500) : undefined;
@@ -41,6 +41,7 @@ function open(fault: Fault, names?: readonly string[], skewMs = 0) {
       return { metadata: { resourceVersion: "1" }, items };
     },
     async stream({ path, query, signal }, _lane, reader) {
+      if (!api.mayWatch) throw errorOfStatus({ reason: "Forbidden" }, 403);
       // A server without streaming lists, so that each watch begins with a call.
       if (query?.sendInitialEvents) throw errorOfStatus({ reason: "Invalid" }, 422);
       const error = errorAt(path);
@@ -98,6 +99,16 @@ it("a lasting refusal costs one call a minute, and none after the page is closed
   api.calls = [];
   await pass(HOUR);
   expect(api.calls).toEqual([]);
+});
+
+it("a person who may list but not watch causes one list a minute", async () => {
+  const { api } = open("Forbidden");
+  await pass();
+  Object.assign(api, { fault: undefined, mayWatch: false });
+  await pass(2 * MINUTE);
+  api.calls = [];
+  await pass(MINUTE);
+  expect(api.calls.filter((path) => path.endsWith("lockedcronjobs"))).toHaveLength(1);
 });
 
 it("a history that was refused is read again", async () => {

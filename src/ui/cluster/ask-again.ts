@@ -15,13 +15,15 @@ export const pauseAfterMs = (refusals: number): number =>
 
 /**
  * After a refusal: asks until there is an answer. An error is none.
+ * @param refused how many refusals there have been in a row
  * @returns undefined if it has ended before
  */
 export async function askAgain<T>(
   ask: () => Promise<T | undefined>,
   ended: AbortSignal,
+  refused = 1,
 ): Promise<T | undefined> {
-  for (let refusals = 1; ; refusals++) {
+  for (let refusals = refused; ; refusals++) {
     await pause(pauseAfterMs(refusals), systemTimers, ended);
     if (ended.aborted) return undefined;
     const answer = await ask().catch(() => undefined);

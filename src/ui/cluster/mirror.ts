@@ -39,6 +39,8 @@ export function mirror<T extends KubeObject>(
   const health = signal<Health>();
   let isComplete = false;
   let isPlanned = false;
+  /** A role may allow the list and refuse the watch, again and again. */
+  let refusals = 0;
   let knownAt: number | undefined;
   /** Once for all changes that arrive together. */
   const tell = (): void => {
@@ -83,7 +85,7 @@ export function mirror<T extends KubeObject>(
   async function reopenWhenAllowed(): Promise<void> {
     await reflector[Symbol.asyncDispose]();
     const list = () => client.list(type, { ...selection, signal: ended.signal });
-    if ((await askAgain(list, ended.signal)) !== undefined) reflector = open();
+    if ((await askAgain(list, ended.signal, ++refusals)) !== undefined) reflector = open();
   }
 
   let reflector = open();
