@@ -54,13 +54,12 @@ export function mirror<T extends KubeObject>(
     });
   };
 
-  /** By the wall clock, which also runs while a laptop sleeps. */
-  const noteContact = (): void => {
-    if (reflector.health().lastError === undefined) knownAt = Date.now();
-  };
-
   function open(): Reflector<T> {
-    const opened = createReflector<T>({
+    /** By the wall clock, which also runs while a laptop sleeps. */
+    const noteContact = (): void => {
+      if (opened.health().lastError === undefined) knownAt = Date.now();
+    };
+    const opened: Reflector<T> = createReflector<T>({
       client: { list: client.list, watch: noting(client, noteContact) },
       type,
       ...selection,
