@@ -61,7 +61,13 @@ it("shows a run of each state, with its name for people who cannot see it", asyn
   // The first run waits, too, until it has its Job.
   await rowOf(page, "busy").getByRole("gridcell", { name: "Running" }).waitFor();
   await rowOf(page, "busy").getByRole("gridcell", { name: "Waiting" }).waitFor();
-  expect(await states("busy")).toEqual(["Running", "Waiting", "Planned"]);
+  // Each second, its planned run is due a moment before the status has the next one.
+  const busy = await until(
+    "a run is planned",
+    () => states("busy"),
+    (all) => all.includes("Planned"),
+  );
+  expect(busy).toEqual(["Running", "Waiting", "Planned"]);
 });
 
 it("shows a change of the cluster without being loaded again", async () => {
