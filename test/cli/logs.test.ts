@@ -159,6 +159,22 @@ test("--tail cuts each log, but not that of a container which starts during --fo
   expect((await logs(world, "--tail", "0")).out).toMatch(/first\] 0\n.*second\] 0\n$/);
 });
 
+test("--follow says that a log has broken off while its container runs on", async () => {
+  const pod = aPod("report-1", ["cut", "whole"]);
+  let looks = 0;
+  const world: World = {
+    get jobs() {
+      return [looks < 4 ? run(1, {}) : run(1)];
+    },
+    get pods() {
+      if (looks++ === 1) pod.status!.containerStatuses![1]!.state = { terminated: { exitCode: 0 } };
+      return [pod];
+    },
+  };
+  const { error } = await logs(world, "--follow");
+  expect(error.match(/\w+(?=\] broke off)/g)).toEqual(["cut"]);
+});
+
 test("a pod on a lost node does not hide the log of the next one", async () => {
   const pods = [aPod("report-1", ["lost", "main"])];
   const { code, out, error } = await logs({

@@ -16,6 +16,8 @@ import { find } from "../../../client/facts/find.ts";
 
 /** How often to look for new pods, ms. */
 const LOOK_MS = 1_000;
+/** The status of a pod tells of the end of a container at most so many looks after its log has ended. */
+const LAG_LOOKS = 3;
 
 /** Prints what there is, one container after the other. @returns false if there is nothing */
 export async function printLogs(
@@ -51,6 +53,8 @@ export async function followLogs(
   const logs = new Map<string, Promise<void>>();
   const { print, closed } = printerOf(cluster, io, () => logs.size > 1);
   const failures: Promise<void>[] = [];
+  /** For each log that has ended: at how many looks since then its container was running. */
+  const ended = new Map<string, number>();
   let told = "";
   // All lines of a container that starts later are new, so --tail cuts only at the first look.
   for (let tail = tailLines; !closed.aborted; tail = undefined) {
@@ -60,9 +64,19 @@ export async function followLogs(
     const sources = (await podsOf(cluster, job)).flatMap(newestIn);
     for (const source of sources) {
       const id = `${nameOf(source)}${source.restarts}`;
+      const looks = source.end === undefined ? ended.get(id) : undefined;
+      if (looks !== undefined) ended.set(id, looks + 1);
+      // When a kubelet restarts at line 13, the API server ends the stream as if the log were whole.
+      if (looks === LAG_LOOKS)
+        io.error(
+          `${nameOf(source)} broke off, and its container still runs. For the later lines, repeat the command.\n`,
+        );
       if (logs.has(id)) continue;
       const log = print(source, true, tail);
-      log.catch(() => failures.push(log));
+      log.then(
+        () => ended.set(id, 0),
+        () => failures.push(log),
+      );
       logs.set(id, log);
     }
     const outcome = object && viewOf(object).outcome;
