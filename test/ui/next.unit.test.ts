@@ -93,6 +93,15 @@ describe("a job in the next 24 hours", () => {
     );
   });
 
+  test("has no end for a run whose pod cannot start", () => {
+    const pending = { type: "Ready", status: "False", reason: "PodsPending" };
+    const status = { ...runningSince(NOON - MINUTE), conditions: [pending] };
+    const plan = planned({ schedule: "0 22 * * *" }, status as LockedCronJobStatus);
+    expect(inWindow(plan, "15:00", "16:00")).toBe(
+      "A run cannot start its pod. Its end is not known",
+    );
+  });
+
   test("is in each window in which a run is still active", () => {
     const plan = planned({ schedule: "0 22 * * *" }, runningSince(NOON - 10 * MINUTE));
     expect(inWindow(plan, "12:10", "13:00")).toBe("Running since 11:50, until about 12:20");

@@ -1,8 +1,10 @@
 /** When a job has room for a further run, if each run takes as long as usual. All times are in ms. */
+import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { ON_TIME_MS } from "../../domain/gates/lateness.ts";
 import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
 import { dueAtOf } from "../facts/due.ts";
 import { lastDueTime } from "../facts/moved.ts";
 import { launchOf } from "../facts/recent.ts";
@@ -39,9 +41,12 @@ function activeRunOf({ object, now }: KnownJob, run: OpenRun, usual?: number): A
   const startedAt = launched ?? (isExternal(run) ? run.tick : undefined);
   const due = run.tick === undefined ? parseTime(lastDueTime(object)) : dueAtOf(object, run.tick);
   const end = (startedAt ?? due) + (usual ?? 0);
-  const isEndKnown = usual !== undefined && now < end + ON_TIME_MS;
+  const isEndKnown = usual !== undefined && now < end + ON_TIME_MS && !hasPendingPod(object);
   return { job: run.job, startedAt, to: Math.max(now, end), isEndKnown };
 }
+
+export const hasPendingPod = (object: KnownJob["object"]): boolean =>
+  conditionOf(object, "Ready")?.reason === Reason.PodsPending;
 
 function holderOf({ object }: KnownJob, active: readonly ActiveRun[]): Delay | undefined {
   const wait = unforeseenWaits(object).find(

@@ -5,6 +5,7 @@ import { clusterPauseOf } from "../../client/facts/pauses.ts";
 import { hasCalendar } from "../../client/facts/schedule.ts";
 import { delayText, forecastText } from "../../client/forecast/forecast.ts";
 import { isPause } from "../../client/forecast/job.ts";
+import { hasPendingPod } from "../../client/forecast/room.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { mutexNames, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { effectText } from "../../domain/schedule/index.ts";
@@ -59,9 +60,10 @@ type When = (at: number) => string;
 const leftOutText = (count: number): string | false =>
   count > 0 && `${counted(count, "scheduled time")} ${count === 1 ? "gets" : "get"} no run`;
 
-function activeText({ active, usual }: Plan, when: When): string | undefined {
+function activeText({ row, active, usual }: Plan, when: When): string | undefined {
   const run = active.find(({ isEndKnown }) => !isEndKnown) ?? active.at(-1);
   if (run === undefined) return undefined;
+  if (hasPendingPod(row.object)) return "A run cannot start its pod. Its end is not known";
   const what = active.length === 1 ? "Running" : `${active.length} runs are active, one`;
   const since = run.startedAt === undefined ? "" : ` since ${when(run.startedAt)}`;
   if (run.isEndKnown) return `${what}${since}, until about ${when(run.to)}`;
