@@ -68,7 +68,9 @@ async function take(
 /** The histories come after the rows, which have ten runs until then. */
 const manyRuns = (row: number): string => `.row:nth-child(${row}) .cell:nth-child(12)`;
 
-await take("ui-runs", "#/", manyRuns(8), (page) => page.getByText("Pod cannot start").waitFor());
+await take("ui-runs", "#/", manyRuns(8), (page) =>
+  page.getByText("Pod cannot start").first().waitFor(),
+);
 await take("ui-job", "#/jobs/billing/daily-billing", ".period-list li", (page) =>
   page.setViewportSize({ width: 1280, height: 668 }),
 );
