@@ -51,10 +51,10 @@ beforeAll(async () => {
     books("first"),
     books("second", { after: [{ name: "first" }] }),
     books("paused", { concurrencyPolicy: "Forbid", startingDeadlineSeconds: 600 }),
-    {
-      ...books("manual", { manualRuns: { args: true }, concurrencyPolicy: "Allow" }),
+    ...["breaks", "hangs"].map((name) => ({
+      ...books(name, { manualRuns: { args: true }, concurrencyPolicy: "Allow" }),
       command: "bill",
-    },
+    })),
   ];
   const cluster = await openCluster(inject("cluster").name);
   [team, browser] = await Promise.all([
@@ -132,38 +132,45 @@ it.each([
   expect(await rowOf(day)).toMatchObject({ state: "Confirmed", note: "mine" });
 });
 
-it("after a lost reply, Run now keeps its text and its id, also when it is opened again", async () => {
-  await visit("manual");
-  await button("Run now").click();
-  await dialog().getByLabel("Arguments").fill("--customer=7");
-  await page.route("**/lockedcronjobs/manual?*", async (route) => {
-    if (route.request().method() !== "PATCH") return route.fallback();
-    await route.fetch();
-    await route.abort("connectionreset");
-  });
-  await button("Run now", dialog()).click();
-  await dialog().getByText("may have been requested").waitFor();
-  await page.unrouteAll();
-  await expectUsable();
-  await button("Close").click();
-  await button("Run now").click();
-  expect(await dialog().getByLabel("Arguments").inputValue()).toBe("--customer=7");
-  await button("Try again").click();
-  await dialog().getByText("run requested").waitFor();
-  await button("Close").click();
-  await page.getByText("on-call@example.com (verified)").first().waitFor();
-  // A second request would have its Job before this one.
-  await command("trigger", "manual", "--id=last", "--args=last");
-  const jobs = () =>
-    site.admin.list(resources.jobs, { namespace: SPACE, labelSelector: `${NAME_LABEL}=manual` });
-  const { items } = await until("the last Job", jobs, (found) =>
-    JSON.stringify(found).includes('["last"]'),
-  );
-  expect(items).toHaveLength(2);
-  await button("Run now").click();
-  expect(await dialog().getByLabel("Arguments").inputValue()).toBe("");
-  await button("Cancel", dialog()).click();
-});
+it.each(["breaks", "hangs"])(
+  "if the reply %s, Run now keeps its text and its id, also when it is opened again",
+  async (name) => {
+    await visit(name);
+    await button("Run now").click();
+    await dialog().getByLabel("Arguments").fill("--customer=7");
+    let patches = 0;
+    const stored = Promise.withResolvers<void>();
+    await page.route(`**/lockedcronjobs/${name}?*`, async (route) => {
+      if (route.request().method() !== "PATCH" || patches++ > 0) return route.fallback();
+      await route.fetch();
+      stored.resolve();
+      if (name === "breaks") await route.abort("connectionreset");
+    });
+    await button("Run now", dialog()).click();
+    await stored.promise;
+    if (name === "breaks") await button("Try again").waitFor();
+    await page.keyboard.press("Escape");
+    await button("Run now").click();
+    await dialog().getByText("may have been requested").waitFor();
+    await expectUsable();
+    expect(await dialog().getByLabel("Arguments").inputValue()).toBe("--customer=7");
+    await button("Try again").click();
+    await dialog().getByText("run requested").waitFor();
+    await button("Close").click();
+    await page.getByText("on-call@example.com (verified)").first().waitFor();
+    // A second request would have its Job before this one.
+    await command("trigger", name, "--id=last", "--args=last");
+    const jobs = () =>
+      site.admin.list(resources.jobs, { namespace: SPACE, labelSelector: `${NAME_LABEL}=${name}` });
+    const { items } = await until("the last Job", jobs, (found) =>
+      JSON.stringify(found).includes('["last"]'),
+    );
+    expect(items).toHaveLength(2);
+    await button("Run now").click();
+    expect(await dialog().getByLabel("Arguments").inputValue()).toBe("");
+    await button("Cancel", dialog()).click();
+  },
+);
 
 it("Backfill from the header offers the jobs after it, and plans for the times that are typed last", async () => {
   await visit("first");

@@ -32,7 +32,7 @@ export interface Sent {
 }
 
 /**
- * The requests whose reply was lost, by the title of their dialog. A person closes the dialog and clicks "Run now" again. A fresh form
+ * The requests whose reply was lost or is still awaited, by the title of their dialog. A person closes the dialog and clicks "Run now" again. A fresh form
  * would have a new id, and start a second Job.
  */
 const doubts = new WeakMap<KubeClient, Map<string, Sent>>();
@@ -66,15 +66,20 @@ export function useSubmission(
     before?: Progress,
   ): Promise<void> {
     const { title, finish } = base.request;
-    const tell = (progress: Progress): void => {
-      const isOver = progress.done.length + progress.failed.length === progress.count;
+    const remember = (progress: Progress): void => {
       if (isInDoubt(progress)) inDoubt.set(title, { ...base, progress: withoutRest(progress) });
-      else if (isOver) inDoubt.delete(title);
+      else if (inDoubt.get(title)?.request === base.request) inDoubt.delete(title);
+    };
+    const tell = (progress: Progress): void => {
+      const open = progress.count - progress.done.length - progress.failed.length;
+      const isOver = open === 0;
+      remember(isOver || !isWanted() ? progress : withUnanswered(progress, steps.at(-open)));
       setSent({ ...base, progress, lastWord: isOver && isWanted() ? finish?.() : undefined });
       if (progress.done.length > 0) reportFinished();
     };
     const unanswered = await carryOut(steps, { tell, isWanted, shown: base.shown }, before);
     if (unanswered === undefined) return;
+    inDoubt.delete(title);
     consent.askAbout(unanswered.repeats);
     setNews([...news, unanswered.news]);
     setSent(undefined);
@@ -105,6 +110,14 @@ export function useSubmission(
         setSent(undefined);
       }),
   };
+}
+
+/** A reply that is lost may hang for a minute, and the person closes the dialog before that. */
+function withUnanswered(progress: Progress, step: Step | undefined): Progress {
+  if (step === undefined) return progress;
+  const text =
+    "This may have been requested, but the reply has not come yet. Another try cannot request it twice.";
+  return { ...progress, failed: [...progress.failed, { text, again: step, isInDoubt: true }] };
 }
 
 /** Closing the dialog stops the steps that have not begun. */
