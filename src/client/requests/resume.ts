@@ -17,6 +17,7 @@ import type { Surroundings } from "../forecast/forecast.ts";
 import type { KnownJob } from "../forecast/job.ts";
 import { startSentences } from "../forecast/resume.ts";
 import { commandFor } from "../text/reader.ts";
+import { asSentence } from "../view/statement.ts";
 import { pauseText, spanAndWhy } from "../view/pauses.ts";
 import type { GuardedChange } from "./news.ts";
 import { changed, foreseen, parts, pauseAnnotation } from "./pause-request.ts";
@@ -50,14 +51,20 @@ export function resumed(
   const { note, id, isBulk } = wanted;
   const seen = { object, ledger: around.ledger };
   const pauses = ownPauses(seen, now);
-  const ended = pauses.filter((pause) => isEndedBy(pause, wanted));
   const isAll = !isBulk && note === undefined;
   if (isUnderWay(object) && !isBulk)
     throw new Refusal(`${object.metadata.name}: ${underWay(object)}`);
   if (isAll && hasSeveralPauses(seen, now)) throw new Refusal(choiceText(seen, now));
   // The end of a maintenance says nothing about a job that keeps failing.
   const endsFailures = !isBulk && !note && isPaused(object.spec, object.status);
+  const meant = pauses.filter((pause) => isEndedBy(pause, wanted));
+  const holding = meant.filter(({ from }) => from <= now);
+  // Tonight's resume ends tonight's pause, and not the window that a colleague has planned for Sunday.
+  const ended = holding.length > 0 || endsFailures ? holding : meant;
   const left = pauses.filter((pause) => !ended.includes(pause) && pause.from <= now);
+  const plans = pauses
+    .filter((pause) => !ended.includes(pause) && pause.from > now)
+    .map((pause) => `a pause stays planned${spanAndWhy(object, pause, now)}`);
   const stays = whyStill(object, left, { now, endsFailures });
   const outcome = {
     staysPaused: stays !== undefined,
@@ -66,11 +73,8 @@ export function resumed(
   };
   // The pause after failures ends there, too.
   const off = endsFailures ? undefined : offIn(object);
-  if (ended.length === 0 && !endsFailures) {
-    const planned = pauses.filter(({ from }) => from > now);
-    const plans = planned.map((pause) => `a pause stays planned${spanAndWhy(object, pause, now)}`);
+  if (ended.length === 0 && !endsFailures)
     return { ...outcome, text: parts(stays ?? "not suspended", ...plans, !stays && off) };
-  }
   const ends = ended.flatMap((pause) => pause.id ?? []);
   const request = ends.length === 0 ? {} : pauseAnnotation({ id, ends });
   const isOfSpec = ended.some(({ scope }) => scope === "Manifest");
@@ -86,7 +90,7 @@ export function resumed(
     return { ...outcome, body, text: `that pause has ended, but it is ${stays}` };
   const after = changed(object, request, { suspend: false, suspendUntil: rfc3339(0) });
   const text = resumedText(object, endsFailures, foreseen(after, around, now, now));
-  return { ...outcome, body, text: parts(text, off) };
+  return { ...outcome, body, text: [parts(text, off), ...plans.map(asSentence)].join("\n") };
 }
 
 /** Those that it would end, and that the person has not seen. */

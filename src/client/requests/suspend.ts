@@ -51,7 +51,10 @@ export function suspended(
   const note = wanted.note || undefined;
   const pause: JobPause = present({ scope, from, until, note });
   const others = ownPauses({ object, ledger: around.ledger }, now).filter(({ id }) => id);
-  const same = others.filter((one) => one.scope === scope && one.note === note);
+  // A pause of today without an end also covers Sunday's window. But it is resumed tonight, and the window must outlast that.
+  const same = others.filter(
+    (one) => one.scope === scope && one.note === note && one.from > now === from > now,
+  );
   const covers = (a: JobPause, b: JobPause): boolean =>
     a.from <= Math.max(b.from, now) && a.until >= b.until;
   const enough = same.find((one) => covers(one, pause));

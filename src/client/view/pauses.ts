@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { untilAndWhy, type JobPause } from "../../domain/suspend/suspension.ts";
+import { isPaused } from "../../domain/suspend/pause.ts";
 import { suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { resumeCronJob, type Action } from "../advice/actions.ts";
 import { here } from "../advice/fleet.ts";
@@ -38,10 +39,15 @@ export function resumeAction(seen: Seen, { note = "", from }: JobPause, now: num
 function statementOf(seen: Seen, pause: JobPause, now: number): Statement {
   const { object } = seen;
   const is = pause.from > now ? "will be" : "is";
+  // A resume with its note would end the other pause.
+  const isBehindOther =
+    pause.from > now &&
+    (ownPauses(seen, now).some(({ from, note }) => from <= now && note === pause.note) ||
+      (pause.note === undefined && isPaused(object.spec, object.status)));
   return {
     reason: Reason.Suspended,
     sentence: `The job ${is} suspended${here(object)}${pauseText(object, pause, now)}.`,
-    actions: [resumeAction(seen, pause, now)],
+    actions: isBehindOther ? [] : [resumeAction(seen, pause, now)],
   };
 }
 

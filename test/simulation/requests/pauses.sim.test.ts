@@ -111,6 +111,20 @@ it("a dry run changes nothing, and a pause past the limit is refused", () =>
   }));
 
 describe("a planned pause", () => {
+  const WINDOW = "suspend bill --from 12:02:30 --until 12:04:30";
+  it.each([
+    [WINDOW, "suspend bill"],
+    ["suspend bill", WINDOW],
+    [WINDOW, "suspend bill --until 1m"],
+  ])("outlasts the resume of another one with the same note, after %s and %s", (...lines) =>
+    withJobs({ bill: { schedule: "* * * * *", onResume: "FromNow" } }, async (w) => {
+      for (const line of lines) await w.ask(line);
+      expect(await w.ask("resume bill")).toContain("A pause stays planned");
+      await w.until("12:05:30");
+      expect(w.times("bill")).toEqual(["12:01", "12:02", "12:05"]);
+    }),
+  );
+
   it.for([
     ["CatchUp", ["12:01", "12:02", "12:03", "12:04", "12:05"], "on resume, in "],
     ["FromNow", ["12:01", "12:05"], "(the run of 2027-01-14T12:05:00Z)"],
