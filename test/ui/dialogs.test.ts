@@ -155,7 +155,9 @@ it.each(["breaks", "hangs"])(
     await expectUsable();
     expect(await dialog().getByLabel("Arguments").inputValue()).toBe("--customer=7");
     await button("Try again").click();
-    await dialog().getByText("run requested").waitFor();
+    await dialog()
+      .getByText(name === "breaks" ? "the first try was stored" : "run requested")
+      .waitFor();
     await button("Close").click();
     await page.getByText("on-call@example.com (verified)").first().waitFor();
     // A second request would have its Job before this one.
@@ -176,6 +178,8 @@ it("Backfill from the header offers the jobs after it, and plans for the times t
   await visit("first");
   await button("Backfill").click();
   const later = dialog().getByLabel("With the jobs after it");
+  for (const label of ["First time", "Last time"]) await dialog().getByLabel(label).fill("2100-01");
+  await dialog().getByText("is in the future").waitFor();
   await dialog().getByLabel("First time").fill(`${MONTH}-01`);
   await dialog().getByLabel("Last time").fill(`${MONTH}-05`);
   await dialog().getByText("second: 5 times from").waitFor();

@@ -5,7 +5,10 @@ import type { RunPeriod } from "../../domain/formats/period-ranges.ts";
 import { isResolution } from "../../domain/ledger/lines.ts";
 import { newerResults } from "../../domain/requests/newer-results.ts";
 import { closableIn, closableUnknown } from "../../domain/requests/resolve.ts";
-import type { Records, Span } from "../facts/records.ts";
+import { queuedResolutions } from "../../domain/requests/queued-request.ts";
+import { isResolved } from "../../domain/requests/taken.ts";
+import type { Records, Seen, Span } from "../facts/records.ts";
+import { knownLedger, openBackfills } from "../facts/requests.ts";
 import { resultsSince, type GuardedChange } from "./news.ts";
 
 export type Closing = "Confirm" | "GiveUp";
@@ -23,7 +26,7 @@ interface Said {
 export function guardOfTime(records: Records, said: Said, tick: number): Required<WordGuard> {
   const time = { from: tick, to: tick };
   return {
-    newsSince: (seen) => resultsSince(seen, records, [time]),
+    newsSince: (seen) => newsForWord(seen, records, [time]),
     isRecorded(after) {
       const words = wordsSince(records, after, time);
       return words.length > 0 && words.every((line) => isLineOf(line, said));
@@ -48,11 +51,36 @@ export function guardOfSpans(
     closableIn(after.ledger, span.from, span.to).length === 0 &&
     !closableUnknown(after.ledger, span.from, span.to);
   return {
-    newsSince: (seen) => resultsSince(seen, records, [...times, ...spans]),
+    newsSince: (seen) => newsForWord(seen, records, [...times, ...spans]),
     isRecorded: (after) =>
       times.every((span) => isClosed(after, span)) && beside?.isRecorded?.(after) !== false,
   };
 }
+
+/** A word would also take a time from a retry that waits, and lose to another word that waits. */
+function newsForWord(seen: Seen, records: Records, spans: readonly Span[]): string[] {
+  const known = new Set(waitingIn(seen).map(({ id }) => id));
+  const requests = waitingIn(records).filter(
+    ({ id, from, to }) =>
+      !known.has(id) && spans.some((span) => from <= span.to && span.from <= to),
+  );
+  return [
+    ...resultsSince(seen, records, spans),
+    ...requests.map(({ what, id }) => `A request ${what} waits (id ${id}).`),
+  ];
+}
+
+const waitingIn = (seen: Seen): (Span & { id: string; what: string })[] => [
+  ...openBackfills(seen, Infinity).map(({ id, next, to }) => ({
+    id,
+    from: next,
+    to,
+    what: "to run it again",
+  })),
+  ...queuedResolutions(seen.object)
+    .filter((one) => !isResolved(seen.object, knownLedger(seen), one))
+    .map((one) => ({ ...one, what: one.action === "Confirm" ? "to confirm it" : "to skip it" })),
+];
 
 const wordsSince = ({ ledger: { token } }: Records, after: Records, span: Span): PastRun[] =>
   newerResults(after.ledger, after.past, { ...span, token }).filter(isResolution);

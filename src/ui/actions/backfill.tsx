@@ -9,6 +9,7 @@ import { questionOfRuns } from "../../client/requests/runs-question.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { Check, TimeField, TimeHint } from "../dialog/fields.tsx";
 import type { WantedRuns } from "../../client/requests/queue.ts";
+import { Refusal } from "../../domain/requests/change.ts";
 import { specText } from "../../domain/schedule/spec.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import { useCurrent } from "../dialog/state.ts";
@@ -68,6 +69,8 @@ function backfillOf(seen: Readable, { from, to, openedAt, ...form }: Form, now: 
   const { object } = seen;
   const span = backfillSpan(seen, { from, to }, openedAt, LABELS);
   const range = { ...span, to: Math.min(span.to, dueUpTo(object, openedAt)) };
+  if (range.from > range.to && span.from <= span.to)
+    throw new Refusal(`${LABELS.from}: "${from}" is in the future. Use a time that has passed.`);
   const change = backfillRequested(seen, { ...form, ...range }, now);
   // The history may have a time that the present schedule lacks.
   const times = timesIn(object, range.from, range.to) ?? {

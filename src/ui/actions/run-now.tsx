@@ -5,6 +5,7 @@ import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { present } from "../../base/present.ts";
 import { runRequested } from "../../client/requests/manual-runs.ts";
 import { activeIn } from "../../client/advice/fleet.ts";
+import { clusterPauseOf } from "../../client/facts/pauses.ts";
 import { useCluster } from "../cluster/cluster.ts";
 import { readForTrigger } from "../../client/cluster/trigger-facts.ts";
 import type { Readable } from "../../client/facts/records.ts";
@@ -28,7 +29,7 @@ function useShown(object: LockedCronJob): Readable {
 
 export function RunNow({ object: opened }: { object: LockedCronJob }) {
   const object = useCurrent(opened);
-  const { client } = useCluster();
+  const { client, now } = useCluster();
   const shown = useShown(object);
   const [id] = useState(newId);
   const [override, setOverride] = useState(false);
@@ -62,7 +63,11 @@ export function RunNow({ object: opened }: { object: LockedCronJob }) {
       refusal={refusal}
       repeats={question?.repeats}
     >
-      <p>One run starts now. The scheduled times do not change.</p>
+      <p>
+        One run starts{" "}
+        {clusterPauseOf(object, now.peek()) ? "when the pause of the cluster ends" : "now"}. The
+        scheduled times do not change.
+      </p>
       {warnings?.map((text) => (
         <p key={text}>{text}</p>
       ))}

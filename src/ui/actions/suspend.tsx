@@ -72,7 +72,11 @@ export function Suspend({ objects: opened, isBulk = false }: Props) {
       )}
       <label>
         Note (optional)
-        <input value={note} onInput={({ currentTarget }) => setNote(currentTarget.value)} />
+        <input
+          autofocus
+          value={note}
+          onInput={({ currentTarget }) => setNote(currentTarget.value)}
+        />
       </label>
       <TimeField label="From (optional)" text={from} change={setFrom} />
       <TimeField label="Until (optional)" text={until} change={setUntil} />

@@ -6,6 +6,8 @@ import { briefOf } from "../../client/requests/retry-refusals.ts";
 import type { AskingChange } from "../../client/requests/question.ts";
 import { Refusal, type Change } from "../../domain/requests/change.ts";
 import { messageOf } from "../../base/text.ts";
+import { pauseRequests } from "../../domain/suspend/commanded.ts";
+import { isStopped } from "../../domain/suspend/pause.ts";
 import { withReference } from "../../domain/takeover/reference.ts";
 import { resources } from "../../kube/kinds.ts";
 import {
@@ -14,6 +16,7 @@ import {
   readCurrent,
   readLedger,
   retryConflicts,
+  withAnnotations,
   writeChange,
 } from "../../client/cluster/ask.ts";
 import type { Seen } from "../../client/facts/records.ts";
@@ -111,7 +114,7 @@ export function changing(
   changeOf: (object: LockedCronJob) => AskingChange | Promise<AskingChange>,
 ): Step {
   const key = keyOf(seen.metadata.namespace, seen.metadata.name);
-  let sent: Required<Change> | undefined;
+  let sent: Change["body"];
   let lost: LostReply | undefined;
   async function change(shown: Shown | undefined): Promise<string> {
     const newest = withReference(await client.get(resources.lockedCronJobs, seen.metadata));
@@ -119,16 +122,17 @@ export function changing(
       throw new Refusal(`${key}: it was deleted and created again. Nothing was changed`);
     if (lost && sent) {
       const ledger = await readLedger(client, newest);
-      if (hasRequestsOf({ object: newest, ledger }, sent.body)) return sent.text;
+      const stored = { object: newest, ledger };
+      if (hasRequestsOf(stored, sent)) return `${key}: ${storedText(stored, sent)}`;
     }
     const decided = await changeOf(await readCurrent(client, newest, Date.now()));
     refuseUnanswered(key, decided, shown?.accepted ?? [], shown?.seenOf(seen));
     const { text, body } = decided;
     if (body === undefined) return `${key}: ${text}`;
-    const warning = deployWarning(newest, body);
-    sent = { body, text: `${key}: ${text}${warning === undefined ? "" : `\nWarning: ${warning}`}` };
+    sent = body;
     await writeChange(client, newest, body, PERSON_MANAGERS.page);
-    return sent.text;
+    const warning = deployWarning(newest, body);
+    return `${key}: ${text}${warning === undefined ? "" : `\nWarning: ${warning}`}`;
   }
   return async (shown) => {
     try {
@@ -141,6 +145,17 @@ export function changing(
       throw lost ?? new Error(`${key}: ${messageOf(error)}`, { cause: error });
     }
   };
+}
+
+/** The answer of the first try may be old: a person has resumed the job that it has suspended. */
+function storedText(
+  { object, ledger }: Seen,
+  { annotations }: NonNullable<Change["body"]>,
+): string {
+  const text = "the first try was stored, so nothing more is requested.";
+  if (pauseRequests(withAnnotations(annotations)).length === 0) return text;
+  const is = isStopped(object, ledger ?? object.status, Date.now()) ? "is" : "is not";
+  return `${text} At present, the job ${is} suspended.`;
 }
 
 function refuseUnanswered(

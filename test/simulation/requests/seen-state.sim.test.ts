@@ -74,6 +74,19 @@ describe("a dialog", () => {
       expect(await step({ ...shown, accepted: news })).toContain("gave up");
     }));
 
+  it.each([
+    ["retry load", "to run it again"],
+    [`confirm load --run ${at(1)}`, "to confirm it"],
+  ])("names the request of %s, which waits for the operator", (line, what) =>
+    withFailure(async (w) => {
+      const shown = await opened(w);
+      await w.withoutOperator(async () => {
+        await w.run(line);
+        await expect(wordStep(w, "skip")(shown)).rejects.toThrow(`A request ${what} waits`);
+      });
+    }),
+  );
+
   it("is not held up by the runs of other times", () =>
     withJobs({ load: MINUTELY }, async (w) => {
       await failAt(w, "load", [1], 1);
@@ -226,7 +239,7 @@ describe.each([
       );
       await expect(step()).rejects.toThrow("may have been requested");
       await w.wait();
-      expect(await step()).toContain("retry requested");
+      expect(await step()).toContain(isStored ? "the first try was stored" : "retry requested");
       await w.wait();
       expect(w.times("load")).toEqual(["12:01", "12:01"]);
     }));
@@ -238,7 +251,7 @@ describe.each([
       );
       await expect(step()).rejects.toThrow("may have been requested");
       await w.ask("resume load");
-      await step();
+      expect(await step()).toMatch(isStored ? /the job is not suspended/ : /: suspended/);
       await w.until("12:01:30");
       expect(w.times("load")).toEqual(isStored ? ["12:01"] : []);
     }));
