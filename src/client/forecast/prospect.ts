@@ -220,7 +220,8 @@ function backfillProspect(job: KnownJob, tick: number): Prospect {
   const start = startAfter(before, own);
   // Saturday is skipped, and its backfill waits for a resume on Monday. Sunday's run goes first, and has both days.
   const heir = skipsOf(job).includes(tick) ? schedule.next(tick) : null;
-  const next = heir === null ? undefined : scheduledProspect(job, heir);
+  // If the backfill has Sunday too, the schedule leaves that to it.
+  const next = heir === null || backfillWith(job, heir) ? undefined : scheduledProspect(job, heir);
   if (next?.is === "starts" && next.at <= start.at) return { ...start, tick, is: "leftOut" };
   // A scheduled run goes first.
   const isBehind = time !== tick || scheduledProspect(job, tick).is !== "starts";
