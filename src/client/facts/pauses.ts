@@ -19,13 +19,13 @@ export const clusterPauseOf = ({ status }: LockedCronJob, now: number): JobPause
 
 /**
  * Whether `resume NAME` has to be told which pause it ends. A person mends the job that failures have paused, while a colleague has
- * paused all jobs for an upgrade. Pauses of one kind with one note, as after a second `--until`, count as one. Of these, a planned one
- * ends only when none holds.
+ * paused all jobs for an upgrade. Pauses of one kind with one note, as after a second `--until`, count as one. A planned one without
+ * a note is no choice, because it ends only when no other holds.
  */
 export function hasSeveralPauses(seen: Seen, now: number): boolean {
   const failures = isPaused(seen.object.spec, seen.object.status);
-  const kinds = ownPauses(seen, now).map(({ note = "", scope }) =>
-    [note, scope === "Selection"].join(),
+  const kinds = ownPauses(seen, now).map(({ note = "", scope, from }) =>
+    [note, scope === "Selection", note !== "" && from > now].join(),
   );
-  return new Set([...kinds, ...(failures ? [["", false].join()] : [])]).size > 1;
+  return new Set([...kinds, ...(failures ? [["", false, false].join()] : [])]).size > 1;
 }

@@ -58,9 +58,9 @@ export function resumed(
   // The end of a maintenance says nothing about a job that keeps failing.
   const endsFailures = !isBulk && !note && isPaused(object.spec, object.status);
   const meant = pauses.filter((pause) => isEndedBy(pause, wanted));
-  const holding = meant.filter(({ from }) => from <= now);
-  // Tonight's resume ends tonight's pause, and not the window that a colleague has planned for Sunday.
-  const ended = holding.length > 0 || endsFailures ? holding : meant;
+  const isHeld = endsFailures || meant.some(({ from }) => from <= now);
+  // Tonight's resume must not end a colleague's window on Sunday. Only a note tells that the two pauses have one purpose.
+  const ended = meant.filter((pause) => !isHeld || pause.from <= now || pause.note !== undefined);
   const left = pauses.filter((pause) => !ended.includes(pause) && pause.from <= now);
   const plans = pauses
     .filter((pause) => !ended.includes(pause) && pause.from > now)

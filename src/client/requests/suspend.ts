@@ -51,9 +51,12 @@ export function suspended(
   const note = wanted.note || undefined;
   const pause: JobPause = present({ scope, from, until, note });
   const others = ownPauses({ object, ledger: around.ledger }, now).filter(({ id }) => id);
-  // A pause of today without an end also covers Sunday's window. But it is resumed tonight, and the window must outlast that.
+  // Today's pause without an end also covers a colleague's window on Sunday. Only a note tells that the two have one purpose.
   const same = others.filter(
-    (one) => one.scope === scope && one.note === note && one.from > now === from > now,
+    (one) =>
+      one.scope === scope &&
+      one.note === note &&
+      (note !== undefined || one.from > now === from > now),
   );
   const covers = (a: JobPause, b: JobPause): boolean =>
     a.from <= Math.max(b.from, now) && a.until >= b.until;

@@ -39,11 +39,12 @@ export function resumeAction(seen: Seen, { note = "", from }: JobPause, now: num
 function statementOf(seen: Seen, pause: JobPause, now: number): Statement {
   const { object } = seen;
   const is = pause.from > now ? "will be" : "is";
-  // A resume with its note would end the other pause.
+  // A resume without a note would end only the other pause.
   const isBehindOther =
     pause.from > now &&
-    (ownPauses(seen, now).some(({ from, note }) => from <= now && note === pause.note) ||
-      (pause.note === undefined && isPaused(object.spec, object.status)));
+    pause.note === undefined &&
+    (isPaused(object.spec, object.status) ||
+      ownPauses(seen, now).some(({ from, note }) => from <= now && note === undefined));
   return {
     reason: Reason.Suspended,
     sentence: `The job ${is} suspended${here(object)}${pauseText(object, pause, now)}.`,

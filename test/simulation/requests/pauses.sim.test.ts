@@ -116,7 +116,7 @@ describe("a planned pause", () => {
     [WINDOW, "suspend bill"],
     ["suspend bill", WINDOW],
     [WINDOW, "suspend bill --until 1m"],
-  ])("outlasts the resume of another one with the same note, after %s and %s", (...lines) =>
+  ])("outlasts the resume of another one if neither has a note, after %s and %s", (...lines) =>
     withJobs({ bill: { schedule: "* * * * *", onResume: "FromNow" } }, async (w) => {
       for (const line of lines) await w.ask(line);
       expect(await w.ask("resume bill")).toContain("A pause stays planned");

@@ -38,7 +38,7 @@ export const suspend: CommandSpec = {
   example: "lockedcron suspend report nightly --namespace team --until 2h",
   details: `Starts no scheduled runs. Active runs continue, and triggers, retries and backfills still start. The command says what starts on resume.
 
-A job can have up to 20 pauses, and runs when none holds. Each has a note and the name of its person. It is not in the spec, so it survives a deploy, a re-creation and a restore. A pause with the same note that already covers the time stays as it is. A planned pause and one that holds now never replace each other.
+A job can have up to 20 pauses, and runs when none holds. Each has a note and the name of its person. It is not in the spec, so it survives a deploy, a re-creation and a restore. A pause with the same note that already covers the time stays as it is. Without a note, a planned pause and one that holds now never replace each other.
 
 With --cluster, no run of the whole cluster starts, whatever its LockedCronJob says. This also holds for runs that you request.
 
@@ -86,7 +86,7 @@ ${TIME_DETAILS} A time of day, such as 01:00, is the next such time, unless its 
 
 export const resume: CommandSpec = {
   example: "lockedcron resume report nightly --namespace team",
-  details: `With a name, it ends the pause of that job: one that suspend has set or planned, the one in its spec, or the one after the failures of spec.pauseAfterFailures. If the job has several, it lists them and needs --note. A planned pause ends only if none with its note holds now. Without --note, the exit code is 1 if a job stays suspended, because its CronJob is or because it was moved back.
+  details: `With a name, it ends the pause of that job: one that suspend has set or planned, the one in its spec, or the one after the failures of spec.pauseAfterFailures. If the job has several, it lists them and needs --note. A planned pause without a note ends only if no other without one holds now. Without --note, the exit code is 1 if a job stays suspended, because its CronJob is or because it was moved back.
 
 With --all or --selector, it ends only what suspend has begun with one of these two flags, and with the same note or with none. It names the jobs that stay paused, and exits with 1 if it finds such jobs and no pause to end.
 
