@@ -1,13 +1,15 @@
 /** The runs that are active, and the requests that wait. The status tells of them seconds later than the ledger. */
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { PLACEHOLDER_ANNOTATION } from "../../api/names.ts";
-import type { Job } from "../../api/types.ts";
+import type { Job, LockedCronJob } from "../../api/types.ts";
 import { activeOf } from "../../domain/job/active.ts";
 import { jobBeforeTry, manualOfTry } from "../../domain/ledger/retries.ts";
 import { aliasOf, manualJobName } from "../../domain/ledger/run-kind.ts";
 import { parseTime } from "../../base/text.ts";
 import { externalJobsOf } from "./external.ts";
 import type { Seen } from "./records.ts";
+import { conditionOf } from "../../domain/objects/conditions.ts";
+import { Reason } from "../../api/reasons.ts";
 
 export interface OpenRun {
   job: string;
@@ -72,3 +74,7 @@ export function waitingTries({ object, ledger }: Seen): WaitingTry[] {
       : [],
   );
 }
+
+/** The operator reports that the pod of an active run does not start. */
+export const hasPendingPod = (object: LockedCronJob): boolean =>
+  conditionOf(object, "Ready")?.reason === Reason.PodsPending;

@@ -1,14 +1,12 @@
 /** When a job has room for a further run, if each run takes as long as usual. All times are in ms. */
-import { Reason } from "../../api/reasons.ts";
 import { parseTime } from "../../base/text.ts";
 import { ON_TIME_MS } from "../../domain/gates/lateness.ts";
 import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
-import { conditionOf } from "../../domain/objects/conditions.ts";
 import { dueAtOf } from "../facts/due.ts";
 import { lastDueTime } from "../facts/moved.ts";
 import { launchOf } from "../facts/recent.ts";
-import { openRuns, type OpenRun } from "../facts/runs.ts";
+import { hasPendingPod, openRuns, type OpenRun } from "../facts/runs.ts";
 import {
   afterPlannedPause,
   isPause,
@@ -44,9 +42,6 @@ function activeRunOf({ object, now }: KnownJob, run: OpenRun, usual?: number): A
   const isEndKnown = usual !== undefined && now < end + ON_TIME_MS && !hasPendingPod(object);
   return { job: run.job, startedAt, to: Math.max(now, end), isEndKnown };
 }
-
-export const hasPendingPod = (object: KnownJob["object"]): boolean =>
-  conditionOf(object, "Ready")?.reason === Reason.PodsPending;
 
 function holderOf({ object }: KnownJob, active: readonly ActiveRun[]): Delay | undefined {
   const wait = unforeseenWaits(object).find(

@@ -2,7 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
-import { parseTime, rfc3339 } from "../../base/text.ts";
+import { counted, parseTime, rfc3339 } from "../../base/text.ts";
 import { hasStarted } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
@@ -121,9 +121,6 @@ export const missingText = (
 ): string | undefined =>
   missing &&
   `Other runs have done a part of the period of ${shownJobTime(object, tick)}. It lacks ${spansText(object, missing)}. Do that part by hand, and then confirm the time.`;
-
-const counted = (count: number, noun: string): string =>
-  `${count} ${noun}${count === 1 ? "" : "s"}`;
 
 /** Such as `12 periods and 1 span`. */
 export function rowsText(rows: readonly (PeriodRow | undefined)[]): string {

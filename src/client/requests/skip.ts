@@ -13,13 +13,15 @@ import { skipAt, voidSkips } from "../../domain/periods/open-times/skips.ts";
 import { commandFor } from "../text/reader.ts";
 import { jobTime } from "../time/local.ts";
 import { clusterPauseOf, ownPauses } from "../facts/pauses.ts";
-import { forecastsOf } from "../forecast/forecast.ts";
-import { chainOf, knownTimes, skipsOf, type SeenNamed } from "../facts/coming-times.ts";
+import { isHidden } from "../facts/due.ts";
+import { forecastsIn } from "../forecast/forecast.ts";
+import { knownJob } from "../forecast/job.ts";
+import { chainOf, skipsOf, type SeenNamed } from "../facts/coming-times.ts";
 import type { Records } from "../facts/records.ts";
-import { dueUpTo, hasHiddenMoves, nextScheduledTime } from "../facts/moved.ts";
+import { dueUpTo, nextScheduledTime } from "../facts/moved.ts";
 import { outcomeIn, periodRowAt, timeNamed } from "../periods/rows.ts";
 import { openBackfills } from "../facts/requests.ts";
-import { hasHiddenTimes, writtenTimes, scheduleOf } from "../facts/schedule.ts";
+import { writtenTimes, scheduleOf } from "../facts/schedule.ts";
 import { byText, closeRequested, resolutionBody, type Word, type WordChange } from "./close.ts";
 import { cancelCommand } from "./queue.ts";
 
@@ -160,12 +162,14 @@ function nextAfterPause(
   const isHeld = isStopped(object, ledger, now) || clusterPauseOf(object, now) !== undefined;
   if (!isHeld && ownPauses({ object, ledger }, now).length === 0) return undefined;
   const unskipped = { object, ledger: withList(ledger, { skips: undefined }) };
-  const { schedule } = knownTimes(unskipped, now, named);
-  const next = forecastsOf(unskipped, now, MOST_DUE, named).find(
+  const job = knownJob(unskipped, now, named);
+  const next = forecastsIn(job, MOST_DUE).find(
     ({ source, tick }) =>
-      source === "Schedule" && isUndecided(ledger, tick) && (isHeld || schedule.dueAt(tick) > now),
+      source === "Schedule" &&
+      isUndecided(ledger, tick) &&
+      (isHeld || job.schedule.dueAt(tick) > now),
   );
-  if (next?.isUnsure && (hasHiddenTimes(object) || hasHiddenMoves(object)))
+  if (next?.isUnsure && isHidden(object))
     throw new Refusal(
       `--next: which run of ${object.metadata.name} starts after its pause is unknown here. Name it, such as --run ${jobTime(object, next.tick)}`,
     );
@@ -188,7 +192,7 @@ export function comingTime(records: Records, now: number, named?: SeenNamed): nu
   const written = schedule.next(schedule.lastDue(from, now) ?? from);
   const { metadata, status } = object;
   if (written === null) throw new Refusal(`--next: ${metadata.name} has no coming scheduled time`);
-  if (!hasHiddenTimes(object) && !hasHiddenMoves(object)) return written;
+  if (!isHidden(object)) return written;
   if (
     status?.observedGeneration === metadata.generation &&
     parseTime(status?.nextScheduleTime) > now

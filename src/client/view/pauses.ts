@@ -29,7 +29,7 @@ export function pauseText(object: LockedCronJob, pause: JobPause, now: number): 
   return spanAndWhy(object, pause, now) + (by && `, set by ${by}`);
 }
 
-export function resumeAction(seen: Seen, { note = "", from }: JobPause, now: number): Action {
+function resumeAction(seen: Seen, { note = "", from }: JobPause, now: number): Action {
   const purpose = from > now ? "cancel that pause" : "resume";
   if (!hasSeveralPauses(seen, now)) return { purpose, verb: "resume" };
   const words = ["--note", note];

@@ -1,11 +1,11 @@
 /** What the row of one job says, for people who read or hear it. */
-import { duration } from "../../base/text.ts";
+import { counted, duration } from "../../base/text.ts";
 import { goesOnElsewhere, standsBack } from "../../client/advice/fleet.ts";
 import { clusterPauseOf } from "../../client/facts/pauses.ts";
 import { hasCalendar } from "../../client/facts/schedule.ts";
 import { delayText, forecastText } from "../../client/forecast/forecast.ts";
 import { isPause } from "../../client/forecast/job.ts";
-import { hasPendingPod } from "../../client/forecast/room.ts";
+import { hasPendingPod } from "../../client/facts/runs.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { mutexNames, semaphoresOf } from "../../domain/ledger/lock-terms.ts";
 import { effectText } from "../../domain/schedule/index.ts";
@@ -15,7 +15,7 @@ import type { OffsetAt } from "../parts/clock.ts";
 import { barsOf } from "./load.ts";
 import type { Period } from "./period.ts";
 import type { Plan } from "./plan.ts";
-import { counted, spanText, whenText } from "./words.ts";
+import { spanText, whenText } from "./words.ts";
 
 const SOURCES = {
   Schedule: "Next",

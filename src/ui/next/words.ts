@@ -1,10 +1,8 @@
 /** What the view says of all jobs together, and its times. */
+import { counted } from "../../base/text.ts";
 import { dayAndTime, dateOf, midnightOf, timeOf, utc, type OffsetAt } from "../parts/clock.ts";
 import { busiest, HALF_HOUR, quietest, type Load } from "./load.ts";
 import { MINUTE, type Period } from "./period.ts";
-
-export const counted = (count: number, one: string): string =>
-  `${count} ${one}${count === 1 ? "" : "s"}`;
 
 /** `15:00` for today, and else `tomorrow 03:00` or `Thu 24 Dec, 03:00`. */
 export function whenText(at: number, clock: OffsetAt, { from: now }: Period): string {

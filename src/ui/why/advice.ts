@@ -6,7 +6,7 @@ import type { Surroundings } from "../../client/forecast/forecast.ts";
 import { withRepairs } from "../../client/view/held-up.ts";
 import { waitOf } from "../../client/view/waiting.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
-import { conditionOf } from "../../domain/objects/conditions.ts";
+import { hasPendingPod } from "../../client/facts/runs.ts";
 import { obstacleOf, type Asked } from "./explain.ts";
 
 /** In place of the manual's advice, which names commands for which the page has buttons. */
@@ -47,6 +47,6 @@ function reasonOf({ object, run, trouble }: Asked): string {
   if (run.state !== "Running") return run.state === "Succeeded" ? "" : run.reason;
   // The condition is about one of the active runs.
   const isThisOne = trouble !== undefined || object.status?.activeCount === 1;
-  const isPending = conditionOf(object, "Ready")?.reason === Reason.PodsPending && isThisOne;
+  const isPending = hasPendingPod(object) && isThisOne;
   return isPending && run.message === undefined ? Reason.PodsPending : "";
 }
