@@ -10,6 +10,9 @@ const PATIENT = {
   hookTimeout: TEST_PATIENCE_MS * 1.5,
 };
 
+/** A hook that builds the image runs `npm ci` and the bundler. Beside the other stages on a slow machine, that takes over six minutes. */
+const BUILD_LIMIT_MS = 1_800_000;
+
 const LEFT_OUT = IS_QUICK ? Object.keys(LONG_FILES) : [];
 const NO_UNIT = ["**/*.unit.test.ts", ...LEFT_OUT];
 
@@ -106,7 +109,7 @@ export default defineConfig({
           name: "e2e",
           runner: RUNNER,
           testTimeout: 1_800_000,
-          hookTimeout: 1_800_000,
+          hookTimeout: BUILD_LIMIT_MS,
           setupFiles: LOGS,
           include: ["test/e2e/**/*.e2e.ts"],
           // Each file has a cluster of its own, and mostly waits.
@@ -136,6 +139,7 @@ export default defineConfig({
           name: "nodes",
           ...NATIVE,
           ...PATIENT,
+          hookTimeout: BUILD_LIMIT_MS,
           runner: RUNNER,
           setupFiles: LOGS,
           globalSetup: [BUNDLE],

@@ -31,8 +31,8 @@ export interface Run {
 
 type Env = Record<string, string>;
 
-/** A stage that has not ended by then hangs, ms. */
-const QUICK_LIMIT_MS = 20 * 60_000;
+/** A stage that has not ended by then hangs, ms. On a slow machine, one that gives way to the others needs twenty minutes. */
+const QUICK_LIMIT_MS = 40 * 60_000;
 const LONG_LIMIT_MS = 120 * 60_000;
 
 /** What runs on the newest Kubernetes beside the installation: it depends on the wording and the controllers of a version. */
