@@ -98,8 +98,14 @@ export async function withBuildah<T>(
 ): Promise<T> {
   const program = await ensureProgram("buildah", log);
   const home = join(cacheDir(), "buildah");
-  await mkdir(home, { recursive: true });
+  const clear = async (): Promise<void> => {
+    // Without root, layers have read-only folders and files of subordinate uids. Only buildah's user namespace may remove those.
+    await run("rm", ["-rf", home]).catch(() => run(program, ["unshare", "rm", "-rf", home]));
+    await mkdir(home, { recursive: true });
+  };
   return withFileLock(join(cacheDir(), "locks", "buildah.lock"), async () => {
+    // A build that was killed has left its store, of a gigabyte.
+    await clear();
     const work = await mkdtemp(join(home, "work-"));
     const store = [`--root=${work}/root`, `--runroot=${work}/run`, "--storage-driver=vfs"];
     const buildah: Buildah = (...args) =>
@@ -109,8 +115,7 @@ export async function withBuildah<T>(
     try {
       return await body(buildah, work);
     } finally {
-      // Without root, layers have read-only folders and files of subordinate uids. Only buildah's user namespace may remove those.
-      await run("rm", ["-rf", work]).catch(() => run(program, ["unshare", "rm", "-rf", work]));
+      await clear();
     }
   });
 }

@@ -57,6 +57,9 @@ async function inputsOf(...files: string[]): Promise<string[]> {
   return files.map((file, i) => `${file} ${states[i]?.size} ${states[i]?.mtimeMs}`);
 }
 
+/** Not by its file: each clone has its own copy of Node, and would build the bases and the operator's image again. */
+const nodeVersion = (): Promise<string> => run(NODE, ["--version"]);
+
 /** Node and npm, with a shell: what the Dockerfile builds in. */
 async function nodeRecipe(name: string): Promise<ImageRecipe> {
   const [busybox, npmLink] = await Promise.all([must("busybox"), must("npm")]);
@@ -65,7 +68,7 @@ async function nodeRecipe(name: string): Promise<ImageRecipe> {
     name: "node",
     tags: [name],
     entrypoint: [],
-    inputs: [...(await inputsOf(NODE, busybox, npm)), ...MORE_OF_LIBC],
+    inputs: [await nodeVersion(), ...(await inputsOf(busybox, npm)), ...MORE_OF_LIBC],
     fill: async (root) => {
       await fillBusybox(root, busybox);
       await addProgram(root, NODE, "usr/local/bin/node");
@@ -87,7 +90,7 @@ async function distrolessRecipe(name: string): Promise<ImageRecipe> {
     tags: [name],
     entrypoint: ["/nodejs/bin/node"],
     user: "65532",
-    inputs: await inputsOf(NODE),
+    inputs: [await nodeVersion()],
     fill: async (root) => {
       await addProgram(root, NODE, "nodejs/bin/node");
       await addCertificates(root);
