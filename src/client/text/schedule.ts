@@ -8,7 +8,7 @@ import {
   loadZone,
   type CronFields,
 } from "../../domain/schedule/index.ts";
-import { duration } from "../../base/text.ts";
+import { counted, duration } from "../../base/text.ts";
 import type { BusinessDaysSpec } from "../../api/types.ts";
 
 /** @param expression valid, and with a number for each H */
@@ -40,7 +40,7 @@ export function movesInWords({
   offset = 0,
   weekdays = DEFAULT_WEEKDAYS,
 }: BusinessDaysSpec): string {
-  const days = `${Math.abs(offset)} business day${Math.abs(offset) === 1 ? "" : "s"}`;
+  const days = counted(Math.abs(offset), "business day");
   const then =
     offset === 0 ? "" : `, and then each run moves ${days} ${offset > 0 ? "later" : "earlier"}`;
   return `A run outside ${weekdays} or on an excluded day moves to ${ROLLS[roll]}${then}`;

@@ -1,4 +1,5 @@
 /** The output and the exit code of `lockedcron lint`. */
+import { counted } from "../../../base/text.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { readInputs } from "../../manifests/folders.ts";
 import { findingText } from "./finding.ts";
@@ -15,13 +16,9 @@ export async function lintFiles({ operands, switches }: Call, io: Io): Promise<E
     else await io.out(findingText(finding));
   }
   io.error(
-    `${count(jobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${count(calendars.length, "calendar")}` : ""}` +
-      `: ${count(counts.error, "error")}, ${count(counts.warning, "warning")}` +
-      `${skipped > 0 ? `; skipped ${count(skipped, "object")} of other kinds` : ""}\n`,
+    `${counted(jobs.length, "LockedCronJob")}${calendars.length > 0 ? `, ${counted(calendars.length, "calendar")}` : ""}` +
+      `: ${counted(counts.error, "error")}, ${counted(counts.warning, "warning")}` +
+      `${skipped > 0 ? `; skipped ${counted(skipped, "object")} of other kinds` : ""}\n`,
   );
   return counts.error > 0 || (switches.has("strict") && counts.warning > 0) ? 1 : 0;
-}
-
-function count(n: number, what: string): string {
-  return `${n} ${what}${n === 1 ? "" : "s"}`;
 }
