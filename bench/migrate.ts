@@ -26,7 +26,7 @@ const TEAMS = 30;
 const CLI = new URL("../src/cli/main.ts", import.meta.url).pathname;
 
 await using s = await setUp({ flags: ["--takeover-by-label=true"] });
-// deploy/rbac.yaml lacks what the chart adds for takeoverByLabel.
+// The chart adds these rights for takeoverByLabel.
 for (const [verbs, resource] of [
   ["list,watch", "namespaces"],
   ["create,delete", "lockedcronjobs"],

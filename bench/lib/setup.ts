@@ -12,6 +12,7 @@ import type { Faults } from "../../tools/lab/faults.ts";
 import { heapFlags } from "../../tools/lab/limits.ts";
 import { startReplica, type Replica, type ReplicaOptions } from "../../tools/lab/replica.ts";
 import { startRedis, type RedisServer } from "../../tools/redis/server.ts";
+import { installChart } from "./chart.ts";
 import { clientFor } from "./jobs.ts";
 import { OUT } from "./out.ts";
 import { programOf } from "./builds.ts";
@@ -49,7 +50,7 @@ export interface SetupOptions {
 }
 
 /**
- * A control plane, five Redis, three replicas as processes. They run as the chart starts them: from the bundle, with its limits for
+ * A control plane with the chart's objects, five Redis, three replicas as processes. They run as the chart starts them: from the bundle, with its limits for
  * the heap, and with a token of its service account. (Each request with a client certificate would cost the API server two
  * verifications of its chain.)
  */
@@ -71,7 +72,7 @@ export async function setUp(options: SetupOptions = {}): Promise<Setup> {
       apiServer: { profiling: profile },
     },
   });
-  await cluster.kubectl(["apply", "-f", new URL("../../crds/", import.meta.url).pathname]);
+  await installChart(cluster);
   const kubeconfig = await kubeconfigOfOperator(cluster);
   const redis = await Promise.all(Array.from({ length: 5 }, () => startRedis()));
   const program =
@@ -169,11 +170,6 @@ export function processesOf({ cluster, replicas, redis }: Setup): Record<string,
 }
 
 async function kubeconfigOfOperator(cluster: ControlPlaneCluster): Promise<string> {
-  await cluster.kubectl([
-    "apply",
-    "-f",
-    new URL("../../deploy/rbac.yaml", import.meta.url).pathname,
-  ]);
   const of = ["lockedcron", "--namespace=lockedcron-system", "--duration=24h"];
   const token = (await cluster.kubectl(["create", "token", ...of])).trim();
   const admin = new KubeConfig();
