@@ -430,8 +430,11 @@ export interface PrinterColumn {
   priority?: 1;
 }
 
-/** A column shows the first match. Its path must begin with a dot, and a union can follow only two dots. */
-const ownOrOfCronJob = (field: string): string => `..['spec.${field}','status.cronJob.${field}']`;
+/**
+ * A column shows the first match: that of `spec`, or else that of `status`. Its path must begin with a dot, and a union cannot follow
+ * one dot. After two dots, the API server would walk through the whole template for each row.
+ */
+const ownOrOfCronJob = (field: string): string => `.*['${field}','cronJob.${field}']`;
 
 /** CronJob's columns in CronJob's order, then ours. */
 export const COLUMNS: PrinterColumn[] = [

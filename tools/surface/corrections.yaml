@@ -25,3 +25,7 @@
     - lockedcron retry = requires OPERAND
     - lockedcron skip = requires OPERAND
     - lockedcron stop = requires OPERAND
+- why: The columns show the same values.
+  entries:
+    - v1alpha1 LockedCronJob column Schedule = ..['spec.schedule','status.cronJob.schedule']
+    - v1alpha1 LockedCronJob column Timezone = ..['spec.timeZone','status.cronJob.timeZone']

@@ -24,8 +24,8 @@ spec:
     subresources:
      status: {}
     additionalPrinterColumns:
-     - {name: Schedule, type: string, jsonPath: "..['spec.schedule','status.cronJob.schedule']", description: When it runs}
-     - {name: Timezone, type: string, jsonPath: "..['spec.timeZone','status.cronJob.timeZone']", description: Time zone of the schedule}
+     - {name: Schedule, type: string, jsonPath: ".*['schedule','cronJob.schedule']", description: When it runs}
+     - {name: Timezone, type: string, jsonPath: ".*['timeZone','cronJob.timeZone']", description: Time zone of the schedule}
      - {name: Suspend, type: string, jsonPath: '.status.conditions[?(@.type=="Suspended")].status', description: Whether new runs are stopped}
      - {name: Active, type: integer, jsonPath: .status.activeCount, description: Active Jobs}
      - {name: Last Schedule, type: date, jsonPath: ".status['lastEarlyTime','lastScheduleTime']", description: "Time since the latest scheduled time that has started, or since its earlier moved time"}
