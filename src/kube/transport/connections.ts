@@ -1,10 +1,11 @@
 import { SocksClient } from "socks";
 import { buildConnector, type Dispatcher, Pool, ProxyAgent } from "undici";
 
-import type { ConnectionOptions } from "node:tls";
+import { createSecureContext, type ConnectionOptions } from "node:tls";
 
 import { messageOf } from "../../base/text.ts";
 import type { Credentials } from "../auth/credentials.ts";
+import { errorOfConnection } from "../errors.ts";
 import { bareHost } from "./proxy.ts";
 
 /**
@@ -97,8 +98,9 @@ export function createConnections(
   }
 
   return {
-    lane(credentials, lane) {
-      if (current?.credentials.identity !== credentials.identity) {
+    lane(given, lane) {
+      if (current?.credentials.identity !== given.identity) {
+        const credentials = withSecureContext(given);
         if (current !== undefined) Object.values(current.lanes).forEach(retire);
         current = {
           credentials,
@@ -118,6 +120,15 @@ export function createConnections(
       await Promise.all(all.map((dispatcher) => dispatcher.destroy()));
     },
   };
+}
+
+/** Without one, each connection would parse the certificates and the key again. */
+function withSecureContext({ tls, ...rest }: Credentials): Credentials {
+  try {
+    return { ...rest, tls: { ...tls, secureContext: createSecureContext(tls) } };
+  } catch (error) {
+    throw errorOfConnection(error, false);
+  }
 }
 
 function openLane(
