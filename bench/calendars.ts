@@ -5,7 +5,8 @@
  * Each measure has its own process, and is the best of several batches. So the results are ratios that other load hardly changes.
  */
 import { execFileSync } from "node:child_process";
-import { readCalendar, type CalendarFiles } from "../src/calendars/read.ts";
+import type { CalendarFiles } from "../src/calendars/files.ts";
+import { readCalendar } from "../src/calendars/read.ts";
 import { ics, zoneLines } from "../tools/samples/calendars.ts";
 
 const NOW = Date.UTC(2026, 11, 1);

@@ -3,7 +3,8 @@ import { extname } from "node:path";
 import { Worker } from "node:worker_threads";
 import type { CalendarResult } from "../domain/schedule/index.ts";
 import { messageOf } from "../base/text.ts";
-import { needsThread, readCalendar, type CalendarFiles } from "./read.ts";
+import type { CalendarFiles } from "./files.ts";
+import { needsThread, readPlain } from "./plain.ts";
 
 /** A calendar of ten years takes milliseconds. */
 export const LIMIT_SECONDS = 10;
@@ -27,7 +28,7 @@ export async function readInWorker(
   limitSeconds = LIMIT_SECONDS,
   signal?: AbortSignal,
 ): Promise<ReadResult> {
-  if (!needsThread(files)) return readCalendar(files, now);
+  if (!needsThread(files)) return readPlain(files);
   let worker: Worker;
   try {
     worker = new Worker(WORKER, {

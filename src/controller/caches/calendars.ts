@@ -4,8 +4,8 @@ import { CALENDAR_LABEL, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { ConfigMap, LockedCronJob } from "../../api/types.ts";
 import { LIMIT_SECONDS, readInWorker, type ReadResult } from "../../calendars/in-worker.ts";
-import { filesOf } from "../../calendars/files.ts";
-import { needsThread, readCalendar, type CalendarFiles } from "../../calendars/read.ts";
+import { filesOf, type CalendarFiles } from "../../calendars/files.ts";
+import { needsThread, readPlain } from "../../calendars/plain.ts";
 import type { Timers } from "../../base/clock.ts";
 import { backoffMs } from "../../base/backoff.ts";
 import type { CalendarOf, CalendarResult } from "../../domain/schedule/index.ts";
@@ -107,7 +107,7 @@ export function createCalendars(o: CalendarsOptions): Calendars {
       entries.set(name, entry);
       const now = o.localClock.now();
       if (needsThread(files)) read(entry);
-      else accept(o, entry, readCalendar(files, now), now);
+      else accept(o, entry, readPlain(files), now);
     },
     observeDeleted({ metadata: { name } }) {
       entries.get(name)?.reading?.cancel?.();

@@ -1,7 +1,7 @@
 /** Judges each manifest of some files, for `lint` and for `next -f`. */
 import { API_VERSION, GROUP, KIND, keyOf, type Key } from "../../../api/names.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
-import { isIcs } from "../../../calendars/read.ts";
+import { isIcs } from "../../../calendars/files.ts";
 import { isRecord, valueAt } from "../../../base/is-record.ts";
 import { shellWord } from "../../../base/text.ts";
 import { quote } from "../../framework/command.ts";
