@@ -1,13 +1,14 @@
-import { execFileSync } from "node:child_process";
+import { execFile, execFileSync } from "node:child_process";
 import { existsSync, mkdtempSync, symlinkSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { bundle } from "../../tools/image/bundle.ts";
+import { promisify } from "node:util";
 
 const ROOT = resolve(import.meta.dirname, "../..");
 const MAIN = "dist/main.js";
+const run = promisify(execFile);
 
 /**
- * The main file of a build of the operator. A commit is built with the packages of the working tree.
+ * The main file of a build of the operator. A commit is built by its own bundler, with the packages of the working tree.
  *
  * @param build a commit, "." for the working tree, or the folder of a bundle
  * @param scratch a folder that the caller removes
@@ -21,6 +22,7 @@ export async function programOf(build: string, scratch: string): Promise<string>
     execFileSync("tar", ["-xf", archive], { cwd: dir });
     symlinkSync(join(ROOT, "node_modules"), join(dir, "node_modules"));
   }
-  await bundle(join(dir, "bundle"), build === "." ? ROOT : dir);
+  const cwd = build === "." ? ROOT : dir;
+  await run(process.execPath, ["tools/image/bundle.ts", join(dir, "bundle")], { cwd });
   return join(dir, "bundle", MAIN);
 }

@@ -1,5 +1,7 @@
 #!/usr/bin/env node
+import { exitWith } from "../base/exit.ts";
 import { runCli } from "./dispatch/run.ts";
+import type { Io } from "./framework/command.ts";
 
 process.stdout.on("error", (error: NodeJS.ErrnoException) => {
   // `lockedcron next … | head -1`: the reader has closed the pipe. Any other error, such as a full disk, counts.
@@ -21,7 +23,7 @@ async function ask(question: string): Promise<string> {
   return value;
 }
 
-const exitCode = await runCli(process.argv.slice(2), {
+const io: Io = {
   stdin: process.stdin,
   out: (text) =>
     new Promise((resolve) => {
@@ -35,7 +37,11 @@ const exitCode = await runCli(process.argv.slice(2), {
     : undefined,
   now: Date.now,
   env: process.env,
+};
+
+exitWith(async () => {
+  const exitCode = await runCli(process.argv.slice(2), io);
+  // The TAB key does not wait for the connections that a silent cluster leaves open.
+  if (process.argv[2] === "__complete") process.exit(exitCode);
+  return exitCode;
 });
-if (exitCode !== 0) process.exitCode = exitCode;
-// The TAB key does not wait for the connections that a silent cluster leaves open.
-if (process.argv[2] === "__complete") process.exit();

@@ -58,21 +58,30 @@ export async function bundle(
       ...more,
     },
     platform: "node",
-    // The oldest supported version: lockedcron.js and `engines` name it too.
+    // The oldest supported version: lockedcron.cjs and `engines` name it too.
     transform: { target: "node26", define: { BUNDLED_COMMIT: JSON.stringify(commit) } },
     tsconfig: false,
+    resolve: { alias: { undici$: path.join(import.meta.dirname, "undici.js") } },
     treeshake: { moduleSideEffects: [{ test: PURE, sideEffects: false }] },
     // A package that is not found would only be missed at run time.
     onLog: (level, log, handle) => handle(level === "warn" ? "error" : level, log),
   });
   const { output } = await build.write({
     dir: dist,
-    format: "esm",
+    // Node loads this faster than ES modules, for which an import of node:http also loads its own undici.
+    format: "cjs",
+    dynamicImportInCjs: false,
+    strict: true,
     entryFileNames: "[name].js",
     chunkFileNames: "[name].js",
     // Comments with licences are in THIRD-PARTY.md as whole texts; names stay, for stack traces.
     comments: false,
-    minify: false,
+    // With one character beyond Latin-1, V8 would keep the whole file in memory with two bytes for each.
+    minify: {
+      compress: false,
+      mangle: false,
+      codegen: { removeWhitespace: false, asciiOnly: true },
+    },
   });
   const chunks = output.filter((part) => part.type === "chunk");
   const modules = chunks.flatMap(({ moduleIds }) => moduleIds);
@@ -82,7 +91,7 @@ export async function bundle(
     cp(path.join(root, "src/cli/commands/completion/scripts"), path.join(dist, "scripts"), {
       recursive: true,
     }),
-    cp(path.join(import.meta.dirname, "lockedcron.js"), path.join(dir, "lockedcron.js")),
+    cp(path.join(import.meta.dirname, "lockedcron.cjs"), path.join(dir, "lockedcron.js")),
     writeFile(path.join(dir, "package.json"), `${JSON.stringify(about, null, 2)}\n`),
     addLicences(dir, root, packages),
   ]);
@@ -100,7 +109,7 @@ async function manifest(root: string): Promise<object> {
     version,
     description,
     license,
-    type: "module",
+    type: "commonjs",
     engines: { node: ">=26" },
     bin: { lockedcron: start, "kubectl-lockedcron": start, "kubectl_complete-lockedcron": start },
   };
