@@ -7,7 +7,7 @@ import { endOfObject, jsonNode } from "./json.ts";
 import { valueOf } from "./value.ts";
 import { refuseAt, yamlDocument, type Doubt } from "./yaml.ts";
 
-/** The YAML parser needs about seventy times the size of a document in memory. */
+/** The YAML parser needs about seventy times the size of a document in memory, except for the items of a List in block style. */
 export const MAX_YAML_MB = 16;
 
 /** The texts of all parts of a file, one after the other, are the text of the file. */

@@ -3,6 +3,7 @@
  * value means. This file finds where it ends, and where its fields are.
  */
 import { Pair, Scalar, YAMLMap, YAMLSeq, type Node } from "yaml";
+import { createDefer } from "./list-items.ts";
 
 /** What is more than a separator. */
 const FILLED = /[^\s,:]/g;
@@ -34,7 +35,7 @@ export function endOfObject(text: string, start: number): number {
  * @param text valid JSON
  */
 export function jsonNode(text: string): Node {
-  let last: { start: number; items: unknown[] } | undefined;
+  const defer = createDefer();
 
   /** @param depth how many lists and maps are around it */
   function nodeAt(from: number, depth: number): Node {
@@ -60,11 +61,7 @@ export function jsonNode(text: string): Node {
 
   function itemAt(start: number): Node {
     const end = endOfObject(text, start);
-    const get = (): unknown[] => {
-      if (last?.start !== start) last = { start, items: collectionAt(start, ITEM).items };
-      return last.items;
-    };
-    const node = Object.defineProperty(new YAMLMap(), "items", { get });
+    const node = defer(new YAMLMap(), () => collectionAt(start, ITEM).items as Pair[]);
     return Object.assign(node, { flow: true, range: [start, end, end] });
   }
 

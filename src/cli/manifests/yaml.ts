@@ -1,7 +1,9 @@
 /** The nodes of one YAML document, where the package `yaml` is stricter or less strict than kubectl. */
-import { Composer, CST, Lexer, Parser, visit, YAMLParseError, type Document } from "yaml";
+import { Composer, CST, isMap, Lexer, Parser, visit, YAMLParseError } from "yaml";
+import type { Document, Range } from "yaml";
 import { escapeOf } from "../../base/text.ts";
 import { quote } from "../framework/command.ts";
+import { createDefer, packFields, unpackFields } from "./list-items.ts";
 
 /** All scalars are text. `valueOf` says what they mean. */
 const ONLY_NODES = { schema: "failsafe", resolveKnownTags: false, uniqueKeys: false } as const;
@@ -27,29 +29,60 @@ export function yamlDocument(text: string, doubts: Doubt[]): Document.Parsed {
       `YAML does not allow this control character. Remove it, or write "${escape}" in double quotes`,
     );
   }
-  const [first, ...others] = new Composer(ONLY_NODES).compose(
-    tokensOf(text, doubts),
-    true,
-    text.length,
-  );
+  const items = createListItems(text);
+  const tokens = tokensOf(text, doubts, items.setAside);
+  const [first, ...others] = new Composer(ONLY_NODES).compose(tokens, true, text.length);
   if (first === undefined) refuseAt(0, "not a YAML document");
-  // kubectl needs no blank before the # of a comment.
-  const error = first.errors.find(
-    ({ message }) => !message.startsWith("Comments must be separated"),
-  );
+  const error = errorOf(first);
   if (error !== undefined) throw error;
   const ignored = others.find(({ contents }) => contents?.range[0] !== contents?.range[1]);
   if (ignored !== undefined) {
     refuseAt(ignored.range[0], "kubectl ignores all that follows the line `...`. Write --- there");
   }
-  if (text.includes("\\'")) {
-    visit(first, {
-      Scalar(_, scalar) {
-        scalar.value = String(scalar.value).replaceAll(APOSTROPHE, "'");
-      },
-    });
-  }
+  if (text.includes("\\'")) restoreApostrophes(first);
+  items.putBack(first);
   return first;
+}
+
+/** kubectl needs no blank before the # of a comment. */
+const errorOf = ({ errors }: Document.Parsed): YAMLParseError | undefined =>
+  errors.find(({ message }) => !message.startsWith("Comments must be separated"));
+
+interface ListItems {
+  /** Packs a map that the parser has passed, and leaves it without tokens. */
+  setAside: (map: CST.BlockMap) => void;
+  /** Gives those maps their fields again. */
+  putBack: (document: Document.Parsed) => void;
+}
+
+function createListItems(text: string): ListItems {
+  const hasApostrophes = text.includes("\\'");
+  const byOffset = new Map<number | undefined, { fields: string; range: Range }>();
+  return {
+    setAside(map) {
+      const { offset } = map;
+      const alone: CST.Document = { type: "document", offset, start: [], value: map };
+      const [document] = new Composer(ONLY_NODES).compose([alone]);
+      // A wrong map keeps its tokens, so that the whole document reports the first of all errors.
+      if (!isMap(document?.contents) || errorOf(document) !== undefined) return;
+      if (hasApostrophes) restoreApostrophes(document);
+      const { contents } = document;
+      byOffset.set(offset, { fields: packFields(contents), range: contents.range });
+      map.items = [];
+    },
+    putBack(document) {
+      if (byOffset.size === 0) return;
+      const defer = createDefer();
+      visit(document, {
+        Map(_, map) {
+          const { fields, range } = byOffset.get(map.range?.[0]) ?? {};
+          if (fields === undefined) return undefined;
+          defer(Object.assign(map, { range }), () => unpackFields(fields));
+          return visit.SKIP;
+        },
+      });
+    },
+  };
 }
 
 export function refuseAt(offset: number, message: string): never {
@@ -59,7 +92,19 @@ export function refuseAt(offset: number, message: string): never {
 /** Stands for the escape `\'`, which only kubectl knows. It is as long, and FORBIDDEN keeps it out of the text. */
 const APOSTROPHE = "\uFFFE\uFFFF";
 
-function* tokensOf(text: string, doubts: Doubt[]): Generator<CST.Token> {
+function restoreApostrophes(document: Document.Parsed): void {
+  visit(document, {
+    Scalar(_, scalar) {
+      scalar.value = String(scalar.value).replaceAll(APOSTROPHE, "'");
+    },
+  });
+}
+
+function* tokensOf(
+  text: string,
+  doubts: Doubt[],
+  onPassed: (map: CST.BlockMap) => void,
+): Generator<CST.Token> {
   const parser = new Parser();
   const lexer = lenientLexer();
   let [offset, isPlain, isIndent] = [0, false, true];
@@ -71,6 +116,8 @@ function* tokensOf(text: string, doubts: Doubt[]): Generator<CST.Token> {
     yield* parser.next(
       isQuoted ? lexeme.replaceAll(/\\./g, (one) => (one === "\\'" ? APOSTROPHE : one)) : lexeme,
     );
+    const passed = lexeme === "-" && !isPlain ? mapBeforeDash(parser) : undefined;
+    if (passed !== undefined) onPassed(passed);
     isPlain = lexeme === CST.SCALAR;
     // These three are marks of the lexer, and no text.
     if (isPlain || lexeme === CST.DOCUMENT || lexeme === CST.FLOW_END) continue;
@@ -78,6 +125,13 @@ function* tokensOf(text: string, doubts: Doubt[]): Generator<CST.Token> {
     offset += lexeme.length;
   }
   yield* parser.end();
+}
+
+/** At a dash in a list such as `items`, which is a field of the document: the item before it. The parser does not look at that again. */
+function mapBeforeDash({ stack }: Parser): CST.BlockMap | undefined {
+  const list = stack.length === 3 ? stack[2] : undefined;
+  const item = list?.type === "block-seq" ? list.items.at(-2)?.value : undefined;
+  return item?.type === "block-map" ? item : undefined;
 }
 
 /** Valid YAML that kubectl refuses or reads in another way. Other programs, such as Kustomize, may read it. */
