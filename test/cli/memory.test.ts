@@ -6,7 +6,10 @@ import { join } from "node:path";
 import { promisify } from "node:util";
 import { expect } from "vitest";
 import { stringify } from "yaml";
+import { LAST_APPLIED } from "../../src/domain/requests/managers.ts";
+import { aLockedCronJob } from "../../tools/samples/objects.ts";
 import { itInAll } from "../harness/long.ts";
+import { startFakeApi } from "../kube/fake-api.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
 const HEAP_MB = 64;
@@ -35,4 +38,27 @@ itInAll(`convert takes a YAML List of 1,000 CronJobs in ${HEAP_MB} MB`, async ()
   const list = stringify({ kind: "List", items }, { aliasDuplicateObjects: false });
   const out = await inSmallHeap(["convert"], list);
   expect(out.match(/kind: LockedCronJob/g)).toHaveLength(items.length);
+});
+
+itInAll(`list shows 4,000 jobs of 60 KB in ${HEAP_MB} MB`, async () => {
+  // Each of the three places alone is larger than the heap.
+  const large = "x".repeat(20_000);
+  const containers = [{ name: "main", image: "busybox", args: [large] }];
+  const spec = { jobTemplate: { spec: { template: { spec: { containers } } } } };
+  const managedFields = [{ fieldsV1: { large } }];
+  const metadata = { annotations: { [LAST_APPLIED]: large }, managedFields };
+  const count = 4_000;
+  await using api = await startFakeApi(({ url = "" }, response) => {
+    const { pathname, searchParams } = new URL(url, "http://api");
+    const from = Number(searchParams.get("continue"));
+    const left = pathname.endsWith("/lockedcronjobs") ? count - from : 0;
+    const length = Math.min(left, Number(searchParams.get("limit")));
+    const items = Array.from({ length }, (_, i) =>
+      aLockedCronJob(spec, { ...metadata, name: `job-${from + i}` }),
+    );
+    const next = length < left ? String(from + length) : "";
+    response.end(JSON.stringify({ metadata: { resourceVersion: "1", continue: next }, items }));
+  });
+  const out = await inSmallHeap(["list", "-owide", "--kubeconfig"], api.config().exportConfig());
+  expect(out.match(/^job-.* busybox$/gm)).toHaveLength(count);
 });

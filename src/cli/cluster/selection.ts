@@ -2,6 +2,7 @@
 import type { LockedCronJob } from "../../api/types.ts";
 import { messageOf } from "../../base/text.ts";
 import { hasReason } from "../../kube/errors.ts";
+import type { ListOptions } from "../../kube/verbs.ts";
 import { quote, type Call, type Flag, type Mistake, type Operand } from "../framework/command.ts";
 import { ALL_NAMESPACES, NAME, SELECTOR } from "../framework/flags.ts";
 import { lockedCronJobs, type Cluster } from "./cluster.ts";
@@ -32,11 +33,12 @@ export const isSingle = ({ operands }: Call): boolean => new Set(operands).size 
 export async function listSelected(
   { client, namespace }: Cluster,
   { values: { selector }, switches }: Call,
+  how: Pick<ListOptions<LockedCronJob>, "map"> = {},
 ): Promise<LockedCronJob[]> {
   const within = switches.has("all-namespaces") ? undefined : namespace;
   try {
-    return (await client.list(lockedCronJobs, { namespace: within, labelSelector: selector }))
-      .items;
+    const list = { ...how, namespace: within, labelSelector: selector };
+    return (await client.list(lockedCronJobs, list)).items;
   } catch (error) {
     if (selector === undefined || !hasReason(error, "BadRequest")) throw error;
     const wrong = `--selector: ${quote(selector)} is not a selector such as team=billing or "tier in (a,b)"`;

@@ -21,7 +21,8 @@ import { type Call, type CommandSpec, type ExitCode, type Io } from "../../frame
 import { listSelected } from "../../cluster/selection.ts";
 import { clusterPauseOf, ownPauses } from "../../../client/facts/pauses.ts";
 import { spanAndWhy } from "../../../client/view/pauses.ts";
-import { objectList } from "./object-list.ts";
+import { keptForRow } from "./kept.ts";
+import { objectList, printedOf } from "./object-list.ts";
 import { uncoveredText } from "./uncovered.ts";
 import { findBlocks } from "../../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../../cluster/presence.ts";
@@ -59,8 +60,8 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const { client, namespace } = cluster;
   const all = switches.has("all-namespaces");
   const within = all ? undefined : namespace;
-  const [items, found, working] = await Promise.all([
-    listSelected(cluster, call),
+  const [{ items, printed }, found, working] = await Promise.all([
+    readJobs(cluster, call),
     findBlocks(client, within),
     workingReplicas(cluster),
   ]);
@@ -69,15 +70,13 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const seen = new Map(
     items.map((one) => [objectKey(one), { object: withReference(current(one)) }]),
   );
-  const listed = items.map((stored) => {
-    const item = withReference(current(stored));
+  const listed = [...seen.values()].map(({ object: item }) => {
     const presence = presenceFor(item, working, io.now());
     const block = blockIn(item, blocks);
     const named = (name: string) => seen.get(keyOf(item.metadata.namespace, name));
     const next = forecastOf({ object: item }, io.now(), named);
     const blockers = allBlockers({ object: item, now: io.now(), named });
     return {
-      stored,
       item,
       next,
       blockers,
@@ -89,8 +88,8 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
     .toSorted(soonestFirst);
   if (output === "json" || output === "yaml") {
-    const objects = shown.map(({ stored }) => stored);
-    await io.out(objectList(objects, output));
+    const objects = shown.flatMap(({ item }) => printed.get(objectKey(item)) ?? []);
+    for (const text of objectList(objects, output)) if (!(await io.out(text))) break;
   } else if (output === "name") await io.out(shown.map(nameOf).join(""));
   else if (shown.length > 0) await io.out(rowsOf(shown, call, io.now()));
   else io.error(whyNone(call, namespace, items.length));
@@ -107,9 +106,23 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   return 0;
 }
 
+interface Jobs {
+  items: LockedCronJob[];
+  /** By `objectKey`, as the API server has them. Empty unless the call asks for JSON or YAML. */
+  printed: Map<string, string>;
+}
+
+async function readJobs(cluster: Cluster, call: Call): Promise<Jobs> {
+  const isPrinted = call.values.output === "json" || call.values.output === "yaml";
+  const printed = new Map<string, string>();
+  const map = (object: LockedCronJob): LockedCronJob => {
+    if (isPrinted) printed.set(objectKey(object), printedOf(object));
+    return keptForRow(object);
+  };
+  return { items: await listSelected(cluster, call, { map }), printed };
+}
+
 interface Listed {
-  /** As the API server has it. */
-  stored: LockedCronJob;
   /** What the table shows. */
   item: LockedCronJob;
   next: Forecast | undefined;
