@@ -33,7 +33,7 @@ export const isSingle = ({ operands }: Call): boolean => new Set(operands).size 
 export async function listSelected(
   { client, namespace }: Cluster,
   { values: { selector }, switches }: Call,
-  how: Pick<ListOptions<LockedCronJob>, "map"> = {},
+  how: Pick<ListOptions<LockedCronJob>, "map" | "pageSize"> = {},
 ): Promise<LockedCronJob[]> {
   const within = switches.has("all-namespaces") ? undefined : namespace;
   try {

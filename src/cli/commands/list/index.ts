@@ -106,6 +106,9 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   return 0;
 }
 
+/** A page is in memory as bytes, as text and as objects at once. A smaller one saves little, and each costs a round trip. */
+const PAGE_SIZE = 100;
+
 interface Jobs {
   items: LockedCronJob[];
   /** By `objectKey`, as the API server has them. Empty unless the call asks for JSON or YAML. */
@@ -119,7 +122,7 @@ async function readJobs(cluster: Cluster, call: Call): Promise<Jobs> {
     if (isPrinted) printed.set(objectKey(object), printedOf(object));
     return keptForRow(object);
   };
-  return { items: await listSelected(cluster, call, { map }), printed };
+  return { items: await listSelected(cluster, call, { map, pageSize: PAGE_SIZE }), printed };
 }
 
 interface Listed {
