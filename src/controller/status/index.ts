@@ -16,6 +16,11 @@ import { largeSizeOf } from "../caches/size.ts";
 
 /** An edit is answered soon, ms. */
 const EDIT_MS = 300;
+/**
+ * The first status follows the first reconcile, which creates the ledger, but waits no longer than this, ms. If a deploy brings a
+ * thousand jobs, most would otherwise get one status before their ledger and another one after it.
+ */
+const FIRST_RECONCILE_MS = 30_000;
 
 export interface StatusReports {
   /** The LockedCronJob has changed. */
@@ -75,10 +80,14 @@ export function createStatusReports(
   function allChanged(): void {
     for (const key of more.keys()) queue.addAfter(key, 2_000 + o.random() * 3_000);
   }
+  function isNew(key: Key): boolean {
+    const owner = context.owners.cached(key);
+    return owner !== undefined && owner.status?.conditions === undefined;
+  }
   let replicas: readonly string[] = [];
   return {
-    edited: (key) => queue.addAfter(key, EDIT_MS),
-    ran: (key) => void (standsBy(key) || queue.addAfter(key, RUN_MS)),
+    edited: (key) => queue.addAfter(key, isNew(key) ? FIRST_RECONCILE_MS : EDIT_MS),
+    ran: (key) => void (standsBy(key) || queue.addAfter(key, isNew(key) ? EDIT_MS : RUN_MS)),
     allChanged,
     hasPods: pods.has,
     beat() {
