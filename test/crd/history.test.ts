@@ -34,8 +34,12 @@ test("has each run, also when its Job is deleted, and after the ledger has forgo
   const object = manifest(({ metadata, spec }) => {
     metadata.name = NAME;
     Object.assign(spec, { schedule: "0 0 * * *", suspend: true, successfulJobsHistoryLimit: 0 });
-    // These Jobs succeed at once, without a pod.
-    Object.assign(spec.jobTemplate.spec, { completions: 0, parallelism: 0 });
+    // These Jobs succeed at once, without a pod. With that policy, the operator does not look for one to prove it.
+    Object.assign(spec.jobTemplate.spec, {
+      completions: 0,
+      parallelism: 0,
+      podReplacementPolicy: "Failed",
+    });
   });
   await site.admin.create(lockedCronJobs, objectOf(lockedCronJobs, object, SPACE));
   const range = ["--from=2026-01-01T00:00:00Z", "--to=2026-01-23T00:00:00Z"];
