@@ -73,6 +73,16 @@ it("needs no node_modules: operator and CLI run from it alone", async () => {
   expect(help.stdout).toContain("Usage: lockedcron check");
 });
 
+it("gives the operator no code that only a thread or nobody needs, and all in one byte a character", async () => {
+  const report = `process.on("exit", () => console.log(JSON.stringify(Object.keys(require.cache))))`;
+  const { stdout } = await node("--eval", `require("./one/dist/process.js"); ${report}`);
+  const code = (JSON.parse(stdout) as string[]).map((file) => readFileSync(file, "utf8")).join("");
+  expect(code.includes("ProxyAgent")).toBe(true);
+  // Of the reader of iCalendar, and of undici's mocks.
+  expect(["RRuleTemporal", "MockAgent"].filter((name) => code.includes(name))).toEqual([]);
+  expect(code.match(/[^\0-\xFF]/gu)).toBeNull();
+});
+
 it("holds packages of licences that allow it, each named with its text", async () => {
   const bom = JSON.parse(await sbom(ROOT, { version: "1.2.3", packages: made.packages })) as {
     components: { name: string; licenses?: { expression: string }[]; hashes?: object[] }[];
