@@ -85,7 +85,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-open-times bench-spot bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-proof bench-ui bench-lock bench-once ## all but bench-compare, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-open-times bench-spot bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-commands bench-proof bench-ui bench-lock bench-once ## all but bench-compare, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -126,6 +126,10 @@ bench-fair: setup ## how late a run is while another namespace has huge, due or 
 .PHONY: bench-migrate
 bench-migrate: setup ## how long lockedcron migrate and the takeover label take for 200 idle CronJobs, both ways (bench/out/migrate.json)
 	@node bench/migrate.ts $(BENCH)
+
+.PHONY: bench-commands
+bench-commands: setup ## list, status and trigger beside kubectl, and until new jobs have a status (bench/out/commands.json)
+	@node bench/commands.ts $(BENCH)
 
 .PHONY: bench-proof
 bench-proof: setup ## the proof of a month for 200 daily jobs, beside kubectl get of their records (bench/out/proof.json)

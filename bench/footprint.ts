@@ -163,6 +163,7 @@ const result = {
   start_to_ready_ms: round(startMs),
   replica_cpu_percent: round(((used["replicas"] ?? 0) / seconds / replicas.length) * 100),
   replica_rss_mb: Math.max(...replicas.map((pid) => memoryMb(pid, "VmRSS"))),
+  replica_private_mb: Math.max(...replicas.map((pid) => memoryMb(pid, "RssAnon"))),
   replica_peak_mb: Math.max(...replicas.map((pid) => memoryMb(pid, "VmHWM"))),
   api_server_cpu_percent: round(((used["apiServer"] ?? 0) / seconds) * 100),
   requests_per_second: rate("requests"),

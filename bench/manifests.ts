@@ -6,7 +6,6 @@
  * Each call is a new process. The CPU time of a call with one job is taken off, so that the start hides nothing. Memory is the
  * peak of the whole process. The exit code is 1 if a ratio is too high.
  */
-import { spawnSync } from "node:child_process";
 import { mkdtempDisposableSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import path from "node:path";
@@ -14,12 +13,10 @@ import { parseArgs } from "node:util";
 import { stringify } from "yaml";
 import { API_VERSION, KIND } from "../src/api/names.ts";
 import { say, writeResult } from "./lib/out.ts";
+import { usageOf } from "./lib/usage.ts";
 
 const CLI = path.resolve(import.meta.dirname, "../src/cli/main.ts");
 const MOST = 12;
-/** Writes what the process has used to its file descriptor 3. */
-const REPORT =
-  'data:text/javascript,import{writeSync}from"node:fs";process.on("exit",()=>writeSync(3,JSON.stringify(process.resourceUsage())))';
 
 const TYPES = {
   lint: { apiVersion: API_VERSION, kind: KIND },
@@ -53,11 +50,7 @@ interface Cost {
 }
 
 function costOf(command: string, file: string): Cost {
-  const { status, output } = spawnSync(process.execPath, ["--import", REPORT, CLI, command, file], {
-    stdio: ["ignore", "ignore", "pipe", "pipe"],
-  });
-  if (status !== 0) throw new Error(`${command} failed: ${String(output[2])}`);
-  const used = JSON.parse(String(output[3])) as NodeJS.ResourceUsage;
+  const used = usageOf([CLI, command, file]);
   return {
     inputMb: rounded(statSync(file).size / 2 ** 20),
     cpuSeconds: rounded((used.userCPUTime + used.systemCPUTime) / 1e6),

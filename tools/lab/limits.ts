@@ -12,8 +12,8 @@ export const LIMIT_MB = Number.parseInt(resources.limits.memory);
 export const heapFlags = (heapMb = Math.floor((LIMIT_MB * heapPercent) / 100)): string =>
   `--max-old-space-size=${heapMb} --max-semi-space-size=16`;
 
-/** @param field of /proc/PID/status: the resident memory now, or the most that the process has had */
-export function memoryMb(pid: number, field: "VmRSS" | "VmHWM"): number {
+/** @param field of /proc/PID/status: the resident memory now, the most that the process has had, or what it shares with no other */
+export function memoryMb(pid: number, field: "VmRSS" | "VmHWM" | "RssAnon"): number {
   const [, kb] =
     new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, "utf8")) ?? [];
   return Math.round(Number(kb) / 1024);
