@@ -5,7 +5,7 @@ import { settled } from "./round.ts";
 import type { Setup } from "./setup.ts";
 
 /** To create an object, and for the operator to write its ledger and its first status, ms. */
-const SET_UP_MS = { native: 12, ours: 55 };
+const SET_UP_MS = { native: 12, ours: 75 };
 
 /** Creates hourly jobs whose first runs are due at once, when nothing else is left to do. @returns that moment */
 export async function dueTogether(
