@@ -402,6 +402,18 @@ describe("an object with a status", () => {
     expect(rest).toEqual(["2099-01-01T00:00:00Z", "True", "Failed", "5"]);
   });
 
+  test("shows the schedule and the time zone of its CronJob if a job has none of its own", async () => {
+    const key = { namespace: "reference-columns", name: "report" };
+    await kubectl(["create", "namespace", key.namespace]);
+    const reference = { ...manifest(), metadata: key, spec: { cronJobRef: { name: key.name } } };
+    await kubectl(["apply", "--filename=-"], { stdin: yamlOf(reference) });
+    const cronJob = { name: key.name, schedule: "@weekly", timeZone: "Asia/Tokyo" };
+    const patch = { type: "merge", body: { status: { cronJob } } } as const;
+    await admin.patch(lockedCronJobs, key, patch, { subresource: "status" });
+    const row = await kubectl(["get", "lcj", `--namespace=${key.namespace}`, "--no-headers"]);
+    expect(columns(row).slice(0, 3)).toEqual(["report", "@weekly", "Asia/Tokyo"]);
+  });
+
   test("shows the age of a run that started before its scheduled time, and of any other", async () => {
     const daysAgo = (days: number) =>
       new Date(Date.now() - days * 86_400_000 - 60_000).toISOString();
