@@ -10,7 +10,7 @@ const read = (file: string): string =>
   readFileSync(new URL(`../../deploy/install/${file}`, import.meta.url), "utf8");
 
 /** All that the chart installs with its default values, except for its workloads. */
-export function objectsOfChart(): KubeObject[] {
+function objectsOfChart(): KubeObject[] {
   const { resources } = parse(read("kustomization.yaml")) as { resources: string[] };
   return resources
     .flatMap((file) => parseAllDocuments(read(file)))

@@ -50,9 +50,9 @@ export interface SetupOptions {
 }
 
 /**
- * A control plane with the chart's objects, five Redis, three replicas as processes. They run as the chart starts them: from the bundle, with its limits for
- * the heap, and with a token of its service account. (Each request with a client certificate would cost the API server two
- * verifications of its chain.)
+ * A control plane with the chart's objects, five Redis, three replicas as processes. They run as the chart starts them: from the bundle,
+ * with its limits for the heap, and with a token of its service account. (Each request with a client certificate would cost the API
+ * server two verifications of its chain.)
  */
 export async function setUp(options: SetupOptions = {}): Promise<Setup> {
   const { mode = "control-plane", heapMb, profile = false, faults, flags = [] } = options;

@@ -18,7 +18,7 @@ import { largeSizeOf } from "../caches/size.ts";
 const EDIT_MS = 300;
 /**
  * The first status follows the first reconcile, which creates the ledger, but waits no longer than this, ms. If a deploy brings a
- * thousand jobs, most would otherwise get one status before their ledger and another one after it.
+ * thousand jobs, many would otherwise get one status before their ledger and another one after it.
  */
 const FIRST_RECONCILE_MS = 30_000;
 
