@@ -209,7 +209,7 @@ const ACCEPTED: [string, () => Form, Visit][] = [
   ],
 ];
 
-it.each(variants(ACCEPTED, ([name]) => /impersonation|a login/.test(name)))(
+it.each(variants(ACCEPTED, ([name]) => /impersonation|a login|^HTTPS_PROXY/.test(name)))(
   "%s",
   async (_, form, seen) => {
     expect(await visitsOf(form())).toEqual([seen, seen]);
@@ -228,6 +228,11 @@ const REFUSED: [string, () => Promise<Form> | Form, RegExp][] = [
       cluster: { "certificate-authority": (await openCertificates(at("other"))).caFile },
     }),
     /certificate/,
+  ],
+  [
+    "a client certificate that is none",
+    () => ({ user: { "client-certificate-data": btoa("no"), "client-key-data": btoa("no") } }),
+    /PEM data in certificate|certificate or its key in the kubeconfig/,
   ],
   ["a server that is no address", () => ({ cluster: { server: "https://a b" } }), /host|HOST/],
   [

@@ -5,7 +5,7 @@ import { createSecureContext, type ConnectionOptions } from "node:tls";
 
 import { messageOf } from "../../base/text.ts";
 import type { Credentials } from "../auth/credentials.ts";
-import { errorOfConnection } from "../errors.ts";
+import { noAnswer } from "../errors.ts";
 import { bareHost } from "./proxy.ts";
 
 /**
@@ -126,8 +126,9 @@ export function createConnections(
 function withSecureContext({ tls, ...rest }: Credentials): Credentials {
   try {
     return { ...rest, tls: { ...tls, secureContext: createSecureContext(tls) } };
-  } catch (error) {
-    throw errorOfConnection(error, false);
+  } catch (cause) {
+    const message = `the client certificate or its key in the kubeconfig is not valid: ${messageOf(cause)}`;
+    throw noAnswer("CredentialsFailure", message, "rejected", cause);
   }
 }
 
