@@ -4,11 +4,10 @@ import { mkdtempDisposable, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
-import { expect } from "vitest";
+import { expect, it } from "vitest";
 import { stringify } from "yaml";
 import { LAST_APPLIED } from "../../src/domain/requests/managers.ts";
 import { aLockedCronJob } from "../../tools/samples/objects.ts";
-import { itInAll } from "../harness/long.ts";
 import { startFakeApi } from "../kube/fake-api.ts";
 
 const MAIN = join(import.meta.dirname, "../../src/cli/main.ts");
@@ -27,7 +26,7 @@ async function inSmallHeap(argv: string[], text: string): Promise<string> {
 const settings = (length: number): { name: string; value: string }[] =>
   Array.from({ length }, (_, i) => ({ name: `SETTING_${i}`, value: `the value of setting ${i}` }));
 
-itInAll(`convert takes a YAML List of 1,000 CronJobs in ${HEAP_MB} MB`, async () => {
+it(`convert takes a YAML List of 1,000 CronJobs in ${HEAP_MB} MB`, async () => {
   const containers = [{ name: "main", image: "busybox", env: settings(20) }];
   const items = Array.from({ length: 1_000 }, (_, i) => ({
     apiVersion: "batch/v1",
@@ -40,7 +39,7 @@ itInAll(`convert takes a YAML List of 1,000 CronJobs in ${HEAP_MB} MB`, async ()
   expect(out.match(/kind: LockedCronJob/g)).toHaveLength(items.length);
 });
 
-itInAll(`list shows 4,000 jobs of 60 KB in ${HEAP_MB} MB`, async () => {
+it(`list shows 4,000 jobs of 60 KB in ${HEAP_MB} MB`, async () => {
   // Each of the three places alone is larger than the heap.
   const large = "x".repeat(20_000);
   const containers = [{ name: "main", image: "busybox", args: [large] }];

@@ -60,6 +60,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chart/queries.test.ts": "test/chart/alerts.test.ts",
   "test/chart/upgrade.test.ts": "test/e2e/core.test.ts",
   "test/chart/values.test.ts": "test/chart/values.unit.test.ts",
+  "test/cli/memory.test.ts": "test/cli/list.test.ts",
   "test/cluster/cluster.test.ts": "test/cluster/cli.test.ts",
   "test/cluster/hang.test.ts": "test/house/reporter.test.ts",
   "test/cluster/nodes.test.ts": "test/e2e/core.test.ts",

@@ -1,7 +1,8 @@
-import { spawnSync } from "node:child_process";
+import { spawn } from "node:child_process";
+import { once } from "node:events";
 import { expect, it } from "vitest";
 
-const EXIT = new URL("../../src/base/exit.ts", import.meta.url).href;
+const EXIT = new URL("../src/base/exit.ts", import.meta.url).href;
 
 it.each([
   ["succeeds", "return 0", 0],
@@ -12,10 +13,10 @@ it.each([
     "process.on('unhandledRejection', () => {}); setInterval(() => {}, 1000); throw new Error('no')",
     1,
   ],
-])("a program that %s ends with its code", (_, body, code) => {
+])("a program that %s ends with its code", async (_, body, code) => {
   const program = `import { exitWith } from "${EXIT}"; exitWith(async () => { ${body} })`;
-  const how = { timeout: 240_000 };
-  expect(spawnSync(process.execPath, ["--input-type=module", "-e", program], how).status).toBe(
-    code,
-  );
+  using child = spawn(process.execPath, ["--input-type=module", "-e", program], {
+    stdio: "ignore",
+  });
+  expect(await once(child, "exit")).toEqual([code, null]);
 });
