@@ -18,7 +18,8 @@ import { KINDS, running, type Kind } from "./lib/cron.ts";
 import { inParallel } from "./lib/jobs.ts";
 import { say, writeResult } from "./lib/out.ts";
 import { processesOf, setUp } from "./lib/setup.ts";
-import { quantile, round } from "./lib/stats.ts";
+import { round } from "./lib/stats.ts";
+import { mediansInTurns, msOf, type Command } from "./lib/timing.ts";
 import { usageOf } from "./lib/usage.ts";
 
 const { values: flags } = parseArgs({
@@ -27,18 +28,11 @@ const { values: flags } = parseArgs({
     build: { type: "string", default: "." },
   },
 });
-const TURNS = 9;
 
 await using s = await setUp({ replicas: 0 });
 const program = await programOf(flags.build, s.cluster.dir);
 await s.start("replica-a", { program });
 const cli = path.join(program, "../../lockedcron.js");
-
-async function msOf(work: () => Promise<unknown>): Promise<number> {
-  const began = performance.now();
-  await work();
-  return performance.now() - began;
-}
 
 const create = (kind: Kind, namespace: string, count: number): Promise<void> =>
   inParallel(count, 16, (i) =>
@@ -66,15 +60,8 @@ async function deploy(namespace: string, count: number): Promise<object> {
   return { ...times, ratio: round(statusMs / createdMs), cpu_seconds: cpu() };
 }
 
-type Command = (turn: number) => Promise<unknown>;
-
 async function beside(ours: Command, native: Command): Promise<object> {
-  const [own, others]: [number[], number[]] = [[], []];
-  for (let turn = 0; turn < TURNS; turn++) {
-    own.push(await msOf(() => ours(turn)));
-    others.push(await msOf(() => native(turn)));
-  }
-  const [ms, kubectlMs] = [quantile(own, 0.5), quantile(others, 0.5)];
+  const [ms = NaN, kubectlMs = NaN] = await mediansInTurns([ours, native]);
   return { ms: round(ms, 0), kubectl_ms: round(kubectlMs, 0), ratio: round(ms / kubectlMs) };
 }
 

@@ -25,7 +25,8 @@ import { running } from "./lib/cron.ts";
 import { inParallel } from "./lib/jobs.ts";
 import { writeResult } from "./lib/out.ts";
 import { setUp } from "./lib/setup.ts";
-import { quantile, round } from "./lib/stats.ts";
+import { round } from "./lib/stats.ts";
+import { mediansInTurns } from "./lib/timing.ts";
 
 const { values: flags } = parseArgs({
   options: { count: { type: "string", default: "200" }, days: { type: "string", default: "365" } },
@@ -101,16 +102,10 @@ const COMMANDS = {
 const summary = (await COMMANDS.proof_s()).trimEnd().split("\n").at(-1);
 if (summary !== `The proof passes for ${count} of ${count} jobs.`) throw new Error(summary);
 
-const taken = new Map<string, number[]>();
-for (let turn = 0; turn < 9; turn++) {
-  for (const [name, command] of Object.entries(COMMANDS)) {
-    const began = performance.now();
-    await command();
-    taken.set(name, [...(taken.get(name) ?? []), (performance.now() - began) / 1000]);
-  }
-}
-const median = (name: string): number => round(quantile(taken.get(name) ?? [], 0.5), 2);
-const ratio = round(median("proof_s") / median("kubectl_json_s"));
-const medians = Object.fromEntries([...taken.keys()].map((name) => [name, median(name)]));
+const ms = await mediansInTurns(Object.values(COMMANDS));
+const medians = Object.fromEntries(
+  Object.keys(COMMANDS).map((name, i) => [name, round((ms[i] ?? NaN) / 1000, 2)]),
+);
+const ratio = round((medians["proof_s"] ?? NaN) / (medians["kubectl_json_s"] ?? NaN));
 process.stdout.write(writeResult("proof.json", { count, days, ...medians, ratio, goal: MOST }));
 if (ratio > MOST) process.exitCode = 1;
