@@ -12,6 +12,7 @@ import type { Presence } from "../../src/client/view/presence.ts";
 import { stateOf } from "../../src/client/view/state.ts";
 import { waitCause } from "../../src/client/view/wait-text.ts";
 import { headlineOf } from "../../src/client/view/headline.ts";
+import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { markOf } from "../../src/domain/takeover/move.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { STATES } from "../../src/ui/runs/run.ts";
@@ -310,6 +311,18 @@ it.each<[string, LockedCronJob, string[]]>([
     [
       `logs report -n team --context prod --run ${JOB}`,
       `retry report -n team --context prod --run ${JOB}`,
+      "resume report -n team --context prod",
+    ],
+  ],
+  [
+    "a paused job whose last run was a trigger: another trigger, since no retry repeats one",
+    alone({
+      conditions: [ready("PausedAfterFailures", "True")],
+      decisions: [{ ...decided("Finished", "JobFinished"), job: triggeredJob("report", "a") }],
+    }),
+    [
+      `logs report -n team --context prod --run ${triggeredJob("report", "a")}`,
+      "trigger report -n team --context prod",
       "resume report -n team --context prod",
     ],
   ],

@@ -296,14 +296,9 @@ export function toldBy(
 ): Problem {
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
   const cause = { reason, job, ...(wait && causeOfWait(wait)) };
-  const failed = reason === Reason.PausedAfterFailures ? lastEnd(object, "Failed")?.job : undefined;
+  const failed = reason === Reason.PausedAfterFailures ? lastEnd(object, "Failed") : undefined;
   // A resume alone would leave the failed run undone.
-  const repair = failed
-    ? [
-        { purpose: "read the last log", verb: "logs", job: failed },
-        { purpose: "retry the failed run", verb: "retry", job: failed },
-      ]
-    : [];
+  const repair = ofRun(object, ProblemReason.Failed, message, failed).actions;
   return { ...cause, text: message, message, actions: [...repair, ...actionsFor(object, cause)] };
 }
 
