@@ -138,7 +138,7 @@ describeInAll("pauseAfterFailures", () => {
     const note = "--note=upgrade";
     expect((await command("suspend", "failing", note)).code).toBe(0);
     expect((await command("resume", "failing", note)).out).toMatch(
-      /no longer suspended, but .* the last 2 runs failed\. .* run lockedcron resume failing -n \S+ --kubeconfig \S+\n$/,
+      /that pause has ended, but it is still paused, because the last 2 runs failed\. .* lockedcron resume failing -n \S+ --kubeconfig \S+\n$/,
     );
     expect((await command("resume", "failing")).out).toContain("failing: resumed");
     await isPaused(4);

@@ -4,7 +4,7 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { Refusal, type PartialChange } from "../../domain/requests/change.ts";
-import { failuresText, isPaused } from "../../domain/suspend/pause.ts";
+import { failuresText, isPaused, whyPaused } from "../../domain/suspend/pause.ts";
 import type { JobPause } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { isHeldBack, suspendedCronJob } from "../../domain/takeover/reference.ts";
@@ -137,7 +137,7 @@ function whyStill(
   if (left.length > 0)
     return `still suspended${left.map((pause) => pauseText(object, pause, now)).join(", and suspended")}`;
   if (!endsFailures && isPaused(spec, status))
-    return `still paused, because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${commandFor(metadata, "retry")}. To go on without a retry, run ${commandFor(metadata, "resume")}`;
+    return `still paused, ${whyPaused(object, commandFor)}`;
   if (cronJob !== undefined)
     return `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
   return isHeldBack(object)

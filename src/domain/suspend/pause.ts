@@ -22,9 +22,13 @@ export function isPaused(
 export const failuresText = (count = 1): string =>
   `the last ${count === 1 ? "run" : `${count} runs`} failed`;
 
-export function pausedText({ metadata, spec }: LockedCronJob): string {
-  return `no scheduled run starts, because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${commandFor(metadata, "retry")}. To go on without a retry: ${commandFor(metadata, "resume")}`;
+/** @param command writes a command for the reader, who may need flags such as --context */
+export function whyPaused({ metadata, spec }: LockedCronJob, command = commandFor): string {
+  return `because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${command(metadata, "retry")}. To go on without a retry: ${command(metadata, "resume")}`;
 }
+
+export const pausedText = (owner: LockedCronJob): string =>
+  `no scheduled run starts, ${whyPaused(owner)}`;
 
 /**
  * Until when no scheduled run starts, because a person has suspended it, or it is paused, ms. Infinity: until a person resumes it.
