@@ -268,7 +268,7 @@ it("shows a viewer's namespaces when the cluster answers at last", async () => {
 });
 
 it("says that the state is unknown when Headlamp loses the cluster", async () => {
-  await using page = await open("#/");
+  await using page = await open(`#/?search=${TEAM}`);
   const cuts: (() => Promise<void>)[] = [];
   let isDown = false;
   await page.routeWebSocket(/clusters/, (socket) => {
