@@ -33,7 +33,7 @@ describe("root in a container", () => {
 
   test("sees the demo through its Sentinel failover, and reads what is left out", async () => {
     const { code, output } = await without(CONTAINER, "make", "demo", "DEMO_FLAGS=--short");
-    expect(output).toMatch(/^Left out: real pods .* network namespaces or mounts;/m);
+    expect(output).toMatch(/^Not shown: real pods .* network namespaces or mounts;/m);
     expect(output).toMatch(FAILOVER);
     expect(code).toBe(0);
   });
@@ -120,7 +120,7 @@ describe("a user without root, Redis or Go", () => {
   test("gets Redis into the cache, and sees the demo through its Sentinel failover", async () => {
     const output = await asUser("npm", "run", "demo", "--", "--short");
     expect(output).toContain("unpacking Debian packages into the cache: redis-server\n");
-    expect(output).toMatch(/^Left out: real pods .* network namespaces, mounts or cgroups;/m);
+    expect(output).toMatch(/^Not shown: real pods .* network namespaces, mounts or cgroups;/m);
     expect(output).toMatch(FAILOVER);
   });
 
