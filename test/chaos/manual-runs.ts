@@ -32,11 +32,15 @@ async function annotate(name: string, annotations: Record<string, string>): Prom
 }
 
 const command = (...argv: string[]) =>
-  call([
-    ...argv,
-    `--namespace=${common().namespace}`,
-    `--kubeconfig=${world().cluster.kubeconfigPath}`,
-  ]);
+  call(
+    [
+      ...argv,
+      `--namespace=${common().namespace}`,
+      `--kubeconfig=${world().cluster.kubeconfigPath}`,
+    ],
+    [],
+    Date.now,
+  );
 
 describe.concurrent("a trigger", () => {
   it("starts one run for each id, also while it is suspended, and moves no tick", async () => {
