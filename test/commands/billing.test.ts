@@ -167,9 +167,8 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
     "%s: a follower that waits for a repair runs once if its request comes %s",
     async (x, when) => {
       const [load, bill, mail] = [`${x}-load`, `${x}-bill`, `${x}-mail`];
-      const off = { suspend: true, onResume: "FromNow", pauseAfterFailures: 1 };
       await create({
-        [load]: { ...QUEUE, ...off, schedule: "* * * * * *" },
+        [load]: { ...QUEUE, pauseAfterFailures: 1, schedule: "* * * * * *" },
         [bill]: { ...QUEUE, ...after(load) },
         [mail]: { ...QUEUE, ...after(bill) },
       });
@@ -178,8 +177,9 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
         ...flags: string[]
       ): Promise<{ scheduled: string; outcome: string }[]> =>
         JSON.parse((await site.command("history", name, "-o", "json", ...flags)).out);
+      // From here on the followers have each run of the load. One that the load had missed would hold up their queues.
+      await outcomes(mail, 1);
       await failing(load, true);
-      await patch(load, { suspend: false });
       const [failed] = await until(
         "a run has failed",
         () => runsOf(load, "--outcome=Failed"),
@@ -232,6 +232,9 @@ describeInAll("repairs of a pipeline, and times in a zone", () => {
         });
         expect(await runsOf(name, ...only)).toMatchObject([{ outcome: "Succeeded" }]);
       }
+      // They would miss a run each second, and keep the replica of the later tests busy.
+      for (const name of [mail, bill, load])
+        await site.client.delete(resources.lockedCronJobs, { namespace: site.namespace, name });
     },
   );
 
