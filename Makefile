@@ -26,7 +26,7 @@ test: prerequisites-test setup ## what CI runs: checks, tests, the short demo; e
 	@node tools/test.ts
 
 .PHONY: test-all
-test-all: prerequisites-test setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (over two hours); a skipped test fails it: [NO_SKIPS=0]
+test-all: prerequisites-test setup-all ## the same with all variants, make e2e, and the oldest and newest Kubernetes (about three hours); a skipped test fails it: [NO_SKIPS=0]
 	@NO_SKIPS="$${NO_SKIPS:-1}" node tools/test.ts --all
 
 .PHONY: generate
