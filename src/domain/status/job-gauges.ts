@@ -1,6 +1,7 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { activeOf } from "../job/active.ts";
+import { needsEachTime } from "../ledger/open-times.ts";
 import { isTemplate } from "../ledger/scheduled-runs.ts";
 import { openCount } from "../requests/open-times-status.ts";
 import { isCountedActive, startOfActive } from "./active-start.ts";
@@ -76,7 +77,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "open_times",
     help: "How many runs are open, of a job with `Queue` or `catchUp.policy: All`, or whose template names its date. Only a success of the same run, `lockedcron confirm` or `lockedcron skip` lowers it. Absent at 0.",
-    of: ({ ledger }) => (ledger && openCount(ledger)) || undefined,
+    of: ({ owner, ledger }) => (ledger && needsEachTime(owner) && openCount(ledger)) || undefined,
   },
   {
     name: "paused_after_failures",
