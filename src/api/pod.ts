@@ -11,5 +11,5 @@ export interface DetailedPod extends Pod {
     volumes?: { emptyDir?: { sizeLimit?: string } }[];
     containers?: { name: string; image?: string; env?: { name: string }[] }[];
   };
-  status?: NonNullable<Pod["status"]> & { reason?: string; message?: string };
+  status?: NonNullable<Pod["status"]> & { reason?: string; message?: string; startTime?: string };
 }

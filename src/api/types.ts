@@ -148,7 +148,13 @@ export interface Job extends KubeObject {
 interface ContainerState {
   running?: object;
   waiting?: { reason?: string; message?: string };
-  terminated?: { exitCode: number; reason?: string; message?: string; finishedAt?: string };
+  terminated?: {
+    exitCode: number;
+    reason?: string;
+    message?: string;
+    startedAt?: string;
+    finishedAt?: string;
+  };
 }
 
 export interface ContainerStatus {
@@ -212,7 +218,7 @@ export interface Lease extends KubeObject {
 
 export interface Event {
   metadata: Partial<ObjectMeta>;
-  involvedObject: { kind?: string; name?: string; uid?: string };
+  involvedObject: { kind?: string; name?: string; uid?: string; fieldPath?: string };
   type?: string;
   reason?: string;
   message?: string;

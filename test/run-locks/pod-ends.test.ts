@@ -92,7 +92,7 @@ function manifestOf(name: string, ending: Ending) {
       terminationGracePeriodSeconds: pods.includes("hangs") ? 1 : 3_600,
       initContainers: [
         ...(init
-          ? [containerOf("init", `test $LOCKEDCRON_TRY = 1 || exit 0; ${SCRIPTS[init]}`)]
+          ? [containerOf("init", `test \${LOCKEDCRON_TRY:-1} = 1 || exit 0; ${SCRIPTS[init]}`)]
           : []),
         ...(sidecar
           ? [{ ...containerOf("sidecar", SCRIPTS[sidecar]), restartPolicy: "Always" }]

@@ -70,8 +70,12 @@ export type Disruption =
 export interface Work extends Program {
   init?: Program;
   sidecar?: Program;
-  /** A second container, which is no init container. It exits with 0 when the main one ends by itself. */
+  /** A second container, which is no init container. It exits with 0 when the main one ends by itself, unless it `fails`. */
   proxy?: Program;
+  /** For so long the pod waits for its image or a volume, before any container starts. A disruption counts from before that wait. */
+  waitsMs?: number;
+  /** The kubelet refuses the pod as soon as it gets it. */
+  isRefused?: boolean;
   disruption?: { how: Disruption; afterMs: number };
 }
 

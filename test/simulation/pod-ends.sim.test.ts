@@ -38,8 +38,10 @@ const PROGRAMS: Record<Ending["pods"][number], Program> = {
 /** The run starts after 10 seconds, and is disrupted 10 seconds later. */
 function jobOf(ending: Ending): JobPlan {
   const { pods, init, sidecar, proxy, pending, disruption: how, restartPolicy = "Never" } = ending;
+  const waits = pending === "image" && (how === "drain" || how === "preemption");
   const first = pods.map((program): Work => ({
     ...PROGRAMS[program],
+    ...(waits && { waitsMs: 60_000 }),
     ...(init && { init: PROGRAMS[init] }),
     ...(sidecar && { sidecar: PROGRAMS[sidecar] }),
     ...(proxy && { proxy: PROGRAMS[proxy] }),
@@ -49,8 +51,9 @@ function jobOf(ending: Ending): JobPlan {
         disruption: { how: how === "quickDrain" ? "drain" : how, afterMs: 10_000 },
       }),
   }));
+  const next = { ...QUICK, ...(proxy && { proxy: PROGRAMS[proxy] }) };
   const spec = {
-    ...podSpecWith(pending === "image" ? MISSING_IMAGE : "report:1"),
+    ...podSpecWith(pending === "image" && !waits ? MISSING_IMAGE : "report:1"),
     restartPolicy,
     ...(proxy && { containers: ["main", "proxy"].map((name) => ({ name, image: "report:1" })) }),
     ...(how === "diskLimit" && { volumes: [{ name: "scratch", emptyDir: { sizeLimit: "1Mi" } }] }),
@@ -68,7 +71,7 @@ function jobOf(ending: Ending): JobPlan {
       ...(how === "timeLimit" && { atMostSeconds: 10 }),
       ...(how === "pendingTimeout" && { pendingSeconds: 30 }),
     },
-    work: [...(pending ? [] : first), QUICK, QUICK],
+    work: [...(pending && !waits ? [] : first), next, next],
     job: { ...jobSpecOf(ending), template: { spec } },
   };
 }

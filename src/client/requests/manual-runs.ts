@@ -12,7 +12,7 @@ import { MAX_QUEUED, parseTrigger, queuedTriggers } from "../../domain/requests/
 import { isUnderWay } from "../../domain/takeover/move.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
-import { runsAtWork, tryOf } from "../../domain/ledger/retries.ts";
+import { runsAtWork, attemptOf } from "../../domain/ledger/retries.ts";
 import { shownJobTime } from "../time/local.ts";
 import { manualJobAt, manualWorkText } from "../advice/actions.ts";
 import { openText, openTimesCommand } from "../advice/open-times.ts";
@@ -144,7 +144,7 @@ function jobsWithTriesLeft(object: LockedCronJob, ledger: Ledger | undefined): s
   if (ledger === undefined || isUnlimited(object.spec)) return [];
   const { limit = 0 } = object.spec.retry ?? {};
   return runsAtWork(ledger)
-    .filter(({ mayRetry, manual, stop }) => mayRetry && !stop && tryOf(manual) <= limit)
+    .filter((run) => run.mayRetry && !run.stop && attemptOf(run) <= limit)
     .map(({ jobName }) => jobName);
 }
 

@@ -6,7 +6,7 @@ import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { provesSuccess, type JobView } from "../../domain/job/job.ts";
 import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
-import { jobOfTry } from "../../domain/ledger/retries.ts";
+import { jobOfTry, RESTARTS } from "../../domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
@@ -56,11 +56,18 @@ export function lastTryOf(
     if (mayHaveFinished(end)) return last;
     const next = stateOf(jobOfTry(first, number + 1, end.tick), number + 1);
     if (next.isOpen || next.end !== undefined) last = next;
-    else if (ledger !== undefined || number > (object.spec.retry?.limit ?? 0)) return last;
+    else if (ledger !== undefined || !mayGetTry(seen, end, number)) return last;
     // The status lists only the first of the tries that wait.
     else return { ...last, isOpen: waitingTries(seen).length > 0, mayGoOn: true };
   }
   return { ...last, mayGoOn: ledger === undefined && last.end === undefined };
+}
+
+/** Without the ledger, nothing tells how many of the earlier Jobs never started. */
+function mayGetTry({ object }: Observed, end: End, number: number): boolean {
+  const { limit = 0 } = object.spec.retry ?? {};
+  const restarts = end.reason === Reason.NeverStarted ? RESTARTS.limit : 0;
+  return number <= limit + restarts || waitingTries({ object }).length > 0;
 }
 
 const isUnclaimed = (seen: Observed, job: string, now: number): boolean =>

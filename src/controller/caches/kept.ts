@@ -23,7 +23,7 @@ import {
   CASCADE_FINALIZERS,
   countsEachPod,
   EXPIRED_SECONDS,
-  interruptedPodOf,
+  guardsRetries,
   isManagedElsewhere,
   MAX_TEXT,
   restartsInPlace,
@@ -89,9 +89,9 @@ export function keptOfJob(job: Job): Job {
   const { apiVersion, kind, metadata, spec = {}, status = {} } = job;
   const { conditions, startTime, completionTime, ready, succeeded, failed } = status;
   const { active, terminating, uncountedTerminatedPods: uncounted = {} } = status;
-  const interrupted = interruptedPodOf(job);
-  const own = keptMetadata(metadata);
   const kept = present({
+    // It stands for each reason why the operator leaves its pod retries alone.
+    backoffLimit: completionTime === undefined && !guardsRetries(job) ? 0 : undefined,
     podReplacementPolicy: completionTime === undefined ? spec["podReplacementPolicy"] : undefined,
     ttlSecondsAfterFinished: spec.ttlSecondsAfterFinished,
     suspend: spec["suspend"] === true ? true : undefined,
@@ -107,9 +107,7 @@ export function keptOfJob(job: Job): Job {
   return {
     apiVersion,
     kind,
-    metadata: interrupted
-      ? { ...own, annotations: { ...own.annotations, [interrupted]: "Interrupted" } }
-      : own,
+    metadata: keptMetadata(metadata),
     ...(Object.keys(kept).length > 0 && { spec: kept }),
     status: present({ conditions, startTime, completionTime, ...counts, uncountedTerminatedPods }),
   };
@@ -157,12 +155,15 @@ export function keptOfListedPod(pod: DetailedPod): DetailedPod {
   });
 }
 
-export const keptOfEvent = ({ involvedObject: { name, uid }, reason, message }: Event): Event =>
-  withShortTexts({
+export function keptOfEvent(event: Event): Event {
+  const { involvedObject, reason, message, lastTimestamp, count } = event;
+  const { name, uid, fieldPath } = involvedObject;
+  return withShortTexts({
     metadata: {},
-    involvedObject: present({ name, uid }),
-    ...present({ reason, message }),
+    involvedObject: present({ name, uid, fieldPath }),
+    ...present({ reason, message, lastTimestamp, count }),
   });
+}
 
 const withShortTexts = <T>(value: T): T =>
   JSON.parse(

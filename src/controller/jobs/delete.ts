@@ -2,6 +2,7 @@
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { stopRun } from "../../domain/ledger/ledger.ts";
+import { present } from "../../base/present.ts";
 import { messageOf } from "../../base/text.ts";
 import type { Needs, Step, Writes } from "../context/context.ts";
 import { recordEvent, warn } from "../context/events.ts";
@@ -15,14 +16,20 @@ import { writeLedger } from "../ledger/cas.ts";
 export const stop: Step<"stop", Writes | "jobs"> = async (
   context,
   input,
-  { run, job, reason, message },
+  { run, job, reason, message, isOutdated },
 ) => {
   // ORDER: the ledger says why before the Job is deleted, so that each replica knows why it is gone.
   if (run.stop === undefined) {
-    const marked = stopRun(input.ledger, run.runId, { reason, message });
+    const marked = stopRun(input.ledger, run.runId, {
+      reason,
+      message,
+      ...present({ isOutdated }),
+    });
     const { lost } = await writeLedger(context, input, marked);
     if (lost !== undefined) return lost;
-    if (reason === Reason.NeverStarted) warn(context, input, EventReason.NeverStarted, message);
+    // The end of an outdated run tells whether it is a failure.
+    if (reason === Reason.NeverStarted && isOutdated !== true)
+      warn(context, input, EventReason.NeverStarted, message);
   }
   if (reason === Reason.NeverStarted) await context.jobs.podEnds.expect(job);
   // CRASH WINDOW marked -> deleted: the mark makes any replica delete it.

@@ -99,6 +99,7 @@ export function createJobStore(o: { client: KubeClient; onChange(key: Key): void
     putLabel: (job, name) =>
       patch(job, "strategic", { metadata: { labels: { [NAME_LABEL]: name } } }),
     suspend: (job) => patch(job, "merge", { spec: { suspend: true } }),
+    endPodRetries: (job) => patch(job, "merge", { spec: { backoffLimit: 0 } }),
     expire: (job) => patch(job, "merge", expiryOf(job)),
     async delete(job, propagationPolicy = "Background") {
       const { namespace, name, uid } = job;

@@ -7,17 +7,18 @@ import type { Job, KubeObject } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { createRecent } from "../../base/recent.ts";
 import { messageOf } from "../../base/text.ts";
-import { provesSuccess, type JobView } from "../../domain/job/job.ts";
+import type { JobView } from "../../domain/job/job.ts";
 import {
-  byMainContainer,
   doubtOfSuccess,
   endOfPod,
+  forbidsRepeat,
   isInDoubt,
   lacksEnds,
   MOST_STORED,
   storedEnds,
   workOfRun,
 } from "../../domain/job/pod-end.ts";
+import { byMainContainer } from "../../domain/job/pod-report.ts";
 import type { Evidence } from "../../domain/job/evidence.ts";
 import {
   createReflector,
@@ -61,7 +62,7 @@ const podsOfJob = ({ namespace, uid }: JobRef) => ({
   labelSelector: `${JOB_UID_LABEL}=${uid}`,
 });
 
-/** @param onChange the node of a pod of this LockedCronJob is lost, or is back */
+/** @param onChange the node of a pod of this LockedCronJob is lost or is back, or such a pod must not be repeated */
 export function createPodEnds(
   options: Options,
   jobs: Pick<Jobs, "cached" | "sawDeleted">,
@@ -75,8 +76,13 @@ export function createPodEnds(
   const store = createEndWriter(client, pods.of);
   const searches = createSearches(options, pods.add, closed.signal);
 
-  function changed(pod: SeenPod): void {
+  function watched(pod: SeenPod): void {
     pods.add(pod);
+    if (forbidsRepeat(pod.report)) onChange(ownerOf(pod));
+  }
+
+  function changed(pod: SeenPod): void {
+    watched(pod);
     lost.note(pod, pod.lost);
   }
 
@@ -84,7 +90,7 @@ export function createPodEnds(
     lost.note(pod, undefined);
     // It was removed during a gap in the watch, which has no last version of it. The end of its run looks for that.
     if (!("report" in pod)) return;
-    pods.add(pod);
+    watched(pod);
     const job = jobs.cached(ownerOf(pod)).find(({ uid }) => uid === pod.jobUid);
     if (job?.deleting === false && job.outcome !== "Complete") store(job);
   }
@@ -109,7 +115,7 @@ export function createPodEnds(
       const listed = await listPods(client, job);
       for (const pod of listed) pods.add(pod);
       const haveEnded = listed.length < MOST_PODS && listed.every(({ hasEnded }) => hasEnded);
-      return haveEnded && (provesSuccess(job) || haveFinished(client, job, pods.of(job)));
+      return haveEnded && haveFinished(client, job, pods.of(job));
     },
     async of(ref, mainDecides = false) {
       const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);
@@ -126,7 +132,7 @@ export function createPodEnds(
       if (!isOver) return undefined;
       // The pods of a Job whose deletion this replica has watched would still be in the watch cache, so it had none.
       const hadNoPod = ref.outcome === undefined && seen.length === 0 && jobs.sawDeleted(ref.uid);
-      return hadNoPod ? { work: "Unfinished" } : { ...found, error };
+      return hadNoPod ? { work: "Unstarted" } : { ...found, error };
     },
     async [Symbol.asyncDispose]() {
       closed.abort();
@@ -164,13 +170,18 @@ function evidenceIn(
   isComplete: boolean,
 ): Evidence {
   // Only an event tells that a pod which looks finished was stopped.
+  const only = seen.length === 1 ? seen[0] : undefined;
   const cause =
-    seen.find(({ report }) => report.work === work) ?? (seen.length === 1 ? seen[0] : undefined);
+    work === "Repeated"
+      ? seen.find(({ report }) => forbidsRepeat(report))
+      : (seen.find(({ report }) => report.work === work) ?? only);
   const pod = cause && {
     name: cause.metadata.name,
     hasSucceeded: cause.report.hasSucceeded,
     eviction: cause.eviction,
   };
+  // The kubelet makes up an exit code for a container that it has never created.
+  if (work === "Unstarted") return present({ work, pod });
   const exit = isComplete ? undefined : newestExit(seen.map((one) => one.crash ?? one.exit))?.exit;
   return present({ work, exit, pod: work === "Unseen" || !isInDoubt(work) ? undefined : pod });
 }
@@ -190,6 +201,8 @@ async function haveFinished(
     .map(({ report }) => report)
     .filter(({ hasSucceeded, work }) => hasSucceeded && work === "Finished");
   if (finished.length < (job.succeededPods ?? Infinity) || job.failedPods) return false;
+  // The Job may store the end of a pod that it does not count.
+  if (job.mayOmitPods === true || seen.some(({ report }) => forbidsRepeat(report))) return false;
   const stopped = await readStopped(client, job.namespace, finished);
   return finished.every(({ uid }) => !stopped.includes(uid));
 }

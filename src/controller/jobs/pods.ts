@@ -106,11 +106,12 @@ export function lastCrashOf(pod: DetailedPod): TimedExit | undefined {
   if (spec?.restartPolicy !== "OnFailure") return undefined;
   const isStopped = metadata.deletionTimestamp !== undefined || isStoppedByKubelet(pod);
   const sidecars = spec.initContainers?.filter(({ restartPolicy }) => restartPolicy === "Always");
-  const crashes = containersOf(status).map(({ name, state, lastState }) => {
+  const crashes = containersOf(status).map((container) => {
+    const { name, state, lastState } = container;
     const own = state?.terminated;
     if (own?.exitCode === 0 || sidecars?.some((one) => one.name === name)) return undefined;
     const end = own && (!isStopped || own.reason === "OOMKilled") ? own : lastState?.terminated;
-    if (end === undefined || !isObservedFailure(end)) return undefined;
+    if (end === undefined || !isObservedFailure(end, container)) return undefined;
     const { exitCode, reason: exitReason, finishedAt } = end;
     return {
       exit: { pod: metadata.name, container: name, exitCode, exitReason },

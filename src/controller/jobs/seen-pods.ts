@@ -5,7 +5,7 @@ import type { KubeObject } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { clipped } from "../../base/text.ts";
 import type { LostPod } from "../../domain/job/evidence.ts";
-import { reportOf, type PodReport } from "../../domain/job/pod-end.ts";
+import { reportOf, withOtherVersion, type PodReport } from "../../domain/job/pod-report.ts";
 import { evictionClause, nodeLostAt } from "../../domain/job/pods.ts";
 import { keptOfListedPod, keptOfPod } from "../caches/kept.ts";
 import { isNewer } from "../caches/latest.ts";
@@ -34,13 +34,16 @@ export function seenOf(pod: DetailedPod): SeenPod {
   const { phase } = pod.status ?? {};
   const { name, labels, deletionGracePeriodSeconds } = pod.metadata;
   const jobUid = labels?.[JOB_UID_LABEL] ?? "";
-  const eviction = evictionClause(pod);
+  const report = reportOf(pod);
+  const eviction = report.isRefused
+    ? `was refused by its kubelet (${pod.status?.reason})`
+    : evictionClause(pod);
   const from = nodeLostAt(pod);
   return {
     ...keptOfPod(pod),
     jobUid,
     hasEnded: phase === "Succeeded" || phase === "Failed",
-    report: reportOf(pod),
+    report,
     exit: phase === "Failed" ? firstExitOf(keptOfListedPod(pod)) : undefined,
     crash: lastCrashOf(pod),
     eviction: eviction && clipped(eviction, MAX_EVICTION),
@@ -66,9 +69,21 @@ export interface SeenPods {
 }
 
 /**
- * The newest version of each pod, from watches, lists and replays. Of a pod whose program has exited with 0, it is the first such version,
- * which shows whether a deletion came before its end.
+ * The newer version counts, unless the older one is the first after an exit with 0, which shows whether a deletion came before that
+ * end, or shows a refusal, whose time a later write would hide.
  */
+function joined(older: SeenPod, newer: SeenPod): SeenPod {
+  const { hasSucceeded, work, isRefused } = older.report;
+  const isTelling = hasSucceeded || work === "Interrupted" || isRefused;
+  const [last, other] = isTelling ? [older, newer] : [newer, older];
+  return {
+    ...last,
+    report: withOtherVersion(last.report, other.report),
+    crash: older.crash ? newestExit([older.crash, newer.crash]) : last.crash,
+  };
+}
+
+/** What all versions of each pod show, from watches, lists and replays. */
 export function createSeenPods(): SeenPods {
   const pods = createRecent<SeenPod>(MOST_PODS, unlist);
   const byJob = new Map<string, Set<SeenPod>>();
@@ -87,9 +102,7 @@ export function createSeenPods(): SeenPods {
       const isOld =
         known !== undefined && !isNewer(resourceVersion, known.metadata.resourceVersion);
       const [older, newer] = isOld ? [pod, known] : [known, pod];
-      const isTelling = older?.report.hasSucceeded === true || older?.report.work === "Interrupted";
-      const last = isTelling ? older : newer;
-      const kept = older?.crash ? { ...last, crash: newestExit([older.crash, newer.crash]) } : last;
+      const kept = older === undefined ? newer : joined(older, newer);
       if (known !== undefined) unlist(known);
       pods.set(uid, kept);
       byJob.set(jobKeyOf(kept), (byJob.get(jobKeyOf(kept)) ?? new Set<SeenPod>()).add(kept));

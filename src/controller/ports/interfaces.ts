@@ -6,7 +6,7 @@ import type { EventReason, Reason } from "../../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../../api/types.ts";
 import type { NewJob } from "../../domain/job/build.ts";
 import type { LedgerState } from "../../domain/decide/types.ts";
-import type { PodReport } from "../../domain/job/pod-end.ts";
+import type { PodReport } from "../../domain/job/pod-report.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
@@ -78,6 +78,8 @@ export interface Jobs {
   delete(job: JobView, propagation?: "Background" | "Foreground"): Promise<void>;
   /** Ends its pods. No new ones start until a person resumes it. A Job that is gone is no error. */
   suspend(job: JobView): Promise<void>;
+  /** Sets its backoffLimit to 0. A Job that is gone is no error. */
+  endPodRetries(job: JobView): Promise<void>;
   /** Makes the Job controller fail this very version of it. A Job that has changed or is gone is no error. */
   expire(job: JobView): Promise<void>;
   /** Linearizable: whether a pod of this Job is neither terminal nor deleted. */
@@ -107,7 +109,7 @@ export interface PodEnds {
   reportsOf(job: JobRef): PodReport[];
   /** Notes the pods that a Job has now, because a deleted Job no longer counts them. */
   expect(job: JobRef): Promise<void>;
-  /** Whether one live list shows that no pod of a complete Job runs, and with `checksPods` that none was interrupted. If not, ask `of`. */
+  /** Whether one live list shows that no pod of a complete Job runs, and that none was interrupted or repeated. If not, ask `of`. */
   showSuccess(job: JobView): Promise<boolean>;
   /**
    * Of a Job without live pods; undefined while the end of a pod is being looked for.

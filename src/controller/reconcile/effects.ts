@@ -36,12 +36,19 @@ import { dropRequest, passRequest, skipRun } from "../ledger/requests.ts";
 import { inheritJob, mayBeRestored, restore, noteMoves } from "../restore/index.ts";
 import { lockMutexes } from "../mutexes/take.ts";
 import { discard, prune, replaceJob, stop } from "../jobs/delete.ts";
+import { endPodRetries } from "../jobs/pod-retries.ts";
 import { abandon } from "../runs/abandon.ts";
 import { takeName } from "../jobs/take-name.ts";
 import { close, finish, lookForJob, neverBegan, releaseLock } from "../runs/end.ts";
 import { launch, sendClaimed, takeOver } from "../runs/launch.ts";
 import { lookAtPods } from "../runs/pending.ts";
 import { addCopy, dropFinalizer, recordJob, settleAttempts } from "../jobs/record.ts";
+
+/** Only a failed Job leads to a restart, so the usual end of a run without spec.retry asks no checkpoint. */
+function mayGetTry(step: DecisionTo<"finish" | "lookForJob">): boolean {
+  const isComplete = step.do === "finish" && step.job.outcome === "Complete";
+  return step.run.mayRetry === true || (step.run.restarts !== undefined && !isComplete);
+}
 
 /** The scheduled time that a mark may know better. Infinity: none in particular. undefined: the step needs no mark. */
 function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {
@@ -50,7 +57,7 @@ function timeInDoubt(step: Decision, ledger: Ledger): number | undefined {
   const recorded = step.do === "recordStarted" ? step.run.runId : undefined;
   const claim = ledger.runs.find((run) => run.jobUID === undefined && run.runId !== recorded);
   // ORDER: before a failure stores the next try. The run may have succeeded in a version that a restore has lost.
-  const mayRetry = (step.do === "finish" || step.do === "lookForJob") && step.run.mayRetry === true;
+  const mayRetry = (step.do === "finish" || step.do === "lookForJob") && mayGetTry(step);
   if (claim === undefined && !mayRetry && !hasTrait(step, "misses")) return undefined;
   return Math.min(
     claim?.tick ?? Infinity,
@@ -67,6 +74,7 @@ export async function carryOut(
   if (step.do === "initLedger") return initLedger(context, key);
   if (step.do === "dropFinalizer") return dropFinalizer(context, seen, step);
   if (step.do === "discard") return discard(context, seen, step);
+  if (step.do === "endPodRetries") return endPodRetries(context, step);
   if (step.do === "replaceJob") return replaceJob(context, seen, step);
   const ledger = ledgerOf(snapshot);
   if (record === undefined || ledger === undefined) {
@@ -93,7 +101,7 @@ type Effect<K extends Decision["do"]> = (
   snapshot: Snapshot,
 ) => Promise<StepResult> | StepResult;
 
-type WithoutLedger = "initLedger" | "dropFinalizer" | "discard" | "replaceJob";
+type WithoutLedger = "initLedger" | "dropFinalizer" | "discard" | "replaceJob" | "endPodRetries";
 
 const EFFECTS: {
   [K in Exclude<Decision["do"], WithoutLedger | ExtensionAction["do"]>]: Effect<K>;

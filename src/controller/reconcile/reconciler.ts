@@ -184,6 +184,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     declaredAt: context.declaredAt(),
     jobs,
     lostPods: context.jobs.podEnds.lostOf(key),
+    podsOf: context.jobs.podEnds.reportsOf,
     isUnseen: (uid: string) => !context.jobs.sawDeleted(uid),
     rank,
     standByMs: standBy,

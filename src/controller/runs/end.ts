@@ -45,7 +45,10 @@ export const PODS_POLL_MS = { least: 100, most: 2_000 };
 const POD_ENDS_POLL_MS = 500;
 
 interface Ended
-  extends Evidence, Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
+  extends
+    Evidence,
+    Pick<Result, "restart">,
+    Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
   reason: Reason;
   message: string;
   past?: PastRun;
@@ -70,7 +73,7 @@ export async function runEnded(
   seen: Ended,
 ): Promise<StepResult | undefined> {
   const ended: Ended = (seen.copy ? undefined : secondEndOf(input.ledger, run, seen.past)) ?? seen;
-  const { reason, message, exit, work, copy, isDeleted: _, ...rest } = ended;
+  const { reason, message, exit, work, copy, isDeleted: _, restart: __, ...rest } = ended;
   const facts = factsOf(input);
   const started = run.jobUID !== undefined;
   const keptUntil = started ? keptUntilOf(context, run) : undefined;
@@ -96,8 +99,15 @@ export async function runEnded(
   const { written, lost } = await writeLedger(context, input, next);
   if (written === undefined) return lost;
   const { past } = ended;
+  const isRestarted = retry?.isRestart === true;
   // The pod of a deleted Job may have done the whole work.
-  if (started && past !== undefined && past.outcome !== "Succeeded" && past.exitCode !== 0) {
+  if (
+    started &&
+    !isRestarted &&
+    past !== undefined &&
+    past.outcome !== "Succeeded" &&
+    past.exitCode !== 0
+  ) {
     const isCutOff = past.outcome === "Stopped" || TIME_LIMITS.includes(past.reason);
     const { jobName: job, jobUID: jobUid = "" } = run;
     context.history.addFailed(input.key, written.ledger, { job, jobUid, exit, isCutOff });
@@ -108,7 +118,9 @@ export async function runEnded(
   if (ended.missed === true && reason !== Reason.Backfill) {
     reportMissed(context, input, { reason, message, count: 1 });
   }
-  if (past?.outcome === "Failed") {
+  if (isRestarted) {
+    recordEvent(context, input, "Normal", EventReason.NeverStarted, message + note);
+  } else if (past?.outcome === "Failed") {
     warn(context, input, EventReason.RunFailed, failureText(past) + note);
   }
   return undefined;
@@ -210,10 +222,10 @@ const hasLivePods = (
     ? jobs.hasLivePods(namespace, uid)
     : jobs.hasLivePodsNamed(namespace, run.jobName);
 
-/** The usual end of a Job whose pods are checked or count restarts, with one request. A list by the Job's uid would miss restored pods. */
+/** The usual end of a Job whose pods are checked, with one request. A list by the Job's uid would miss restored pods. */
 const podsShowSuccess = async ({ jobs }: Needs<"jobs">, run: Run, job: JobView): Promise<boolean> =>
   job.outcome === "Complete" &&
-  (job.checksPods === true || job.restartsInPlace === true) &&
+  job.checksPods === true &&
   run.formerOwner === undefined &&
   jobs.podEnds.showSuccess(job);
 

@@ -27,7 +27,13 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async 
   step,
 ) => {
   const { run, job, isLate, moves } = step;
-  if (job.suspended === true && isLate) return stopUnlessChanged(context, input, step);
+  if (job.suspended === true && isLate)
+    return stopUnlessChanged(context, input, {
+      run,
+      job,
+      reason: step.reason,
+      message: step.message,
+    });
   let found: Pending | undefined;
   let isOutdated: boolean;
   try {
@@ -44,13 +50,16 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async 
     refusal = await context.jobs.expire(job).then(undefined, (error: unknown) => error);
     if (refusal === undefined) return { next: "pause", ms: PAUSE.minMs, outcome: "it has no pod" };
   }
-  if (found !== undefined && (isLate ? !found.hasBegun : isOutdated && found.failsToStart)) {
-    const why = isLate
-      ? `did not start within pendingTimeoutSeconds (${input.owner?.spec.pendingTimeoutSeconds})`
-      : "could not start, and was ended because the template has changed and the next run is due";
+  const isStuck = step.restarts === true ? found?.isBlocked : found?.failsToStart;
+  const isReplaced = isOutdated && isStuck === true;
+  if (found !== undefined && (isReplaced || (isLate && !found.hasBegun))) {
+    const why = isReplaced
+      ? "could not start, and was ended because the template has changed"
+      : `did not start within pendingTimeoutSeconds (${input.owner?.spec.pendingTimeoutSeconds})`;
     const message = `Job ${job.name} ${why}: ${causeOf(found, job)}`;
+    const end = { run, job, reason: Reason.NeverStarted, message };
     // ORDER: after its pods were read. The Job may have run and lost its pods.
-    return stopUnlessChanged(context, input, { run, job, reason: Reason.NeverStarted, message });
+    return stopUnlessChanged(context, input, isReplaced ? { ...end, isOutdated: true } : end);
   }
   const ageMs = context.correctedClock.now() - job.startedAt;
   // The event with the cause may have expired.
@@ -77,11 +86,12 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async 
 async function stopUnlessChanged(
   context: Needs<Writes | "jobs">,
   input: StepInput,
-  { run, job, reason, message }: Pick<DecisionTo<"stop">, "run" | "job" | "reason" | "message">,
+  step: Omit<DecisionTo<"stop">, "do">,
 ): Promise<StepResult> {
+  const { job } = step;
   const live = await context.jobs.read(job.namespace, job.name);
   if (live?.resourceVersion !== job.resourceVersion) return decideAgain("the Job has changed");
-  return stop(context, input, { do: "stop", run, job, reason, message });
+  return stop(context, input, { ...step, do: "stop" });
 }
 
 /** Our copy of the template may be older than the one from which another replica has made the Job. */

@@ -10,6 +10,7 @@ import { clockSkewMessage, isClockWrong } from "../replicas/clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
 import { decidePause } from "./pause.ts";
+import { endPodRetries } from "./pod-retries.ts";
 import { decideQueue } from "./queue.ts";
 import { decideInherit, decideRestore, decideMoves } from "./restore.ts";
 import { afterTimeLimit } from "./rescue.ts";
@@ -73,7 +74,12 @@ function decideNow(input: DecisionInput): Decision {
   if (input.ledger.state === "newer") {
     return nothing(Reason.LedgerUnreadable, input.ledger.message);
   }
-  // ORDER: first. A restored ledger has claims whose runs are long over. Monday's backup has the claim of 02:00 without a Job, and
+  // ORDER: before all that may wait, because the Job controller does not. This step needs nothing of the ledger to be up to date.
+  for (const run of ledger?.runs ?? []) {
+    const step = endPodRetries(input, run);
+    if (step !== undefined) return step;
+  }
+  // ORDER: before each write of the ledger. A restored ledger has claims whose runs are long over. Monday's backup has the claim of 02:00 without a Job, and
   // after a restore on Wednesday a further attempt would run Monday again.
   const restore =
     decideRestore(input) ??

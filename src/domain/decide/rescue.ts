@@ -1,6 +1,6 @@
 /**
  * Ends a run before its Job ends: a person stops it, its pods do not start in time or have an outdated template, its Job stays
- * suspended, or Kubernetes would repeat work that may be done.
+ * suspended, or its pod was deleted by force.
  */
 import { Reason } from "../../api/reasons.ts";
 import type { JobView } from "../job/job.ts";
@@ -8,7 +8,8 @@ import { dueIn } from "../ledger/backlog.ts";
 import type { Run } from "../formats/run.ts";
 import { jobsToStop } from "../requests/annotations.ts";
 import { isClockWrong } from "../replicas/clock.ts";
-import { ledgerOf, type DecisionInput } from "./types.ts";
+import { restartOf } from "../gates/retries.ts";
+import { isAlive, ledgerOf, type DecisionInput } from "./types.ts";
 import { hasWaited, isTime, lookSoon, unlessPaused } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 
@@ -29,7 +30,6 @@ export function stopOf(input: DecisionInput, run: Run): Run["stop"] {
 function whyInDoubt(input: DecisionInput, { jobName, jobUID }: Run): string | undefined {
   const job = input.jobsByName.get(jobName);
   if (job?.awaitsPods !== true || job.uid !== jobUID) return undefined;
-  if (job.wouldRepeat === true) return "its next pod would repeat work that may be done";
   // By force, a person says that the machine is off. The Job would still wait for that pod until the Node is deleted.
   const forced = input.lostPods?.find(
     ({ jobUid, isForced, from }) => jobUid === jobUID && isForced && isTime(input, from),
@@ -65,8 +65,17 @@ export function lookAtPods(input: DecisionInput, run: Run): Decision | undefined
   const isLate = isTime(input, job.startedAt + (seconds + 1) * 1000 + input.rank * HEAD_START_MS);
   if (!isLate && !isTime(input, job.startedAt + FIRST_LOOK_MS)) return undefined;
   if (!isLate && input.rank > 0) return lookSoon(input);
-  const isOutdated = hasOldTemplate(input, job) && isNextTimeDue(input, run, job);
-  return unlessPaused(input, { ...step, isLate, ...(isOutdated && { isOutdated }) });
+  const isOld = hasOldTemplate(input, job);
+  const restarts = isOld && wouldRestart(input, run);
+  const isOutdated = restarts || (isOld && isNextTimeDue(input, run, job));
+  return unlessPaused(input, { ...step, isLate, ...(isOutdated && { isOutdated, restarts }) });
+}
+
+function wouldRestart(input: DecisionInput, run: Run): boolean {
+  const { owner, schedule, now, clusterPause } = input;
+  const ledger = ledgerOf(input);
+  if (!isAlive(owner) || ledger === undefined || clusterPause !== undefined) return false;
+  return restartOf({ owner, ledger, schedule }, run, now, true) !== undefined;
 }
 
 /** The deploy that changes a template may also bring the missing Secret. Then the old pod starts within this time, ms. */

@@ -91,12 +91,14 @@ export type Action =
   /** `stray`: the ledger has no run of this Job. */
   | { do: "dropFinalizer"; job: JobView; stray: boolean }
   /** Stop the run: mark it, then delete its Job. */
-  | { do: "stop"; run: Run; job: JobView }
+  | { do: "stop"; run: Run; job: JobView; isOutdated?: true }
+  /** Sets the Job's backoffLimit to 0, so that it fails instead of repeating a program that may have finished. */
+  | { do: "endPodRetries"; job: JobView }
   /** Its Job is gone, or only a finalizer keeps it. The run ends when no pod of it runs. */
   | { do: "lookForJob"; run: Run; stop?: Run["stop"] }
   /**
-   * Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `isOutdated`: the template has changed, and the next
-   * time is due. `moves`: another cluster may still start the run.
+   * Finds out why no pod of the Job is ready. `isLate`: a time limit is over. `isOutdated`: the template has changed, and the run
+   * `restarts` with the new one, or the next time is due. `moves`: another cluster may still start the run.
    */
   | {
       do: "lookAtPods";
@@ -104,6 +106,7 @@ export type Action =
       job: JobView;
       isLate: boolean;
       isOutdated?: boolean;
+      restarts?: boolean;
       moves?: boolean;
     }
   /** Creates a placeholder, so that the run can be given up while a POST of it may still arrive. */
@@ -218,6 +221,7 @@ const TRAITS: { readonly [K in Action["do"]]: TraitsOf<K> } = {
   settle: ["endsLaunch"],
   dropFinalizer: ["endsLaunch", "cleansUp"],
   stop: [],
+  endPodRetries: ["endsLaunch"],
   lookForJob: [],
   lookAtPods: [],
   takeName: [],

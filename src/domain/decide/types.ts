@@ -4,6 +4,7 @@ import { Reason, type EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { OutsideFacts } from "../gates/types.ts";
 import type { LostPod } from "../job/evidence.ts";
+import type { PodReport } from "../job/pod-report.ts";
 import type { JobView } from "../job/job.ts";
 import type { Attempt, Run } from "../formats/run.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -77,6 +78,8 @@ export interface Snapshot extends OutsideFacts {
   /** This process has not seen the deletion of the Job with this uid. Default: it has. */
   isUnseen?(jobUID: string): boolean;
   lostPods?: readonly LostPod[];
+  /** The pods of this Job that the replica has seen. */
+  podsOf?(job: JobView): readonly PodReport[];
   /** Ids of runs whose next step was tried and has to wait. */
   passOver?: ReadonlySet<string>;
   /** Until when a step on a Job has a pause, wall clock, ms: see stepId. 0: it had none. Absent: no step had one. */

@@ -107,7 +107,14 @@ export const RUN = openObject<Run>()({
   overruled: v.optional(flag),
   manual: v.optional(MANUAL),
   mayRetry: v.optional(flag),
-  stop: v.optional(openObject<Run["stop"]>()({ reason: anyName<Reason>(), message: text })),
+  restarts: v.optional(number),
+  stop: v.optional(
+    openObject<Run["stop"]>()({
+      reason: anyName<Reason>(),
+      message: text,
+      isOutdated: v.optional(flag),
+    }),
+  ),
   pending: v.optional(text),
   keptUntil: v.optional(number),
   refusal: v.optional(REFUSAL),
@@ -222,7 +229,14 @@ export const LEDGER = openObject<Omit<Ledger, "unbooked">>()({
   carried: v.optional(v.array(number)),
   retries: v.optional(
     v.array(
-      openObject<Retry>()({ id: text, tick: number, at: number, previous: v.optional(number) }),
+      openObject<Retry>()({
+        id: text,
+        tick: number,
+        at: number,
+        previous: v.optional(number),
+        restarts: v.optional(number),
+        isRestart: v.optional(flag),
+      }),
     ),
   ),
   moved: v.optional(flag),

@@ -157,12 +157,14 @@ export interface RestoreState {
 }
 
 /** A try that is not claimed yet. */
-export interface Retry extends Pick<Run, "previous"> {
+export interface Retry extends Pick<Run, "previous" | "restarts"> {
   /** The end of the name of the first Job, and the number of this try: `29975040-2`. */
   id: string;
   tick: number;
   /** When it may start, ms. */
   at: number;
+  /** The Job before it never started, and `restarts` counts that. */
+  isRestart?: true;
 }
 
 /** One entry of status.decisions. */

@@ -37,8 +37,10 @@ export interface Run {
   manual?: Manual;
   /** It was claimed with spec.retry, and nothing about it has been lost since. */
   mayRetry?: true;
-  /** Why the operator stops it. Set before its Job is deleted. */
-  stop?: { reason: Reason; message: string };
+  /** How many earlier Jobs of its tries never started. Absent: it gets no restart, for the reasons that take `mayRetry` away. */
+  restarts?: number;
+  /** Why the operator stops it. Set before its Job is deleted. `isOutdated`: it cannot start, and the template has changed. */
+  stop?: { reason: Reason; message: string; isOutdated?: true };
   /** Why its pods do not start. */
   pending?: string;
   /** It has ended, and lock.atLeastSeconds keeps its locks until then (wall clock, ms). Until then it excludes others. */

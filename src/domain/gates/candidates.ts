@@ -1,5 +1,6 @@
 /** The next run of each source. */
 import type { RunSource } from "../../api/status.ts";
+import { present } from "../../base/present.ts";
 import { dueIn } from "../ledger/backlog.ts";
 import { newestReady } from "../after/upstream.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
@@ -68,7 +69,7 @@ export const sourceOf = (kind: Manual["kind"] | undefined): RunSource =>
 const SOURCES = { trigger: "Trigger", backfill: "Backfill", retry: "Retry" } as const;
 
 export function claimedRun(claim: Run): Candidate {
-  const { tick, manual: request } = claim;
+  const { tick, manual: request, restarts } = claim;
   const waits = (claim.waiting ?? claim.refusal) !== undefined;
   return {
     source: sourceOf(request?.kind),
@@ -77,6 +78,9 @@ export function claimedRun(claim: Run): Candidate {
     limit: MAX_RUNS,
     request,
     claim,
-    ...(waits && request?.kind === "retry" && { retry: { id: request.id, tick, at: 0 } }),
+    ...(waits &&
+      request?.kind === "retry" && {
+        retry: { id: request.id, tick, at: 0, ...present({ restarts }) },
+      }),
   };
 }

@@ -1,6 +1,7 @@
 /** Gates that hold runs back without losing them. */
 import { PAUSE_LEASE } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
+import { isOfSchedule } from "../ledger/retries.ts";
 import { isPaused, pausedText, stoppedUntil } from "../suspend/pause.ts";
 import { clusterPausedMessage, suspensionOf, untilAndWhy } from "../suspend/suspension.ts";
 import { staleAt } from "./lateness.ts";
@@ -12,9 +13,10 @@ export function clusterPause(_: Candidate, { clusterPause: pause }: GateInput): 
   return waitOn(lease, Reason.ClusterPaused, clusterPausedMessage(pause), pause.until);
 }
 
-/** Triggers and backfills pass. So does a run that was claimed a moment before the suspension, as it would without a crash. */
+/** Triggers and backfills pass, with their restarts. So does a run that was claimed a moment before the suspension, as it would without a crash. */
 export function suspension({ source, claim, retry }: Candidate, input: GateInput): Answer {
   if (source !== "Schedule" && retry === undefined) return OPEN;
+  if (retry?.isRestart === true && !isOfSchedule(retry)) return OPEN;
   const isStarting =
     claim !== undefined &&
     (claim.waiting ?? claim.refusal) === undefined &&

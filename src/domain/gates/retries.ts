@@ -1,4 +1,4 @@
-/** spec.retry: whether a failed run gets another try, and when that may start. */
+/** Whether a run gets another try, by spec.retry or because it never started, and when that may start. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { choicesText } from "../history/doubt.ts";
@@ -7,15 +7,18 @@ import { isInDoubt } from "../job/pod-end.ts";
 import type { Retry } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import {
+  attemptOf,
   isOfSchedule,
   isOfTrigger,
   isSameWork,
   jobBeforeTry,
   MAX_RETRIES,
+  nextRestart,
   nextTry,
   tryOf,
 } from "../ledger/retries.ts";
 import { jobsToStop } from "../requests/annotations.ts";
+import type { Result } from "../runs/result.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { spanOf } from "../formats/span.ts";
@@ -32,7 +35,7 @@ function replacedAt(facts: Facts, retry: Retry): number {
   return (facts.ledger.lastLaunched ?? 0) > retry.tick ? 0 : nextDue(facts, retry.tick);
 }
 
-interface Failure extends Evidence {
+interface Failure extends Evidence, Pick<Result, "restart"> {
   at: number;
   /** By a person, who may have meant to stop it. Or by its TTL, and its pods with it. */
   isDeleted?: boolean | undefined;
@@ -45,7 +48,7 @@ export function afterFailure(
   failure: Failure,
 ): { retry?: Retry; note: string } {
   const { at, work, isDeleted } = failure;
-  const { owner, ledger } = facts;
+  const { owner } = facts;
   const none = (why: string): { note: string } => ({
     note: `. No automatic retry follows, because ${why}`,
   });
@@ -54,6 +57,10 @@ export function afterFailure(
     const why = `${doubtText(work, failure)}, so the run is in doubt. ${choices}`;
     return owner.spec.retry === undefined ? { note: `: ${why}` } : none(why);
   }
+  const mayRestart = work === "Unstarted" && failure.restart !== undefined && isDeleted !== true;
+  const restart = mayRestart ? restartOf(facts, run, at, failure.restart === "atOnce") : undefined;
+  if (restart !== undefined)
+    return { retry: restart, note: `. The run starts again at ${rfc3339(restart.at)}` };
   if (owner.spec.retry === undefined) return { note: "" };
   if (work === "Fatal") return none("podFailurePolicy calls this failure final");
   const retry = nextTry(owner, run, at);
@@ -62,13 +69,29 @@ export function afterFailure(
   if (work === undefined || run.mayRetry !== true || run.formerOwner !== undefined) {
     return none("the run had changes of a trigger, or began before retry was set or a restore");
   }
-  if (ledger.runs.some((other) => other !== run && isSameWork(other, run) && !other.ended)) {
-    return none("another Job has the same scheduled time");
-  }
-  if ((ledger.retries ?? []).length >= MAX_RETRIES)
-    return none(`${MAX_RETRIES} automatic retries wait`);
-  if (replacedAt(facts, retry) <= retry.at) return none("a newer run is due first");
+  const obstacle = obstacleTo(facts, run, retry);
+  if (obstacle !== undefined) return none(obstacle);
   return { retry, note: `. Attempt ${tryOf(run.manual) + 1} follows at ${rfc3339(retry.at)}` };
+}
+
+/** The restart that follows if this run's Job ends at `at` before its program has started; undefined if none does. */
+export function restartOf(
+  facts: Facts,
+  run: Run,
+  at: number,
+  isAtOnce: boolean,
+): Retry | undefined {
+  const restart = nextRestart(facts.owner, run, at, isAtOnce);
+  if (restart === undefined || run.formerOwner !== undefined) return undefined;
+  return obstacleTo(facts, run, restart) === undefined ? restart : undefined;
+}
+
+function obstacleTo(facts: Facts, run: Run, retry: Retry): string | undefined {
+  const { runs, retries = [] } = facts.ledger;
+  if (runs.some((other) => other !== run && isSameWork(other, run) && !other.ended))
+    return "another Job has the same scheduled time";
+  if (retries.length >= MAX_RETRIES) return `${MAX_RETRIES} automatic retries wait`;
+  return replacedAt(facts, retry) <= retry.at ? "a newer run is due first" : undefined;
 }
 
 /** Saturday 02:00 waits for its try. After an edit, a backfill of Saturday 04:00 does most of those hours. */
@@ -79,8 +102,15 @@ function isOvertaken({ owner, ledger }: Facts, retry: Retry): boolean {
   return past.length > 0 && coverage({ owner, past }, spanOf(retry)).some(mayBeDone);
 }
 
+/** Saturday waits for its restart here. Another cluster sees only an open run, which a person may retry there. Each run takes a token. */
+function isOvertakenInFleet({ owner, ledger }: Facts, retry: Retry): boolean {
+  if (ledger.turn === undefined) return false;
+  const job = jobBeforeTry(owner.metadata.name, retry);
+  return resultsIn(ledger.past).findLast((line) => line.job === job)?.token !== ledger.token;
+}
+
 /** A try that a person does not want any more goes at once, also during a suspension. */
-export function retryWanted({ retry, request, tick }: Candidate, input: GateInput): Answer {
+export function retryWanted({ retry, request, tick, claim }: Candidate, input: GateInput): Answer {
   if (retry === undefined || request === undefined) return OPEN;
   const { owner } = input;
   const { name } = owner.metadata;
@@ -94,7 +124,11 @@ export function retryWanted({ retry, request, tick }: Candidate, input: GateInpu
     const message = "a part of its period may have been done meanwhile";
     return { is: "skip", reason: Reason.RetryCancelled, message };
   }
-  if (tryOf(request) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
+  if (claim === undefined && isOvertakenInFleet(input, retry)) {
+    const message = "another run has started meanwhile, and clusters share no automatic retries";
+    return { is: "skip", reason: Reason.RetryCancelled, message };
+  }
+  if (attemptOf({ ...retry, manual: request }) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
   const message = owner.spec.retry ? "retry.limit was lowered" : "retry was removed from the spec";
   return { is: "skip", reason: Reason.RetryCancelled, message };
 }
@@ -108,6 +142,7 @@ export function retryDelay({ retry }: Candidate, input: GateInput): Answer {
     return { is: "skip", reason: Reason.RetryCancelled, message };
   }
   if (now >= retry.at) return { is: "open", until: last };
-  const message = `the Job before it has failed, and this one starts at ${rfc3339(retry.at)}`;
+  const end = retry.isRestart === true ? "never started" : "has failed";
+  const message = `the Job before it ${end}, and this one starts at ${rfc3339(retry.at)}`;
   return waitOn(itself(owner), Reason.RetryDelay, message, Math.min(retry.at, last));
 }

@@ -1,6 +1,6 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
 import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
-import { jobOfTry } from "../ledger/retries.ts";
+import { jobOfTry, RESTARTS } from "../ledger/retries.ts";
 import { kindOfRun, type RunRecord } from "../ledger/run-kind.ts";
 
 export interface Try {
@@ -31,7 +31,11 @@ export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
     const open = new Set(same.filter(isFurther).map(({ job }) => job));
     const scheduled = [true, false].map((isFine) => jobName(name, tick, isFine));
     const firsts = new Set([...jobs.filter((job) => !open.has(job)), ...scheduled]);
-    for (let number = 2; open.size > 0 && number <= MAX_RETRY_LIMIT + 1; number++) {
+    for (
+      let number = 2;
+      open.size > 0 && number <= MAX_RETRY_LIMIT + RESTARTS.limit + 1;
+      number++
+    ) {
       for (const first of firsts) {
         const job = jobOfTry(first, number, tick);
         if (open.delete(job)) tries.set(job, { first, number }).set(first, { first, number: 1 });

@@ -47,10 +47,10 @@ import type {
 } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { present } from "../../base/present.ts";
-import { getsNoPodRetries } from "./backoff-limit.ts";
+import { defaultLimitOf } from "./backoff-limit.ts";
 import { withValues } from "./container-changes.ts";
 import type { Run } from "../formats/run.ts";
-import { tryOf } from "../ledger/retries.ts";
+import { attemptOf } from "../ledger/retries.ts";
 import type { Schedule } from "../schedule/index.ts";
 
 /** The scheduled time of a run, as its schedule shows it. */
@@ -108,7 +108,7 @@ export function buildJob(
   const { metadata, spec } = jobTemplate;
   const { manual } = run;
   const { [PLACEHOLDER_ANNOTATION]: _, ...annotations } = metadata?.annotations ?? {};
-  const podLabels = { [NAME_LABEL]: name, [TRY_LABEL]: String(tryOf(manual)) };
+  const podLabels = { [NAME_LABEL]: name, [TRY_LABEL]: String(attemptOf(run)) };
   const { podReplacementPolicy: writtenPolicy } = spec as { podReplacementPolicy?: string };
   return {
     apiVersion: "batch/v1",
@@ -151,7 +151,7 @@ export function buildJob(
       ...spec,
       // With Kubernetes' default, a pod that is drained at 02:10:00 gets a successor at once. If it finishes at 02:10:20, both bill.
       podReplacementPolicy: writtenPolicy ?? "Failed",
-      ...(getsNoPodRetries(spec) && { backoffLimit: 0 }),
+      ...defaultLimitOf(spec),
       ...deadlineOf(spec, run),
       ...raisedTtl(spec),
       template: withRun(spec.template, podLabels, run, occasion),
@@ -241,8 +241,8 @@ export function runEnv(
     { name: TOKEN_ENV, value: String(run.token) },
     ...timeEnv(SCHEDULED_TIME_ENV, run.tick),
     { name: LOCK_KEY_ENV, value: run.lockKey },
-    ...(run.mayRetry === true || run.manual?.kind === "retry"
-      ? [{ name: TRY_ENV, value: String(tryOf(run.manual)) }]
+    ...(run.mayRetry === true || attemptOf(run) > 1
+      ? [{ name: TRY_ENV, value: String(attemptOf(run)) }]
       : []),
     ...(names.length === 0 ? [] : [{ name: SCHEDULE_NAMES_ENV, value: names.join() }]),
     { name: SCHEDULED_DATE_ENV, value: formerDate ?? timestamp.slice(0, "2027-01-04".length) },
@@ -297,6 +297,8 @@ function withRun(
     },
     spec: {
       ...spec,
+      // With 0, an eviction from a lost node would look like a person's --force, and the next run would start beside this one.
+      ...(spec["terminationGracePeriodSeconds"] === 0 && { terminationGracePeriodSeconds: 1 }),
       containers: spec.containers.map((container, i) => ({
         ...give(container),
         ...(i === 0 && args !== undefined ? { args } : {}),

@@ -37,6 +37,8 @@ const DOUBTS: Readonly<Record<Doubt, (pod: string) => string>> = {
   Interrupted: (pod) => `${pod} got SIGTERM, and its program exited with 0`,
   Unknown: (pod) =>
     `${pod} has no reliable exit code, as when its node is lost or restarts (runtimes then also report 255)`,
+  Repeated: (pod) =>
+    `Kubernetes has started the program again after ${pod} may have finished, and the work may be done twice`,
   Unseen: () => "a pod was removed, and its end is not known",
 };
 

@@ -12,7 +12,6 @@ import {
   OWNER_UID_ANNOTATION,
   PENDING_BACKFILL_ANNOTATION,
   PLACEHOLDER_ANNOTATION,
-  POD_END_PREFIX,
   RUN_ID_ANNOTATION,
   TEMPLATE_HASH_ANNOTATION,
   TICK_ANNOTATION,
@@ -26,6 +25,7 @@ import type { Trace } from "../formats/mark.ts";
 import type { LockTerms, Manual } from "../formats/run.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
 import { MANUAL_KINDS } from "../ledger/run-kind.ts";
+import { DEFAULT_BACKOFF_LIMIT, hasOnePod } from "./backoff-limit.ts";
 import { present } from "../../base/present.ts";
 
 /** What the operator needs to know of a Job; small, so that a cache can hold many. */
@@ -76,13 +76,13 @@ export interface JobView {
   hasEndedPods?: true;
   /** It goes on, and Kubernetes neither counts nor replaces a pod before that has ended. */
   awaitsPods?: true;
-  /** Kubernetes is about to replace a pod whose program may have done the work. */
-  wouldRepeat?: true;
+  /** It goes on, and has to lose its pod retries as soon as its program may have finished: see `guardsRetries`. */
+  guardsRetries?: true;
   /** It only holds the name of a run that was given up for this reason. */
   placeholder?: string;
   /** The id of a backfill that had asked for its scheduled time before it was created. */
   pendingBackfill?: string;
-  /** Its run has succeeded only if the ends of its pods agree with `Complete`. */
+  /** Its run has succeeded only if the ends of its pods agree with `Complete`: a pod may have been stopped, or repeated. */
   checksPods?: true;
   /** This field and the next three are set only when it has ended. */
   succeededPods?: number;
@@ -178,31 +178,35 @@ export function countsEachPod(job: Job): boolean {
     metadata: { generation = 1 },
     spec = {},
   } = job;
-  const { podFailurePolicy = {}, parallelism } = spec;
-  const { rules = [] } = podFailurePolicy as { rules?: { action?: string }[] };
   const isEdited = generation > (spec["activeDeadlineSeconds"] === EXPIRED_SECONDS ? 2 : 1);
-  const isIgnoring = rules.some(({ action }) => action === "Ignore");
-  return !isEdited && !isIgnoring && !isManagedElsewhere(job) && parallelism !== 0;
+  return !isEdited && !ignoresPods(job) && !isManagedElsewhere(job) && spec["parallelism"] !== 0;
+}
+
+function ignoresPods({ spec }: Job): boolean {
+  const { rules = [] } = (spec?.["podFailurePolicy"] ?? {}) as { rules?: { action?: string }[] };
+  return rules.some(({ action }) => action === "Ignore");
 }
 
 /**
- * The annotation of a pod that has failed although its program exited with 0 after SIGTERM, if Kubernetes has waited for that end
- * and replaces the pod ten seconds later.
+ * Whether Kubernetes may start the program again, and the operator keeps it from that once the program may have finished. It leaves
+ * other Jobs alone: one of several pods says nothing of the others, a queue that has suspended the Job and an `Ignore` rule repeat
+ * pods without a limit, and TerminatingOrFailed says that a repetition does no harm.
  */
-export function interruptedPodOf({ metadata, spec, status = {} }: Job): string | undefined {
-  const { annotations = {} } = metadata;
-  const isChecked = annotations[CHECK_PODS_ANNOTATION] === "true";
-  if (
-    !status.failed ||
-    status.succeeded ||
-    !isChecked ||
-    spec?.["podReplacementPolicy"] !== "Failed"
-  )
-    return undefined;
-  if (conditionOf({ status }, "FailureTarget") !== undefined) return undefined;
-  return Object.keys(annotations).find(
-    (name) => name.startsWith(POD_END_PREFIX) && annotations[name] === "Interrupted",
-  );
+export function guardsRetries(job: Job): boolean {
+  const { spec = {}, status = {} } = job;
+  const { backoffLimit = DEFAULT_BACKOFF_LIMIT, podReplacementPolicy, suspend } = spec;
+  if (backoffLimit === 0 || podReplacementPolicy !== "Failed" || !hasOnePod(spec)) return false;
+  const isQueued = suspend === true || conditionOf({ status }, "Suspended") !== undefined;
+  return !isQueued && !ignoresPods(job) && !isManagedElsewhere(job);
+}
+
+function checksPods(job: Job): boolean {
+  const { annotations = {} } = job.metadata;
+  if (annotations[RUN_ID_ANNOTATION] === undefined) return false;
+  if ((job.status?.failed ?? 0) > 0) return true;
+  if (isManagedElsewhere(job)) return false;
+  const mayHideRepeats = restartsInPlace(job) || !countsEachPod(job);
+  return annotations[CHECK_PODS_ANNOTATION] === "true" || mayHideRepeats;
 }
 
 interface RestartPolicies {
@@ -255,8 +259,8 @@ function rareOf(job: Job, isOver: boolean): Partial<JobView> {
     expired: flag(spec?.["activeDeadlineSeconds"] === EXPIRED_SECONDS && metadata.generation === 2),
     hasEndedPods: flag(!isOver && succeeded + failed > 0),
     awaitsPods: flag(!isOver && spec?.["podReplacementPolicy"] === "Failed"),
-    wouldRepeat: flag(!isOver && interruptedPodOf(job) !== undefined),
-    checksPods: flag(metadata.annotations?.[CHECK_PODS_ANNOTATION] === "true" && !isElsewhere),
+    guardsRetries: flag(!isOver && guardsRetries(job)),
+    checksPods: flag(checksPods(job)),
     ...(isOver && {
       succeededPods: status.succeeded,
       failedPods: status.failed,

@@ -1,5 +1,6 @@
 /** Whether the pods of a run fail to start, and why. Pure. */
 import type { ContainerStatus, Event, Pod } from "../../api/types.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import type { JobView } from "./job.ts";
 import { containersOf, podTrouble } from "./pods.ts";
 
@@ -14,6 +15,8 @@ export interface Pending {
   isRefused: boolean;
   /** Kubernetes has tried to start each pod and has failed, and no container of any kind can have started. */
   failsToStart: boolean;
+  /** The same, but a pod may also lack a node or a volume, which can come without an edit. */
+  isBlocked: boolean;
 }
 
 export const isRefusedPod = ({ reason }: Event): boolean => reason === "FailedCreate";
@@ -32,12 +35,17 @@ export function pendingOf(
   const cause = podTrouble({ pods: waiting, warnings }, job.name, now);
   const isRefused = warnings.some(isRefusedPod);
   const hasFailed = pods.length === 0 ? isRefused : pods.every(failsAtFirstContainer);
+  const lacksVolume = warnings.at(-1)?.reason === "FailedMount";
+  const isWaiting = (pod: Pod): boolean =>
+    failsAtFirstContainer(pod) || isUnschedulable(pod) || (lacksVolume && hasNoContainer(pod));
+  const areFirstPods = pods.length === job.firstPods;
   return {
     pod: waiting[0]?.metadata.name,
     cause,
     hasBegun,
     isRefused,
-    failsToStart: hasFailed && pods.length === job.firstPods,
+    failsToStart: hasFailed && areFirstPods,
+    isBlocked: (hasFailed || (pods.length > 0 && pods.every(isWaiting))) && areFirstPods,
   };
 }
 
@@ -63,14 +71,17 @@ const START_ERRORS: readonly string[] = [
 ];
 
 /** An init container may do the work, such as a dump that the main container only uploads. */
-function failsAtFirstContainer(pod: Pod): boolean {
-  const containers = containersOf(pod.status ?? {});
-  return (
-    phaseOf(pod) === "Pending" &&
-    !containers.some(hasRun) &&
-    containers.some(({ state }) => START_ERRORS.includes(state?.waiting?.reason ?? ""))
+const hasNoContainer = (pod: Pod): boolean =>
+  phaseOf(pod) === "Pending" && !containersOf(pod.status ?? {}).some(hasRun);
+
+const failsAtFirstContainer = (pod: Pod): boolean =>
+  hasNoContainer(pod) &&
+  containersOf(pod.status ?? {}).some(({ state }) =>
+    START_ERRORS.includes(state?.waiting?.reason ?? ""),
   );
-}
+
+const isUnschedulable = ({ status = {} }: Pod): boolean =>
+  conditionOf({ status }, "PodScheduled")?.reason === "Unschedulable";
 
 /** A sidecar is an init container, too, and runs for as long as the pod waits. */
 function initialises({ spec, status }: Pod): boolean {

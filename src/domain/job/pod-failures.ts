@@ -1,6 +1,6 @@
 /** How often the program has failed inside one Job, where Kubernetes starts it again by itself. Pure. */
 import type { JobView } from "./job.ts";
-import type { PodReport } from "./pod-end.ts";
+import type { PodReport } from "./pod-report.ts";
 
 /**
  * The failed pods of a finished Job, plus the restarts of the program's containers.

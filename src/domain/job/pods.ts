@@ -13,8 +13,11 @@ export const JOB_LABEL = "batch.kubernetes.io/job-name";
 /** Containers wait for these reasons before they start. */
 const STARTING = ["ContainerCreating", "PodInitializing"];
 
+/** The reasons of a Job whose limit allows no further pod. */
+export const RETRY_LIMITS: readonly string[] = ["BackoffLimitExceeded", "FailedIndexes"];
+
 /** The reasons of a Job that a failed pod has ended. */
-export const POD_FAILURES: readonly string[] = ["BackoffLimitExceeded", "PodFailurePolicy"];
+export const POD_FAILURES: readonly string[] = [...RETRY_LIMITS, "PodFailurePolicy"];
 
 /** The reasons of a run that has lasted too long. */
 export const TIME_LIMITS: readonly string[] = ["DeadlineExceeded", Reason.AtMostExceeded];

@@ -1,5 +1,6 @@
 /**
- * This file has the automatic tries of spec.retry, which the ledger calls `retries`; `lockedcron retry` makes a request instead
+ * This file has the automatic tries, which the ledger calls `retries`: those of spec.retry, and the restarts of a run that never started.
+ * `lockedcron retry` makes a request instead
  * (request-queue.ts). The write that records a failure also stores the next try. A try is claimed like a manual run, so it changes
  * nothing that is decided about scheduled times (docs/design/launch.md#retries). Pure.
  */
@@ -16,6 +17,8 @@ import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 export const MAX_RETRIES = 100;
 export const DEFAULT_DELAY_SECONDS = 60;
 const DEFAULT_MAX_DELAY_SECONDS = 86_400;
+/** As many and as late as the pods that a CronJob's Job would get. */
+export const RESTARTS = { limit: 6, delaySeconds: 10 } as const;
 
 /** What the run of a try has in `manual`. */
 export const manualOfTry = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
@@ -33,6 +36,10 @@ export function jobOfTry(first: string, number: number, tick: number): string {
 /** The number of a run's try. Its first Job is try 1. */
 export const tryOf = (request: Manual | undefined): number =>
   request?.kind === "retry" ? Number(request.id.slice(request.id.lastIndexOf("-") + 1)) : 1;
+
+/** The number that spec.retry and the program go by. A Job that never started does not count. */
+export const attemptOf = ({ manual, restarts = 0 }: Pick<Run, "manual" | "restarts">): number =>
+  tryOf(manual) - restarts;
 
 /** The Job after whose failure this try follows. */
 export function jobBeforeTry(name: string, retry: Pick<Retry, "id" | "tick">): string {
@@ -94,22 +101,44 @@ export function jobsOfTriggers(
 }
 
 /** The try that follows when this run has failed at `failedAt`; undefined when it was the last one. */
-export function nextTry(
-  { metadata, spec }: LockedCronJob,
-  { tick, jobName, manual, previous }: Run,
-  failedAt: number,
-): Retry | undefined {
+export function nextTry(owner: LockedCronJob, run: Run, failedAt: number): Retry | undefined {
+  const { spec } = owner;
   const { limit = 0, delaySeconds = DEFAULT_DELAY_SECONDS } = spec.retry ?? {};
   const { maxDelaySeconds = Math.max(DEFAULT_MAX_DELAY_SECONDS, delaySeconds) } = spec.retry ?? {};
-  const failed = tryOf(manual);
+  const failed = attemptOf(run);
   if (failed > limit) return undefined;
+  return tryAfter(owner, run, failedAt + 1000 * backoffMs(failed, delaySeconds, maxDelaySeconds));
+}
+
+/**
+ * The try that follows a Job which has ended at `endedAt` before its program started; undefined when the run gets no more of them.
+ * @param isAtOnce the cause is gone
+ */
+export function nextRestart(
+  owner: LockedCronJob,
+  run: Run,
+  endedAt: number,
+  isAtOnce: boolean,
+): Retry | undefined {
+  const restarts = (run.restarts ?? Infinity) + 1;
+  if (restarts > RESTARTS.limit) return undefined;
+  const seconds = isAtOnce ? 0 : backoffMs(restarts, RESTARTS.delaySeconds, Infinity);
+  return { ...tryAfter(owner, run, endedAt + 1000 * seconds), restarts, isRestart: true };
+}
+
+function tryAfter({ metadata }: LockedCronJob, run: Run, at: number): Retry {
+  const { tick, jobName, manual, previous, restarts = 0 } = run;
   const first =
     manual?.kind === "retry"
       ? manual.id.slice(0, manual.id.lastIndexOf("-"))
       : jobName.slice(metadata.name.length + 1);
-  const at = failedAt + 1000 * backoffMs(failed, delaySeconds, maxDelaySeconds);
-  return { id: `${first}-${failed + 1}`, tick, at, ...present({ previous }) };
+  const id = `${first}-${tryOf(manual) + 1}`;
+  return { id, tick, at, ...present({ previous }), ...(restarts > 0 && { restarts }) };
 }
+
+/** Whether a restart follows this Job, so that its end is no failure. @param name of the LockedCronJob */
+export const isRestarted = ({ retries = [] }: Ledger, name: string, { job }: RunRecord): boolean =>
+  retries.some((retry) => retry.isRestart === true && jobBeforeTry(name, retry) === job);
 
 /** Adds a try. The list stays in the order in which the tries may start. */
 export const withRetry = (ledger: Ledger, retry: Retry): Ledger => ({
@@ -146,12 +175,16 @@ export function cancelRetry(
   const job = manualJobName(name, manualOfTry({ id }), tick);
   const rest = withoutRetries(ledger, (one) => one.id === id);
   const mayHaveSucceeded = why.reason === Reason.MayHaveRun;
-  const counted = mayHaveSucceeded ? rest : countLastFailure(rest);
+  // A Job that never started becomes a failure only now.
+  const isRestart = ledger.retries?.some((one) => one.id === id && one.isRestart) === true;
+  const isFailure = isRestart && (ledger.lastLaunched ?? 0) <= tick && !mayHaveSucceeded;
+  const failed = isFailure ? { ...rest, lastFailure: why.at } : rest;
+  const counted = mayHaveSucceeded ? rest : countLastFailure(failed);
   return addMissedJob(counted, { ...why, tick, decision: "Missed" }, job);
 }
 
 /** The run that gets no try after a failure. In a lost version of the ledger, it may have succeeded, or have had its next try. */
 export function withoutFurtherTry(run: Run): Run {
-  const { mayRetry: _, ...rest } = run;
+  const { mayRetry: _, restarts: __, ...rest } = run;
   return rest;
 }

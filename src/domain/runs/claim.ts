@@ -40,9 +40,19 @@ export function claim(ledger: Ledger, claimed: Claim): Ledger {
   const token = ledger.token + 1;
   const attempts = locks?.waiting === undefined ? [{ n: 1, by, settled: false }] : [];
   // The ledger does not keep the changes of a trigger, so no further try could have them.
-  const mayRetry = hasRetry === true && manual?.changes === undefined ? (true as const) : undefined;
-  const run: Run = { ...names, token, attempts, ...locks, ...present({ manual, mayRetry }) };
-  if (manual?.kind === "retry" && !ledger.retries?.some(({ id }) => id === manual.id)) {
+  const isRepeatable = manual?.changes === undefined;
+  const mayRetry = hasRetry === true && isRepeatable ? (true as const) : undefined;
+  const waited =
+    manual?.kind === "retry" ? ledger.retries?.find(({ id }) => id === manual.id) : undefined;
+  const restarts = isRepeatable ? (waited?.restarts ?? 0) : undefined;
+  const run: Run = {
+    ...names,
+    token,
+    attempts,
+    ...locks,
+    ...present({ manual, mayRetry, restarts }),
+  };
+  if (manual?.kind === "retry" && waited === undefined) {
     throw new Error(`automatic retry ${manual.id} is decided already`);
   }
   // Any run of a time takes the place of its next try. If a backfill starts Saturday while try 2 of Saturday waits, that try would

@@ -79,9 +79,14 @@ export function uncounted(ending: Ending): Ending {
 }
 
 /** The scheduled time or the try waits again, as before its claim. */
-const reopened = (ledger: Ledger, { tick, manual, previous }: Run, at: number): Ledger =>
+const reopened = (ledger: Ledger, { tick, manual, previous, restarts }: Run, at: number): Ledger =>
   manual?.kind === "retry"
-    ? withRetry(ledger, { id: manual.id, tick, at, ...present({ previous }) })
+    ? withRetry(ledger, {
+        id: manual.id,
+        tick,
+        at,
+        ...present({ previous, restarts: restarts || undefined }),
+      })
     : putBack(ledger, tick);
 
 /** The ledger with the last success, the last failure and the failures in a row after this end, and with the try that follows. */
@@ -99,6 +104,7 @@ export function withOutcome(
     const isLastTryWithoutResult = run?.manual?.kind === "retry" && later !== true;
     return isLastTryWithoutResult ? countLastFailure(ledger) : ledger;
   }
+  if (retry?.isRestart === true) return withRetry(ledger, retry);
   const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
   return retry === undefined
     ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }

@@ -5,6 +5,7 @@ import type { Run } from "../formats/run.ts";
 import type { Evidence } from "../job/evidence.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { isInDoubt } from "../job/pod-end.ts";
+import { RETRY_LIMITS } from "../job/pods.ts";
 import type { Ending } from "./end.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { hasOwnWork } from "../periods/facts.ts";
@@ -18,6 +19,8 @@ export interface Result extends Evidence, Pick<Ending, "success" | "failure"> {
   why: string;
   /** It was stopped, and its pods do not show that its work is undone. */
   mayBeDone?: true;
+  /** Its program never started, and no time limit has ended it. So it may start again, `atOnce` if the cause is gone. */
+  restart?: "atOnce" | "later";
 }
 
 const FAILURES: readonly Reason[] = [
@@ -29,10 +32,10 @@ const FAILURES: readonly Reason[] = [
 /** A run that was stopped or deleted has not failed, unless a time limit or the end of a pod has stopped it. */
 export function resultOfStop({ stop, jobName }: Run, at: number): Result {
   const message = `Job ${jobName} was deleted before it finished`;
-  const told = stop ?? { reason: Reason.JobGone, message };
-  return FAILURES.includes(told.reason)
-    ? { ...told, failure: at, outcome: "Failed", why: told.reason }
-    : { ...told, outcome: "Stopped", why: told.reason };
+  const { isOutdated = false, ...told } = stop ?? { reason: Reason.JobGone, message };
+  if (!FAILURES.includes(told.reason)) return { ...told, outcome: "Stopped", why: told.reason };
+  const failed = { ...told, failure: at, outcome: "Failed", why: told.reason } as const;
+  return isOutdated ? { ...failed, restart: "atOnce" } : failed;
 }
 
 export function resultOfJob(run: Run, job: JobView, at: number): Result {
@@ -78,13 +81,21 @@ export function withEvidence(told: Result, pods: Evidence): Result {
   // The run that has replaced it does the work again, as the policy says.
   if (told.why === Reason.Replaced) return told;
   if (told.outcome === "Stopped") return { ...told, ...evidenceOfStop(pods) };
-  // The end for which it was stopped has gone with its Job, and this replica may not have seen that pod.
+  // The pod for which it was stopped has gone with its Job, and this replica may not have seen that pod.
   if (told.why === Reason.MayHaveFinished && !isInDoubt(pods.work))
-    return { ...told, work: "Interrupted" };
+    return { ...told, work: "Unknown" };
+  if (pods.work === "Unstarted" && RETRY_LIMITS.includes(told.why)) return unstarted(told, pods);
   // A kubelet writes no status while it pulls the second image, so the first container may have worked in a pod that looked unstarted.
   const hasRun = pods.work === "Finished" || pods.work === "Interrupted";
   const why = told.why === Reason.NeverStarted && hasRun ? Reason.MayHaveFinished : told.why;
   return { ...told, ...pods, why };
+}
+
+function unstarted(told: Result, pods: Evidence): Result {
+  const { name, eviction = "has ended" } = pods.pod ?? {};
+  const message = `${name === undefined ? "its pod" : `pod ${name}`} ${eviction}, and the program had not started`;
+  const reason = Reason.NeverStarted;
+  return { ...told, ...pods, reason, message, why: reason, restart: "later" };
 }
 
 /** A person has ended the run, so it raises no alert. But its pod may have finished within the grace period, and a retry must not repeat that. */

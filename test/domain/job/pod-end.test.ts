@@ -1,6 +1,7 @@
 /** The states of pods that test/run-locks/pod-ends.ts does not have. */
 import { expect, it } from "vitest";
-import { doubtOfSuccess, reportOf, workOfRun } from "../../../src/domain/job/pod-end.ts";
+import { doubtOfSuccess, workOfRun } from "../../../src/domain/job/pod-end.ts";
+import { reportOf } from "../../../src/domain/job/pod-report.ts";
 
 const exited = (exitCode: number, reason = "Error") => ({ terminated: { exitCode, reason } });
 const LOST = exited(137, "ContainerStatusUnknown");

@@ -1,7 +1,7 @@
 import { expect, it } from "vitest";
 import { keptOfJob } from "../../../src/controller/caches/kept.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
-import { reportOf, type PodReport } from "../../../src/domain/job/pod-end.ts";
+import { reportOf, type PodReport } from "../../../src/domain/job/pod-report.ts";
 import { podFailuresOf } from "../../../src/domain/job/pod-failures.ts";
 import { aJob } from "../../../tools/samples/objects.ts";
 

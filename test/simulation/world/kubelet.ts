@@ -48,8 +48,12 @@ interface Sandbox {
   /** The container that the pod waits for; undefined when it has ended. */
   active: "init" | "main" | undefined;
   states: Partial<Record<Name, object>>;
+  /** No container has been created. */
+  isWaiting?: boolean;
   isCutOff?: boolean;
   restarts?: number;
+  /** How the main container has ended before its last restart, if the kubelet has made that up. */
+  lastState?: object;
 }
 
 export const isTerminal = ({ status }: Pod): boolean =>
@@ -97,21 +101,27 @@ export function startKubelet(stage: Stage) {
   function write(pod: Pod, status: object, manager = "kubelet"): void {
     const now = current(pod);
     if (now === undefined) return;
-    const managedFields = [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }];
+    const fieldsV1 = { "f:status": { "f:phase": {} } };
+    const managedFields = [{ manager, time: stamp(time.now), fieldsV1 }];
     const metadata = { ...now.metadata, managedFields };
     api.update("pods", {
       ...now,
       metadata,
-      status: { ...now.status, ...status },
+      status: { startTime: stamp(time.now), ...now.status, ...status },
     });
   }
 
-  function report(
-    { pod, states, isCutOff, restarts: restartCount = 0 }: Sandbox,
-    phase: string,
-  ): void {
+  function report(sandbox: Sandbox, phase: string): void {
+    const { pod, states, isCutOff, lastState, restarts: restartCount = 0 } = sandbox;
+    const statusOf = (name: Name, state: object) => ({
+      name,
+      state,
+      restartCount,
+      ...(!("waiting" in state) && { containerID: `containerd://${name}` }),
+      ...(name === "main" && lastState && { lastState }),
+    });
     const of = (...names: Name[]) =>
-      names.flatMap((name) => (states[name] ? [{ name, state: states[name], restartCount }] : []));
+      names.flatMap((name) => (states[name] ? [statusOf(name, states[name])] : []));
     if (!isCutOff)
       write(pod, {
         phase,
@@ -137,7 +147,8 @@ export function startKubelet(stage: Stage) {
     sandbox.active = undefined;
     states[name] = exited(code, reason);
     if (states.sidecar) states.sidecar = exited(codeOnTerm(work.sidecar!));
-    const proxyCode = states.proxy && !isWanted(sandbox.pod) ? codeOnTerm(work.proxy!) : 0;
+    const isStopped = states.proxy && !isWanted(sandbox.pod);
+    const proxyCode = isStopped ? codeOnTerm(work.proxy!) : Number(work.proxy?.fails === true);
     if (states.proxy) states.proxy = exited(proxyCode);
     report(sandbox, name === "main" && code === 0 && proxyCode === 0 ? "Succeeded" : "Failed");
   }
@@ -174,8 +185,8 @@ export function startKubelet(stage: Stage) {
   function terminate(pod: Pod): void {
     const sandbox = sandboxes.get(pod.metadata.uid);
     if (sandbox?.isCutOff === true) return;
-    time.after(sandbox?.work.stopsMs ?? IDLE_STOP_MS, () => {
-      if (sandbox === undefined)
+    time.after(sandbox?.isWaiting === false ? sandbox.work.stopsMs : IDLE_STOP_MS, () => {
+      if (sandbox === undefined || sandbox.isWaiting === true)
         return write(pod, {
           phase: "Failed",
           containerStatuses: [{ name: "main", state: NOT_FOUND }],
@@ -187,6 +198,17 @@ export function startKubelet(stage: Stage) {
         note(sandbox, program.onTerm === "finishes" ? "finished" : "quit");
       end(sandbox, active, codeOnTerm(program));
     });
+  }
+
+  function restartAfterReboot({
+    pod,
+    restarts = 0,
+    work: { disruption: _, ...work },
+  }: Sandbox): void {
+    const { state: lastState } = ON_RETURN.reboot.containerStatuses[0]!;
+    const sandbox: Sandbox = { pod, work, active: undefined, states: {}, isWaiting: false };
+    sandboxes.set(pod.metadata.uid, Object.assign(sandbox, { lastState, restarts: restarts + 1 }));
+    run(sandbox, "main");
   }
 
   function disrupt(sandbox: Sandbox, how: Disruption): void {
@@ -217,6 +239,8 @@ export function startKubelet(stage: Stage) {
     }
     sandbox.isCutOff = true;
     note(sandbox, "lost");
+    if (how === "reboot" && pod.spec?.restartPolicy === "OnFailure")
+      return void time.after(RETURN_MS, () => isWanted(pod) && restartAfterReboot(sandbox));
     if (how === "reboot" || how === "emptied" || how === "rejected")
       return void time.after(RETURN_MS, () => write(pod, { phase: "Failed", ...ON_RETURN[how] }));
     if (how === "nodeDeleted") {
@@ -254,11 +278,20 @@ export function startKubelet(stage: Stage) {
           return write(pod, { containerStatuses: [{ name: "main", state }] });
         }
         const work = workOf();
+        const { disruption, waitsMs, isRefused } = work;
+        if (isRefused) return write(pod, { phase: "Failed", reason: "OutOfcpu" });
         const states = { main: { waiting: { reason: "PodInitializing" } } };
-        const sandbox: Sandbox = { pod, work, active: undefined, states };
+        const sandbox: Sandbox = { pod, work, active: undefined, states, isWaiting: true };
         sandboxes.set(pod.metadata.uid, sandbox);
-        run(sandbox, work.init ? "init" : "main");
-        const { disruption } = work;
+        function begin(): void {
+          sandbox.isWaiting = false;
+          run(sandbox, work.init ? "init" : "main");
+        }
+        if (waitsMs === undefined) begin();
+        else {
+          report(sandbox, "Pending");
+          time.after(waitsMs, () => (sandbox.isCutOff ?? isWanted(pod)) && begin());
+        }
         if (disruption) time.after(disruption.afterMs, () => disrupt(sandbox, disruption.how));
       });
     },

@@ -15,6 +15,8 @@ const LAST_RETRY_MS = 60_000;
 const DEFAULT_BACKOFF_LIMIT = 6;
 /** From a failed pod to its replacement. It doubles with each failure. */
 const REPLACEMENT_MS = { first: 10_000, most: 600_000 };
+/** Of a pod whose containers report no end, that time counts from when it was last ready, and so may be over. */
+const BATCH_MS = 1_000;
 
 interface JobSpec {
   suspend?: boolean;
@@ -43,6 +45,14 @@ function ownerOf({ metadata }: Pod): Job {
 
 const hasEnded = ({ status }: Job): boolean =>
   status?.conditions?.some(({ type }) => type !== "FailureTarget") === true;
+
+const limitOf = ({ spec }: Job): number =>
+  (spec as unknown as JobSpec).backoffLimit ?? DEFAULT_BACKOFF_LIMIT;
+
+const restartsOf = ({ status }: Pod): number => status?.containerStatuses?.[0]?.restartCount ?? 0;
+
+const isWrittenOff = (pod: Pod): boolean =>
+  isTerminal(pod) && pod.status?.containerStatuses?.[0]?.state?.running !== undefined;
 
 const deadlineOf = (job: Job | undefined): number | undefined =>
   (job?.spec as JobSpec | undefined)?.activeDeadlineSeconds;
@@ -145,8 +155,7 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
    */
   function count(job: Job, pods: readonly Pod[], reason?: string): void {
     const { uid } = job.metadata;
-    const { parallelism = 1, backoffLimit = DEFAULT_BACKOFF_LIMIT } =
-      job.spec as unknown as JobSpec;
+    const { parallelism = 1 } = job.spec as unknown as JobSpec;
     let { succeeded = 0, failed = 0 } = job.status ?? {};
     function add({ metadata, status }: Pod): void {
       if (counted.has(metadata.uid)) return;
@@ -155,7 +164,7 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
       else failed++;
     }
     pods.forEach(add);
-    const why = reason ?? (failed > backoffLimit ? BACKOFF : undefined);
+    const why = reason ?? (failed > limitOf(job) ? BACKOFF : undefined);
     if (why !== undefined && !failures.has(uid)) failures.set(uid, why);
     const failure = failures.get(uid);
     const stopped = failure === undefined ? [] : livePodsOf(job);
@@ -173,7 +182,16 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
       ...(isReplaced && { active: active || null, ready: active }),
     });
     const { first, most } = REPLACEMENT_MS;
-    if (isReplaced) time.after(Math.min(first * 2 ** (failed - 1), most), () => createPod(job));
+    const backOffMs = Math.min(first * 2 ** (failed - 1), most);
+    if (isReplaced)
+      time.after(pods.some(isWrittenOff) ? BATCH_MS : backOffMs, () => createPod(job));
+  }
+
+  function applyLimit(patched: Job): void {
+    const job = current("jobs", patched);
+    if (job === undefined || hasEnded(job)) return;
+    if ((job.status?.failed ?? 0) > limitOf(job)) return count(job, []);
+    for (const pod of livePodsOf(job)) if (restartsOf(pod) > 0) sync(pod);
   }
 
   function finish(job: Job, failure: string | undefined, counts: object): void {
@@ -195,11 +213,7 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
   function sync(pod: Pod): void {
     const job = current("jobs", ownerOf(pod));
     if (job === undefined || hasEnded(job)) return;
-    const {
-      podFailurePolicy,
-      podReplacementPolicy,
-      backoffLimit = DEFAULT_BACKOFF_LIMIT,
-    } = job.spec as unknown as JobSpec;
+    const { podFailurePolicy, podReplacementPolicy } = job.spec as unknown as JobSpec;
     const isDeleted = pod.metadata.deletionTimestamp !== undefined;
     const isOver = isTerminal(pod) || current("pods", pod) === undefined;
     if (
@@ -212,10 +226,8 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
     const waitsForEnd = podFailurePolicy !== undefined || podReplacementPolicy === "Failed";
     if (isDeleted && !isOver && waitsForEnd) return;
     if (pod.status?.phase === "Succeeded") return count(job, [pod]);
-    if (!isDeleted && !isOver) {
-      const { restartCount = 0 } = pod.status?.containerStatuses?.[0] ?? {};
-      return restartCount >= backoffLimit ? count(job, [pod], BACKOFF) : undefined;
-    }
+    if (!isDeleted && !isOver)
+      return restartsOf(pod) >= limitOf(job) ? count(job, [pod], BACKOFF) : undefined;
     const { exitCode = 0 } = pod.status?.containerStatuses?.[0]?.state?.terminated ?? {};
     const isFinal = podFailurePolicy?.rules.some(({ onExitCodes }) =>
       onExitCodes.values.includes(exitCode),
@@ -243,6 +255,8 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
 
   api.on<Job>("jobs", ({ before, after }) => {
     if (before === undefined) time.after(SYNC_MS, () => createPod(after!));
+    else if (after && limitOf(after) !== limitOf(before))
+      time.after(SYNC_MS, () => applyLimit(after));
     const seconds = deadlineOf(after);
     if (seconds === undefined || seconds === deadlineOf(before)) return;
     const end = Date.parse(after!.status?.startTime ?? stamp(time.now)) + seconds * 1000;
@@ -250,11 +264,11 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
   });
   api.on<Pod>("pods", ({ before, after }) => {
     if (after?.metadata.ownerReferences === undefined) return;
-    const { phase, containerStatuses } = after.status ?? {};
+    const { phase } = after.status ?? {};
     if (phase === "Running" && before?.status?.phase !== phase)
       setStatus("jobs", ownerOf(after), { ready: 1 });
     if (isTerminal(after)) ended.set(after.metadata.uid, after);
-    const isRestarted = (containerStatuses?.[0]?.restartCount ?? 0) > 0;
+    const isRestarted = restartsOf(after) > 0;
     if (isTerminal(after) || isRestarted || after.metadata.deletionTimestamp !== undefined)
       time.after(SYNC_MS, () => sync(ended.get(after.metadata.uid) ?? after));
   });
