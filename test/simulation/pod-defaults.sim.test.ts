@@ -140,24 +140,6 @@ it("a run that waits for a pod on a lost node says so, and is in doubt once that
     expect([degradedOf(w), await statesOf(w, "bill")]).toEqual([undefined, ["InDoubt"]]);
   }));
 
-it.each([
-  [{}, 1, "InDoubt"],
-  [{ backoffLimit: 6 }, 2, "Done"],
-])(
-  "if the node is deleted under a Job with %j, it bills %i times, and is %s",
-  (job, times, state) =>
-    withBill(
-      { job },
-      { seconds: 30, disruption: { how: "nodeDeleted", afterMs: 5_000 } },
-      async (w) => {
-        await w.until("12:01:03");
-        w.pods("bill", {});
-        await w.until("12:10:00");
-        expect([billed(w), await statesOf(w, "bill")]).toEqual([times, [state]]);
-      },
-    ),
-);
-
 it("a program that exits with an error is not started again, and its run is listed", () =>
   withBill({}, { seconds: 5, fails: true }, async (w) => {
     await w.until("12:03:00");

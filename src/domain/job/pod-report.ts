@@ -84,7 +84,9 @@ export function reportOf(pod: DetailedPod): PodReport {
     work: isUnstarted ? "Unstarted" : work,
     wasAdmitted: hasContainerStatuses(status),
     isRefused,
-    isRestartedInDoubt: main !== undefined && isRestartedInDoubt(main),
+    // The kubelet also makes up a last state when it has removed the containers of a deleted pod.
+    isRestartedInDoubt:
+      main !== undefined && metadata.deletionTimestamp === undefined && isRestartedInDoubt(main),
     hasMainFailed: hasMainFailed(pod),
     restarts: programStatuses(pod).reduce((sum, one) => sum + (one?.restartCount ?? 0), 0),
     codes: codes.slice(0, MOST_DETAILS),

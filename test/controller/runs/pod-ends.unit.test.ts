@@ -75,7 +75,8 @@ it.each([
 ])("a pod that has succeeded %s its deletion", async (_, resourceVersion, work) => {
   const pod = { ...podOf("a", 0), status: { phase: "Succeeded" } };
   const versionWith = (more: object) => ({ ...pod, metadata: { ...pod.metadata, ...more } });
-  const { ends, client } = replicaOf({ ...aJob(), status: { succeeded: 1 } as never }, [
+  const metadata = { ...REF, annotations: { "lockedcron.io/check-pods": "true" } };
+  const { ends, client } = replicaOf({ metadata, status: { succeeded: 1 } as never }, [
     ...(resourceVersion ? [versionWith({ resourceVersion })] : []),
     versionWith({ deletionTimestamp: "2026-01-01T12:00:00Z" }),
   ]);
@@ -88,7 +89,8 @@ it.each([
 const SUCCEEDED = { phase: "Succeeded" };
 
 it.each([
-  ["a finished pod after a failed one", [{ phase: "Failed" }, SUCCEEDED], 1, true],
+  ["a finished pod after a failed one", [podOf("", 1).status, SUCCEEDED], 1, true],
+  ["a finished pod after a lost one", [{ phase: "Failed" }, SUCCEEDED], 1, false],
   ["a pod that still runs", [{ phase: "Running" }, SUCCEEDED], 1, false],
   ["an interrupted pod", [{ ...SUCCEEDED, reason: "Evicted" }], 1, false],
   ["fewer pods than the Job counts", [SUCCEEDED], 2, false],
@@ -98,23 +100,47 @@ it.each([
   expect(await ends.showSuccess(aJobView({ ...REF, succeededPods }))).toBe(shows);
 });
 
+const at = (second: number) => `2026-01-01T12:00:${second}Z`;
+const ran = (from: number, to: number) => ({
+  terminated: { exitCode: 0, startedAt: at(from), finishedAt: at(to) },
+});
+const PROBE = { livenessProbe: {} };
+const HOOK = { lifecycle: { postStart: {} } };
+
+/** The program has run from :20 to :30, after a start that ended at :20. Its proxy has ended at :35. */
 it.each([
-  ["a", "Container main failed liveness probe", false],
-  ["a", "Container main failed startup probe", false],
-  ["a", "Container main failed liveness probe, will be restarted", true],
-  ["a", "Container istio-proxy failed liveness probe", true],
-  ["a", "Stopping container main", false],
-  ["a", "Stopping container sidecar", true],
-  ["other", "Container main failed liveness probe", true],
+  ["main", 25, 1, PROBE, false],
+  ["main", 30, 1, HOOK, false],
+  ["main", 20, 2, HOOK, false],
+  ["main", 20, 1, PROBE, true],
+  ["main", 15, 1, PROBE, true],
+  ["main", 25, 1, {}, true],
+  ["proxy", 25, 1, PROBE, false],
+  ["proxy", 30, 1, PROBE, true],
+  ["istio-proxy", 25, 1, PROBE, true],
 ])(
-  "after the event of pod %s that says %j, pod a is a success: %s",
-  async (uid, message, shows) => {
-    const spec = { containers: [{ name: "main", livenessProbe: {} }] };
-    const { ends, client } = replicaOf(aJob(), [], [{ ...podOf("a", 0), spec, status: SUCCEEDED }]);
+  "after a stop of %s at :%i, which is number %i, a pod with %j is a success: %s",
+  async (container, second, count, fields, shows) => {
+    const spec = { containers: [{ name: "main", ...fields }, { name: "proxy" }] };
+    const containerStatuses = [
+      { name: "main", state: ran(20, 30), lastState: ran(10, 20) },
+      { name: "proxy", state: ran(10, 35) },
+    ];
+    const pod = { ...podOf("a", 0), spec, status: { ...SUCCEEDED, containerStatuses } };
+    const eventOf = (uid: string, name: string, when: number) => ({
+      involvedObject: { uid, fieldPath: `spec.containers{${name}}` },
+      lastTimestamp: at(when),
+      count,
+    });
+    const { ends, client } = replicaOf(aJob(), [], [pod]);
     const listPods = client.list;
     client.list = async (type, selection) =>
       type === resources.events
-        ? { items: [{ involvedObject: { uid }, message }] }
+        ? {
+            items: [eventOf("a", container, second), eventOf("other", "main", 25)].map(
+              selection.map,
+            ),
+          }
         : listPods(type, selection);
     expect(await ends.showSuccess(aJobView({ ...REF, succeededPods: 1 }))).toBe(shows);
   },

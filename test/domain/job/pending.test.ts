@@ -58,6 +58,7 @@ describe("a run waits", () => {
       hasBegun: false,
       isRefused: false,
       failsToStart: false,
+      isBlocked: false,
     });
   });
 
@@ -138,6 +139,21 @@ describe("a new template", () => {
     ],
   ])("ends no run %s", (_, pods, fields) => {
     expect(mayEnd(pods, fields)).toBe(false);
+  });
+
+  const unschedulable = aPod({
+    conditions: [{ type: "PodScheduled", status: "False", reason: "Unschedulable" }],
+  });
+  const creating = withContainer(waitsWith("ContainerCreating"));
+
+  it.each([
+    ["that no node can take", unschedulable, [], true],
+    ["whose volume is missing", creating, ["FailedMount"], true],
+    ["that pulls its image", creating, [], false],
+  ])("replaces a pod %s, if the run then starts again", (_, pod, reasons, isBlocked) => {
+    const warnings = reasons.map((reason) => ({ ...refusal, reason }));
+    const found = pendingOf({ ...job, firstPods: 1 }, [pod], warnings, NOON);
+    expect(found).toMatchObject({ isBlocked, failsToStart: false });
   });
 
   it("ends no run that has no pod for an unknown reason", () => {

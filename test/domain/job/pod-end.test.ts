@@ -1,7 +1,7 @@
 /** The states of pods that test/run-locks/pod-ends.ts does not have. */
 import { expect, it } from "vitest";
 import { doubtOfSuccess, workOfRun } from "../../../src/domain/job/pod-end.ts";
-import { reportOf } from "../../../src/domain/job/pod-report.ts";
+import { reportOf, withOtherVersion } from "../../../src/domain/job/pod-report.ts";
 
 const exited = (exitCode: number, reason = "Error") => ({ terminated: { exitCode, reason } });
 const LOST = exited(137, "ContainerStatusUnknown");
@@ -20,7 +20,9 @@ function podOf(containers: Record<string, object>, more: Record<string, unknown>
       uid,
       deletionTimestamp,
       deletionGracePeriodSeconds,
-      managedFields: [{ manager, fieldsV1: { "f:status": { "f:phase": {} } } }],
+      managedFields: [
+        { manager, time: "2026-01-01T12:00:00Z", fieldsV1: { "f:status": { "f:phase": {} } } },
+      ],
     },
     spec: {
       nodeName: "node",
@@ -50,6 +52,13 @@ const disrupted = (reason: string) => ({
   conditions: [{ type: "DisruptionTarget", status: "True", reason }],
 });
 const manager = "kube-controller-manager";
+const refusedSince = (time: string) =>
+  podOf(
+    { main: {} },
+    { reason: "OutOfcpu", startTime: `2026-01-01T${time}Z`, containerStatuses: [] },
+  );
+const exitedWith255 = (runtime: string, reason: string) =>
+  podOf({ main: { state: exited(255, reason), containerID: `${runtime}://c` } });
 
 it.each([
   [
@@ -63,6 +72,23 @@ it.each([
     "Unfinished",
   ],
   ["the kubelet has refused the pod", podOf({ main: {} }, { reason: "OutOfcpu" }), "Unknown"],
+  ["the refusal is the kubelet's first status", refusedSince("11:59:59"), "Unstarted"],
+  ["a rebooted kubelet has refused the pod", refusedSince("11:59:30"), "Unknown"],
+  [
+    "a restarted kubelet has refused a pod that it had just accepted",
+    withOtherVersion(refusedSince("11:59:59"), podOf(WAITING, { phase: "Pending" })),
+    "Unknown",
+  ],
+  [
+    "an init container has run",
+    podOf(WAITING, {
+      initContainerStatuses: [{ name: "dump", containerID: "c", state: exited(0) }],
+    }),
+    "Unfinished",
+  ],
+  ["containerd has seen the exit code 255", exitedWith255("containerd", "Error"), "Unfinished"],
+  ["containerd has made 255 up", exitedWith255("containerd", "Unknown"), "Unknown"],
+  ["CRI-O reports 255", exitedWith255("cri-o", "Error"), "Unknown"],
   [
     "the kubelet has refused the pod, and then ended it",
     podOf({ main: { state: LOST } }, { reason: "NodeAffinity" }),
@@ -71,7 +97,7 @@ it.each([
   [
     "the kubelet has evicted the pod before its start",
     podOf({ main: { state: LOST } }, { reason: "Evicted", ...disrupted("TerminationByKubelet") }),
-    "Unfinished",
+    "Unstarted",
   ],
   [
     "an unreachable node returns without the container",
@@ -118,7 +144,7 @@ it.each([
   [
     "a built-in kubelet has failed the pod",
     podOf(WAITING, { manager: "k3s", conditions: [{ reason: "PodFailed" }] }),
-    "Unfinished",
+    "Unstarted",
   ],
   ["the pod was last seen without a node", reportOf({ metadata: { uid: "a" } } as never), "Unseen"],
 ])("%s", (_, pod, work) => expect(workOfRun(jobOf(1), [pod])).toBe(work));
@@ -170,9 +196,14 @@ const succeeded = (more = {}) =>
     { phase: "Succeeded", ...more },
   );
 const DRAINED = succeeded({ uid: "b", deletionTimestamp: "2026-01-01T12:00:01Z" });
+const CHECKED = { "lockedcron.io/check-pods": "true" };
 const complete = (count: number, metadata = {}, reason = "CompletionsReached") =>
-  ({ metadata, status: { succeeded: count, conditions: [{ reason }] } }) as never;
-const storing = (end: string) => complete(1, { annotations: { "lockedcron.io/pod.b": end } });
+  ({
+    metadata: { annotations: CHECKED, ...metadata },
+    status: { succeeded: count, conditions: [{ reason }] },
+  }) as never;
+const storing = (end: string) =>
+  complete(1, { annotations: { ...CHECKED, "lockedcron.io/pod.b": end } });
 
 it.each([
   ["its pod has finished", complete(1), [succeeded()], undefined],
@@ -214,6 +245,86 @@ it.each([
   ],
 ])("the doubt about a complete Job when %s", (_, job, pods, doubt) => {
   expect(doubtOfSuccess(job, pods)).toBe(doubt);
+});
+
+const IGNORING = {
+  podFailurePolicy: {
+    rules: [{ action: "Ignore", onPodConditions: [{ type: "DisruptionTarget" }] }],
+  },
+};
+const failedPod = (state: object, more = {}) => podOf({ main: { state } }, { uid: "b", ...more });
+const RAN_ON = { running: {} };
+
+it.each([
+  ["has failed", {}, 1, [failedPod(exited(1))], undefined],
+  ["was lost", {}, 1, [failedPod(RAN_ON, { manager })], "Repeated"],
+  ["is gone unseen", {}, 1, [], "Repeated"],
+  ["ran in another cluster", { managedBy: "multikueue" }, 1, [], "Repeated"],
+  [
+    "was lost and ignored",
+    IGNORING,
+    0,
+    [failedPod(RAN_ON, disrupted("DeletionByPodGC"))],
+    "Repeated",
+  ],
+  [
+    "was drained and ignored",
+    IGNORING,
+    0,
+    [failedPod(exited(143), disrupted("Eviction"))],
+    undefined,
+  ],
+  [
+    "was lost, with TerminatingOrFailed",
+    { podReplacementPolicy: "TerminatingOrFailed" },
+    1,
+    [failedPod(RAN_ON)],
+    undefined,
+  ],
+])("the doubt about a success after a pod that %s", (_, more, failed, pods, doubt) => {
+  const spec = { podReplacementPolicy: "Failed", ...more };
+  // Without the annotation, as for a template that writes podReplacementPolicy: Failed.
+  const job = { metadata: {}, spec, status: { succeeded: 1, failed } } as never;
+  expect(doubtOfSuccess(job, [...pods, succeeded()])).toBe(doubt);
+});
+
+const sandbox = (status: string, time: string) => ({
+  conditions: [
+    { type: "PodReadyToStartContainers", status, lastTransitionTime: `2026-01-01T${time}Z` },
+  ],
+});
+const ranUntilNoon = (more: object) =>
+  podOf(
+    {
+      main: {
+        state: {
+          terminated: {
+            exitCode: 0,
+            startedAt: "2026-01-01T11:00:00Z",
+            finishedAt: "2026-01-01T12:00:00Z",
+          },
+        },
+      },
+    },
+    { phase: "Succeeded", ...more },
+  );
+const runningWith = (more: object) =>
+  podOf({ main: { state: RAN_ON } }, { phase: "Running", ...more });
+
+it.each([
+  ["after its program", "12:00:01", [sandbox("True", "11:00:00")], "Finished"],
+  ["in the same second", "12:00:00", [sandbox("True", "11:00:00")], "Finished"],
+  ["before its program", "11:59:58", [], "Interrupted"],
+  ["while its program ran", "12:00:00", [sandbox("False", "12:00:00")], "Interrupted"],
+  [
+    "once, before a restart",
+    "12:00:01",
+    [sandbox("False", "11:00:00"), sandbox("True", "11:00:00")],
+    "Finished",
+  ],
+])("a pod whose sandbox has ended %s, at %s", (_, time, earlier, work) => {
+  const versions = [...earlier.map(runningWith), ranUntilNoon(sandbox("False", time))];
+  expect(versions.reduce((older, newer) => withOtherVersion(newer, older)).work).toBe(work);
 });
 
 const evictedAt = (time: string) => ({

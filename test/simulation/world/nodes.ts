@@ -36,6 +36,8 @@ interface JobSpec {
   };
 }
 
+const UNSCHEDULABLE = { type: "PodScheduled", status: "False", reason: "Unschedulable" };
+
 const BACKOFF = "BackoffLimitExceeded";
 
 function ownerOf({ metadata }: Pod): Job {
@@ -125,7 +127,10 @@ export function startNodes(stage: Stage, workOf: (job: Job) => Work) {
           ownerReferences: [owner],
         },
         spec: { ...template.spec, nodeName },
-        status: { phase: "Pending" },
+        status: {
+          phase: "Pending",
+          ...(nodeName === undefined && { conditions: [UNSCHEDULABLE] }),
+        },
       } as unknown as Stored) as Pod;
       if (nodeName) kubelet.start(pod, template.spec.containers[0]?.image, () => workOf(job));
     }

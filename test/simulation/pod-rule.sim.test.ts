@@ -1,0 +1,200 @@
+/** Whether a program starts again depends on how its pod has ended. The verdict comes from what the programs have finished. */
+import { describe, expect, it } from "vitest";
+import type { Event, Job } from "../../src/api/types.ts";
+import type { Disruption, Work } from "./plan.ts";
+import { statesOf } from "./requests/open-times.ts";
+import { withJobs, type World } from "./requests/world.ts";
+import { MISSING_IMAGE } from "./world/kubelet.ts";
+import { podSpecWith } from "./world/spec.ts";
+
+interface Written {
+  spec?: object;
+  job?: object;
+  pod?: object;
+}
+
+const templateOf = ({ job, pod }: Written) => ({
+  spec: { ...job, template: { spec: { ...podSpecWith("bill:1"), ...pod } } },
+});
+
+/** The job is due at 12:01. Its first pods do `first`, and each later one finishes in 20 seconds. */
+function withBill(written: Written, first: Partial<Work>[], play: (w: World) => Promise<unknown>) {
+  const bill = {
+    schedule: "1 12 * * *",
+    concurrencyPolicy: undefined,
+    jobTemplate: templateOf(written),
+    ...written.spec,
+  };
+  const left = [...first];
+  const workOf = () => ({ lastsMs: 20_000, stopsMs: 100, fails: false, ...left.shift() });
+  return withJobs({ bill }, play, { workOf });
+}
+
+const all = <T>({ api }: World, plural: string) => [...api.table(plural).objects.values()] as T[];
+const finished = ({ stage }: World) =>
+  stage.programs.filter(({ what }) => what === "finished").length;
+const isListed = async (w: World) => (await w.ask("list --problems")).includes("bill");
+const verdictOf = async (w: World) => [
+  finished(w),
+  ...(await statesOf(w, "bill")),
+  await isListed(w),
+];
+const DONE = [1, "Done", false];
+
+const hit = (how: Disruption): Partial<Work> => ({ disruption: { how, afterMs: 5_000 } });
+const EVICTED = { waitsMs: 60_000, ...hit("drain") };
+const REFUSED = { isRefused: true };
+const FAILS = { lastsMs: 1_000, fails: true };
+const ON_FAILURE = { pod: { restartPolicy: "OnFailure" } };
+const TWO_RETRIES = { job: { backoffLimit: 2 } };
+const RETRY = { spec: { retry: { limit: 1, delaySeconds: 10 } } };
+const NEEDS_EACH = { spec: { concurrencyPolicy: "Queue", pauseAfterFailures: 1 } };
+
+describe("a program that has never started", () => {
+  it.each([
+    ["evicted", {}, EVICTED],
+    ["preempted", NEEDS_EACH, { ...EVICTED, ...hit("preemption") }],
+    ["refused", { job: { backoffLimit: 0 } }, REFUSED],
+  ])("starts again if its pod was %s, and that is no failure", (_, written, first) =>
+    withBill(written, [first, first], async (w) => {
+      await w.until("12:01:12");
+      expect(await isListed(w)).toBe(false);
+      await w.until("12:05:00");
+      expect(await verdictOf(w)).toEqual(DONE);
+      expect(w.times("bill")).toEqual(["12:01", "12:01", "12:01"]);
+      expect(w.get("bill").status?.lastFailureTime).toBeUndefined();
+      expect(all<Event>(w, "events").filter(({ type }) => type === "Warning")).toEqual([]);
+    }),
+  );
+
+  it("fails after six restarts, and the status names the refusal", () =>
+    withBill({}, Array(20).fill(REFUSED), async (w) => {
+      await w.until("12:40:00");
+      expect([await verdictOf(w), w.times("bill").length]).toEqual([[0, "Failed", true], 7]);
+      expect(w.get("bill").status?.consecutiveFailures).toBe(1);
+      expect(await w.ask("status bill -o wide")).toContain("OutOfcpu");
+    }));
+
+  it("uses up no automatic retry, and the program counts only its own attempts", () =>
+    withBill(RETRY, [REFUSED, FAILS, REFUSED], async (w) => {
+      const attempts: unknown[] = [];
+      w.api.on<Job>("jobs", ({ before, after }) => {
+        if (!before)
+          attempts.push(/LOCKEDCRON_TRY","value":"(\d)/.exec(JSON.stringify(after))?.[1]);
+      });
+      await w.until("12:05:00");
+      expect([await verdictOf(w), attempts]).toEqual([DONE, ["1", "1", "2", "2"]]);
+    }));
+
+  it("gets no further start if it then fails", () =>
+    withBill({}, [REFUSED, FAILS], async (w) => {
+      await w.until("12:10:00");
+      expect([await verdictOf(w), w.times("bill").length]).toEqual([[0, "Failed", true], 2]);
+    }));
+
+  it("starts again after a trigger of a suspended job, for which --wait waits", () =>
+    withBill({ spec: { suspend: true } }, [REFUSED], async (w) => {
+      await w.ask("trigger bill --wait");
+      expect(finished(w)).toBe(1);
+    }));
+
+  it("stays stopped if a person stops the run before its restart", () =>
+    withBill({}, [REFUSED], async (w) => {
+      await w.until("12:01:05");
+      await w.ask("stop bill");
+      await w.until("12:05:00");
+      expect([finished(w), w.times("bill").length]).toEqual([0, 1]);
+    }));
+
+  it("does not start again if its Ledger was lost meanwhile", () =>
+    withBill({}, [{ ...EVICTED, disruption: { how: "drain", afterMs: 50_000 } }], async (w) => {
+      await w.until("12:01:05");
+      w.api.delete("ledgers", w.keyOf("bill"));
+      await w.until("12:05:00");
+      expect([finished(w), await isListed(w)]).toEqual([0, true]);
+    }));
+
+  it.each([
+    ["an image", podSpecWith(MISSING_IMAGE)],
+    ["a node", { nodeSelector: { pool: "none" } }],
+  ])("is replaced as soon as the template no longer lacks %s", (_, pod) =>
+    withBill({ pod }, [], async (w) => {
+      await w.until("12:20:00");
+      w.edit("bill", { jobTemplate: templateOf({ pod: { nodeSelector: null } }) });
+      await w.until("12:21:30");
+      expect(await verdictOf(w)).toEqual(DONE);
+    }),
+  );
+});
+
+describe("a program that has ended with an error", () => {
+  it.each([
+    ["backoffLimit", TWO_RETRIES, [FAILS, hit("drain")]],
+    ["OnFailure", ON_FAILURE, [hit("preemption")]],
+    ["spec.retry", RETRY, [{ ...FAILS, exitCode: 255 }]],
+  ])("is repeated as %s says", (_, written, first) =>
+    withBill(written, first, async (w) => {
+      await w.until("12:05:00");
+      expect(await verdictOf(w)).toEqual(DONE);
+    }),
+  );
+});
+
+describe("a program that may have finished", () => {
+  const SIDECAR = {
+    job: { backoffLimit: 2 },
+    pod: { containers: ["main", "logs-sidecar"].map((name) => ({ name, image: "bill:1" })) },
+  };
+  const CRASHES = { proxy: { lastsMs: 1, stopsMs: 1, fails: true } };
+  const TRUSTS_ZERO = { job: { backoffLimit: 2, podReplacementPolicy: "Failed" } };
+  const CASES: [string, Written, Partial<Work>][] = [
+    ["a lost node with OnFailure", ON_FAILURE, hit("nodeDeleted")],
+    ["a lost node with a backoffLimit", TWO_RETRIES, hit("nodeDeleted")],
+    ["a lost node with a written podReplacementPolicy Failed", TRUSTS_ZERO, hit("nodeDeleted")],
+    ["a reboot with a backoffLimit", TWO_RETRIES, hit("reboot")],
+    ["a reboot with OnFailure", ON_FAILURE, hit("reboot")],
+    ["a refusal by a rebooted kubelet", TWO_RETRIES, hit("rejected")],
+    ["a crash of its sidecar", SIDECAR, CRASHES],
+  ];
+
+  it.each(CASES)("is not repeated after %s", (_, written, first) =>
+    withBill(written, [first], async (w) => {
+      await w.until("12:10:00");
+      expect(await verdictOf(w)).toEqual([1, "InDoubt", true]);
+    }),
+  );
+
+  it.each(CASES)(
+    "is in doubt if no operator has kept Kubernetes from that after %s",
+    (_, written, first) =>
+      withBill(written, [first], async (w) => {
+        await w.until("12:01:03");
+        await w.withoutOperator(() => w.until("12:05:00"));
+        await w.until("12:10:00");
+        expect(await verdictOf(w)).toEqual([2, "InDoubt", true]);
+        expect((await w.ask("status bill -o short")).replaceAll(/\s+/g, " ")).toContain(
+          "done twice",
+        );
+      }),
+  );
+
+  it("is repeated if the template says that this does no harm", () =>
+    withBill(
+      { job: { backoffLimit: 2, podReplacementPolicy: "TerminatingOrFailed" } },
+      [hit("nodeDeleted")],
+      async (w) => {
+        await w.until("12:10:00");
+        expect(await verdictOf(w)).toEqual([2, "Done", false]);
+      },
+    ));
+
+  it("ends no other pod of its Job, whose repetition leaves a doubt", () =>
+    withBill(
+      { job: { backoffLimit: 2, parallelism: 2, completions: 2 } },
+      [hit("nodeDeleted"), { lastsMs: 300_000 }],
+      async (w) => {
+        await w.until("12:10:00");
+        expect(await verdictOf(w)).toEqual([3, "InDoubt", true]);
+      },
+    ));
+});
