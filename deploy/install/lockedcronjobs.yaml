@@ -384,7 +384,7 @@ spec:
            args: {description: "Whether it may replace the arguments of the first container. Default: false.", type: boolean}
          suspendUntil: {description: "No run starts before this time, for example 2027-01-04T06:00:00Z. Then the job resumes by itself, as onResume says. Default: runs start.", type: string, format: date-time}
          jobTemplate:
-          description: "The Job to create for each run, as in a CronJob. With restartPolicy: Never, backoffLimit is 0 unless you set it, backoffLimitPerIndex or podFailurePolicy, so a failed pod is not started again. With OnFailure or one of those fields, Kubernetes may repeat the program. Use retry to repeat it safely. podReplacementPolicy is Failed unless you set it, and ttlSecondsAfterFinished is raised to at least 300. The template may have 256 KB as JSON. Required, unless there is a cronJobRef."
+          description: "The Job to create for each run, as in a CronJob. With restartPolicy: Never, backoffLimit is 0 unless you set it, backoffLimitPerIndex or podFailurePolicy. podReplacementPolicy is Failed unless you set it. ttlSecondsAfterFinished is raised to at least 300, and terminationGracePeriodSeconds to 1. The template may have 256 KB as JSON. Required, unless there is a cronJobRef."
           properties:
            metadata:
             type: object

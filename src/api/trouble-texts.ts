@@ -154,7 +154,7 @@ export const TROUBLE: Rows = {
     "Check the clocks of the nodes, and who else writes to this Redis.",
   ],
   MayHaveFinished: [
-    "Its work may be done although its Job failed. The run is in doubt, so it is not repeated automatically.",
+    "Its work may be done although its Job failed, or done twice although its Job is complete. The run is in doubt, so it is not repeated automatically.",
     "Check its results, and [confirm or retry it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   MayHaveRun: [
@@ -174,8 +174,8 @@ export const TROUBLE: Rows = {
     "Check the date. `0 0 31 2 *` is 31 February.",
   ],
   NeverStarted: [
-    "Its pods did not start. The run has failed.",
-    "Correct what the message names. Then run `lockedcron retry NAME`. A run waits for its pods for `pendingTimeoutSeconds`, or until the template has changed and the next run is due.",
+    "Its pods did not start. Unless the message says that it starts again, the run has failed.",
+    "Correct what the message names. Then run `lockedcron retry NAME`. A run waits for its pods for `pendingTimeoutSeconds`, or until the template has changed.",
   ],
   NoBusinessDay: [
     "The job has `businessDays`, and `excludes` leaves none in 366 days. No run starts.",

@@ -374,6 +374,19 @@ export const SCENES: Readonly<Record<string, Scene>> = {
       await s.command("confirm", `--run=${triggeredJob("confirmed", "a")}`);
     },
   },
+  // Its pod is deleted before it has a node. A release that restarts no run records a failure.
+  restarted: {
+    needs: "semaphores",
+    async play(s) {
+      const template = {
+        spec: { restartPolicy: "Never", containers: [{ name: "main", image: "none" }] },
+      };
+      await s.create({ jobTemplate: { spec: { template } } });
+      await trigger(s, "a", STARTED);
+      await s.losePod();
+      await s.ledgerHas(",Failed,");
+    },
+  },
   upstream: {
     needs: "businessDays",
     async play(s) {

@@ -20,7 +20,7 @@ export interface Release extends AsyncDisposable {
 /** What the next version knows more: where it says so, and what comes behind. */
 export const NEXT: readonly (readonly [file: string, after: string, more: string])[] = [
   ["src/domain/runs/claim.ts", ": [...ledger.runs, run],\n", `    outlook: names.tick,\n`],
-  ["src/domain/runs/claim.ts", "const run: Run = { ...names,", ` outlook: "fair",`],
+  ["src/domain/runs/claim.ts", "  const run: Run = {\n", `    outlook: "fair",\n`],
   [
     "src/domain/status/status.ts",
     "    tzdata: facts.tzdata ?? tzdataVersion,\n",

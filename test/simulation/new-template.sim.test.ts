@@ -11,20 +11,21 @@ const withImage = (image: string, pod: object = {}, job: object = {}): object =>
   jobTemplate: { spec: { ...job, template: { spec: { ...podSpecWith(image), ...pod } } } },
 });
 const BROKEN = withImage(MISSING_IMAGE);
-const CORRECTED = withImage("report:2");
+const CORRECTED = withImage("report:2", { nodeSelector: null });
+const UNSCHEDULABLE = withImage("report:1", { nodeSelector: { pool: "new" } });
 /** No replica keeps a template of this size. */
 const LARGE = withImage(MISSING_IMAGE, { hostname: "x".repeat(20_000) });
 
 const hasEnded = (w: World): boolean => w.ledgerText("load").includes("NeverStarted");
 const correct = (w: World): unknown => w.edit("load", CORRECTED);
 
-async function expectEndAtNextTime(w: World, edit: (w: World) => unknown): Promise<void> {
+async function expectReplacement(w: World, edit: (w: World) => unknown): Promise<void> {
   await w.until("12:07:00");
   edit(w);
-  await w.until("12:09:59");
+  await w.until("12:07:29");
   expect(hasEnded(w)).toBe(false);
-  await w.until("12:10:15");
-  expect(hasEnded(w)).toBe(true);
+  await w.until("12:07:45");
+  expect(w.times("load")).toEqual(["12:05", "12:05"]);
 }
 
 it.each<[string, object]>([
@@ -32,24 +33,22 @@ it.each<[string, object]>([
   ["Queue", { concurrencyPolicy: "Queue" }],
   ["Allow", { concurrencyPolicy: "Allow" }],
   ["a large template", LARGE],
-])("with %s, the run fails at the next time, and that time succeeds", (_, spec) =>
+  ["a pod that no node takes", UNSCHEDULABLE],
+])("with %s, a new Job does the run 30 seconds after the correction", (_, spec) =>
   withJobs({ load: { ...BROKEN, ...spec } }, async (w) => {
-    await expectEndAtNextTime(w, correct);
-    expect(w.times("load")).toEqual(["12:05", "12:10"]);
-    expect((await w.outcomes("load")).toSorted()).toEqual(["Failed", "Succeeded"]);
+    await expectReplacement(w, correct);
+    expect(await w.outcomes("load")).toEqual(["Failed", "Succeeded"]);
+    expect(w.get("load").status?.lastFailureTime).toBeUndefined();
   }),
 );
 
-it("a corrected CronJob ends the run of its reference, whose pod a quota refuses", () =>
+it("a corrected CronJob replaces the Job of its reference, whose pod a quota refuses", () =>
   withJobs({}, async (w) => {
     w.stage.disturb({ do: "podQuota", at: 0, forMs: Infinity, until: Infinity });
     w.api.create(resources.cronJobs, { metadata: w.keyOf("load"), spec: BROKEN } as never);
     w.create("load", { cronJobRef: { name: "load" }, jobTemplate: undefined });
-    await expectEndAtNextTime(w, () =>
-      w.api.patch("cronjobs", w.keyOf("load"), { spec: CORRECTED }),
-    );
-    expect(w.times("load")).toEqual(["12:05", "12:10"]);
-    expect(w.get("load").status?.openTimes?.ranges).toMatchObject([{ count: 1, state: "Failed" }]);
+    await expectReplacement(w, () => w.api.patch("cronjobs", w.keyOf("load"), { spec: CORRECTED }));
+    expect(w.get("load").status?.openTimes?.ranges).toBeUndefined();
   }));
 
 it.each(["Forbid", "Skip"])(
@@ -62,8 +61,28 @@ it.each(["Forbid", "Skip"])(
       expect(hasEnded(w)).toBe(false);
       await w.until("12:11:33");
       expect(hasEnded(w)).toBe(true);
+      expect(w.times("load").filter((time) => time === "12:05")).toHaveLength(1);
     }),
 );
+
+it("a pod that waits for a node stays if the next run would take the place of its restart", () =>
+  withJobs({ load: { ...UNSCHEDULABLE, concurrencyPolicy: "Forbid" } }, async (w) => {
+    await w.until("12:11:00");
+    correct(w);
+    await w.until("12:14:00");
+    expect(hasEnded(w)).toBe(false);
+  }));
+
+it("in a suspended job, the new Job waits for the resume", () =>
+  withJobs({ load: BROKEN }, async (w) => {
+    await w.until("12:07:00");
+    w.edit("load", { ...CORRECTED, suspend: true });
+    await w.until("12:09:00");
+    expect(w.times("load")).toEqual(["12:05"]);
+    w.edit("load", { suspend: false });
+    await w.until("12:09:10");
+    expect(await w.outcomes("load")).toEqual(["Failed", "Succeeded"]);
+  }));
 
 function correctAfterUpgrade(w: World): void {
   const metadata = { annotations: { [TEMPLATE_HASH_ANNOTATION]: null } };
@@ -76,8 +95,6 @@ it.each<[string, object, (w: World) => unknown]>([
   ["a field beside a large template is edited", LARGE, (w) => w.edit("load", { queueLimit: 9 })],
   ["the operator restarts", BROKEN, (w) => w.withoutOperator(() => {})],
   ["an older release has made its Job", BROKEN, correctAfterUpgrade],
-  ["the job is suspended", BROKEN, (w) => w.edit("load", { ...CORRECTED, suspend: true })],
-  ["its pod waits for a node", withImage("report:1", { nodeSelector: { pool: "new" } }), correct],
   ["its Job waits in a queue", withImage(MISSING_IMAGE, {}, { suspend: true }), correct],
 ])("the run stays if %s", (_, load, act) =>
   withJobs({ load }, async (w) => {

@@ -53,6 +53,8 @@ export interface Program {
   onTerm?: "finishes" | "quits" | "hangs";
   /** With which it fails. Default: 1. */
   exitCode?: number;
+  /** Default: CRI-O, with which the exit code 255 puts a run in doubt. */
+  runtime?: "containerd";
 }
 
 /** From `nodeDeleted` on, the node is cut off first, and the program goes on. With `nodeLost`, nothing removes its pod. */

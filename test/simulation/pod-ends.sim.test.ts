@@ -31,7 +31,7 @@ const PROGRAMS: Record<Ending["pods"][number], Program> = {
   quits: { ...SLOW, onTerm: "quits", stopsMs: 1 },
   quitsLate: { ...SLOW, onTerm: "quits" },
   exits0: QUICK,
-  exits255: { ...QUICK, fails: true, exitCode: 255 },
+  exits255: { ...QUICK, fails: true, exitCode: 255, runtime: "containerd" },
   hangs: { ...SLOW, onTerm: "hangs" },
 };
 

@@ -4,7 +4,6 @@ import type { Event, Job } from "../../src/api/types.ts";
 import type { Disruption, Work } from "./plan.ts";
 import { statesOf } from "./requests/open-times.ts";
 import { withJobs, type World } from "./requests/world.ts";
-import { MISSING_IMAGE } from "./world/kubelet.ts";
 import { podSpecWith } from "./world/spec.ts";
 
 interface Written {
@@ -113,25 +112,13 @@ describe("a program that has never started", () => {
       await w.until("12:05:00");
       expect([finished(w), await isListed(w)]).toEqual([0, true]);
     }));
-
-  it.each([
-    ["an image", podSpecWith(MISSING_IMAGE)],
-    ["a node", { nodeSelector: { pool: "none" } }],
-  ])("is replaced as soon as the template no longer lacks %s", (_, pod) =>
-    withBill({ pod }, [], async (w) => {
-      await w.until("12:20:00");
-      w.edit("bill", { jobTemplate: templateOf({ pod: { nodeSelector: null } }) });
-      await w.until("12:21:30");
-      expect(await verdictOf(w)).toEqual(DONE);
-    }),
-  );
 });
 
 describe("a program that has ended with an error", () => {
   it.each([
     ["backoffLimit", TWO_RETRIES, [FAILS, hit("drain")]],
     ["OnFailure", ON_FAILURE, [hit("preemption")]],
-    ["spec.retry", RETRY, [{ ...FAILS, exitCode: 255 }]],
+    ["spec.retry", RETRY, [{ ...FAILS, exitCode: 255, runtime: "containerd" as const }]],
   ])("is repeated as %s says", (_, written, first) =>
     withBill(written, first, async (w) => {
       await w.until("12:05:00");

@@ -52,7 +52,7 @@ export const PROBLEMS: Rows = {
 /** Reasons of a Job's condition `Failed`. */
 export const JOB_FAILURES: Rows = {
   BackoffLimitExceeded: [
-    "More pods failed than `backoffLimit` allows. With `restartPolicy: Never` the limit is 0, unless the template sets `backoffLimit`, `backoffLimitPerIndex` or `podFailurePolicy`. The reason then only says that one pod failed, was evicted or was lost.",
+    "More pods failed than `backoffLimit` allows. [That limit may be 0](../run-policies.md#when-a-pod-fails), and the reason then only says that one pod failed, was evicted or was lost.",
     "Read `lockedcron logs NAME`, and the exit code in `lockedcron status NAME`.",
   ],
   DeadlineExceeded: [

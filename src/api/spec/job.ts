@@ -34,8 +34,8 @@ export interface JobTemplate {
 
 const TEMPLATE: Schema<JobTemplate> = {
   description:
-    "The Job to create for each run, as in a CronJob. With restartPolicy: Never, backoffLimit is 0 unless you set it, backoffLimitPerIndex or podFailurePolicy, so a failed pod is not started again. " +
-    "With OnFailure or one of those fields, Kubernetes may repeat the program. Use retry to repeat it safely. podReplacementPolicy is Failed unless you set it, and ttlSecondsAfterFinished is raised to at least 300. The template may have 256 KB as JSON. Required, unless there is a cronJobRef.",
+    "The Job to create for each run, as in a CronJob. With restartPolicy: Never, backoffLimit is 0 unless you set it, backoffLimitPerIndex or podFailurePolicy. " +
+    "podReplacementPolicy is Failed unless you set it. ttlSecondsAfterFinished is raised to at least 300, and terminationGracePeriodSeconds to 1. The template may have 256 KB as JSON. Required, unless there is a cronJobRef.",
   type: "object",
   generated: "jobTemplate",
 };

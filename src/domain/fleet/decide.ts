@@ -116,6 +116,7 @@ function turnOnOffer({ seen, clusters }: Sight): number | undefined {
 
 /** It changes nothing that belongs to the fleet. */
 function isLocal({ input, owner, ledger, schedule }: PolicyInput, step: Decision): boolean {
+  if (step.do === "skipRun") return step.request.kind === "retry";
   if (step.do !== "resume") return step.do === "noteSuspend" || step.do === "passRequest";
   const isMoved = owner.metadata.annotations?.[DONE_UNTIL_ANNOTATION] !== undefined;
   if (owner.spec.onResume !== "FromNow" && !isMoved) return true;

@@ -22,7 +22,7 @@ import type { Result } from "../runs/result.ts";
 import { manualJobName } from "../ledger/run-kind.ts";
 import { coverage, mayBeDone } from "../periods/coverage.ts";
 import { spanOf } from "../formats/span.ts";
-import { catchUpOf, nextDue } from "./lateness.ts";
+import { catchUpOf, nextDue, ON_TIME_MS } from "./lateness.ts";
 import { itself, OPEN, waitOn, type Answer, type Candidate, type GateInput } from "./types.ts";
 import { resultsIn } from "../formats/past-run.ts";
 
@@ -102,11 +102,17 @@ function isOvertaken({ owner, ledger }: Facts, retry: Retry): boolean {
   return past.length > 0 && coverage({ owner, past }, spanOf(retry)).some(mayBeDone);
 }
 
-/** Saturday waits for its restart here. Another cluster sees only an open run, which a person may retry there. Each run takes a token. */
-function isOvertakenInFleet({ owner, ledger }: Facts, retry: Retry): boolean {
-  if (ledger.turn === undefined) return false;
+/**
+ * The other clusters of a fleet know nothing of Saturday's restart. They see an open run, which a person may retry there, and that run
+ * takes a token. And this cluster may never get the turn again, as when it is drained, so the restart has only a minute.
+ */
+function restartInFleet({ owner, ledger, now }: GateInput, retry: Retry): Answer {
   const job = jobBeforeTry(owner.metadata.name, retry);
-  return resultsIn(ledger.past).findLast((line) => line.job === job)?.token !== ledger.token;
+  const { token } = resultsIn(ledger.past).findLast((line) => line.job === job) ?? {};
+  const until = retry.at + ON_TIME_MS;
+  if (token === ledger.token && now < until) return { is: "open", until };
+  const message = "in a fleet, a run starts again only within a minute, and before any other run";
+  return { is: "skip", reason: Reason.RetryCancelled, message };
 }
 
 /** A try that a person does not want any more goes at once, also during a suspension. */
@@ -124,11 +130,10 @@ export function retryWanted({ retry, request, tick, claim }: Candidate, input: G
     const message = "a part of its period may have been done meanwhile";
     return { is: "skip", reason: Reason.RetryCancelled, message };
   }
-  if (claim === undefined && isOvertakenInFleet(input, retry)) {
-    const message = "another run has started meanwhile, and clusters share no automatic retries";
-    return { is: "skip", reason: Reason.RetryCancelled, message };
-  }
-  if (attemptOf({ ...retry, manual: request }) - 1 <= (owner.spec.retry?.limit ?? 0)) return OPEN;
+  if (attemptOf({ ...retry, manual: request }) - 1 <= (owner.spec.retry?.limit ?? 0))
+    return claim === undefined && input.ledger.turn !== undefined
+      ? restartInFleet(input, retry)
+      : OPEN;
   const message = owner.spec.retry ? "retry.limit was lowered" : "retry was removed from the spec";
   return { is: "skip", reason: Reason.RetryCancelled, message };
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { LAUNCH_FINALIZER } from "../../../src/api/names.ts";
 import type { Job, PodTemplate } from "../../../src/api/types.ts";
 import type { Changes } from "../../../src/domain/formats/changes.ts";
+import { keptOfJob } from "../../../src/controller/caches/kept.ts";
 import { buildJob, occasionOf } from "../../../src/domain/job/build.ts";
 import { viewOf } from "../../../src/domain/job/job.ts";
 import { aJob, aJobView, aLockedCronJob, aRun, at, NOON } from "../../../tools/samples/objects.ts";
@@ -99,6 +100,41 @@ describe("the Job of an attempt", () => {
       expect(built({ spec: { template, ...written } }).spec["backoffLimit"]).toBe(limit);
     },
   );
+
+  it.each([
+    [{ completionMode: "Indexed", completions: 4 }, { backoffLimitPerIndex: 0 }],
+    [{ completionMode: "Indexed", completions: 100_001 }, { backoffLimit: 0 }],
+    [{ parallelism: 4 }, { backoffLimit: 0 }],
+  ])("with the pods %j, has the limit %j", (written, limit) => {
+    const template = { ...PODS, spec: { ...PODS.spec, restartPolicy: "Never" } };
+    const { backoffLimit, backoffLimitPerIndex } = built({ spec: { template, ...written } }).spec;
+    expect({ backoffLimit, backoffLimitPerIndex }).toEqual(limit);
+  });
+
+  it.each([
+    [0, 1],
+    [30, 30],
+    [undefined, undefined],
+  ])("with a grace period of %s, has one of %s", (terminationGracePeriodSeconds, seconds) => {
+    const template = { ...PODS, spec: { ...PODS.spec, terminationGracePeriodSeconds } };
+    const { spec } = built({ spec: { template } }).spec.template;
+    expect(spec["terminationGracePeriodSeconds"]).toBe(seconds);
+  });
+
+  it.each([
+    [{}, {}, true],
+    [{ backoffLimit: 0 }, {}, undefined],
+    [{ parallelism: 2 }, {}, undefined],
+    [{ completions: 2 }, {}, undefined],
+    [{ podReplacementPolicy: "TerminatingOrFailed" }, {}, undefined],
+    [{ podFailurePolicy: { rules: [{ action: "FailJob" }] } }, {}, true],
+    [{ podFailurePolicy: { rules: [{ action: "Ignore" }] } }, {}, undefined],
+    [{ managedBy: "kueue.x-k8s.io/multikueue" }, {}, undefined],
+    [{}, { conditions: [{ type: "Suspended", status: "False" }] }, undefined],
+  ])("with %j and the status %j, may lose its pod retries: %s", (written, status, is) => {
+    const job = { ...built({ spec: { template: PODS, backoffLimit: 2, ...written } }), status };
+    expect(viewOf(keptOfJob(job as never)).guardsRetries).toBe(is);
+  });
 
   it("is in Velero's backups only if its template says so", () => {
     const metadata = { labels: { [NO_BACKUP]: "false" } };

@@ -97,14 +97,14 @@ describe("a claim", () => {
   it("with mutexes has its terms and no attempt", () => {
     const locks = { lock: { mutexes: ["team/db"] }, waiting };
     expect(claim(aLedger(), { ...names, by: "me/1", locks }).runs).toEqual([
-      aRun({ ...locks, attempts: [] }),
+      aRun({ ...locks, attempts: [], restarts: 0 }),
     ]);
   });
 
   it("of a trigger is made once, and decides no scheduled time", () => {
     const after = claimed(aLedger({ triggers: ["t0"] }), trigger);
     expect(after).toEqual(
-      aLedger({ token: 1, triggers: ["t0", "t1"], runs: [aRun({ manual: trigger })] }),
+      aLedger({ token: 1, triggers: ["t0", "t1"], runs: [aRun({ manual: trigger, restarts: 0 })] }),
     );
     expect(() => claimed(after, trigger)).toThrow("carried out already");
   });

@@ -51,7 +51,7 @@ describe("a claim", () => {
       ...before,
       token: 1,
       retries: [other],
-      runs: [aRun(ofTry)],
+      runs: [aRun({ ...ofTry, restarts: 0 })],
     });
   });
 
@@ -87,12 +87,12 @@ describe("the times that wait for mutexes", () => {
   it("give their place in the queue to the next time, and other runs stay", () => {
     expect(inPlaceOf(outdated, { locks: { waiting } })).toEqual([
       started,
-      waiter(NOON, { waiting: { ...waiting, since: outdated.tick } }),
+      waiter(NOON, { waiting: { ...waiting, since: outdated.tick }, restarts: 0 }),
     ]);
   });
 
   it("give way to a time that needs no mutex any more", () => {
-    expect(inPlaceOf(outdated)).toEqual([started, aRun()]);
+    expect(inPlaceOf(outdated)).toEqual([started, aRun({ restarts: 0 })]);
   });
 
   it("are the only runs whose place a claim can take", () => {

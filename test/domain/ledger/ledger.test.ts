@@ -47,7 +47,7 @@ describe("a claim", () => {
   it("adds the run with its first attempt, moves lastTick and gives the next token", () => {
     const ledger = claim(aLedger({ token: 6 }), aClaim());
     expect(ledger).toMatchObject({ lastTick: NOON, token: 7 });
-    expect(ledger.runs).toEqual([aRun({ token: 7 })]);
+    expect(ledger.runs).toEqual([aRun({ token: 7, restarts: 0 })]);
   });
 
   it("counts the ticks that it stands for, and says so", () => {

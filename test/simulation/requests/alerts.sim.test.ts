@@ -149,7 +149,7 @@ const CASES: Record<string, Case> = {
   },
   "a pod without a node": {
     alert: "NotReady",
-    problem: "PodsPending",
+    problem: "Unschedulable",
     ...UNSCHEDULABLE,
     play: pend,
   },

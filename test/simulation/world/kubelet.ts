@@ -117,7 +117,7 @@ export function startKubelet(stage: Stage) {
       name,
       state,
       restartCount,
-      ...(!("waiting" in state) && { containerID: `containerd://${name}` }),
+      ...(!("waiting" in state) && { containerID: `${sandbox.work.runtime ?? "cri-o"}://${name}` }),
       ...(name === "main" && lastState && { lastState }),
     });
     const of = (...names: Name[]) =>
