@@ -3,7 +3,6 @@ import { mkdir, readFile, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { parse } from "yaml";
-import type { Pod } from "../../src/api/types.ts";
 import { problemOf } from "../../src/client/view/problem.ts";
 import { healthOf } from "../../src/domain/objects/conditions.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -11,6 +10,7 @@ import { call } from "../../tools/lab/call.ts";
 import { WAITING } from "../../tools/lab/minutes.ts";
 import { until } from "../../tools/until.ts";
 import { openScene, type Scene } from "./scene.ts";
+import type { Pod } from "./seen.ts";
 
 const README = await readFile(new URL("../../README.md", import.meta.url), "utf8");
 const [BILLING, TAKEOVER] = Array.from(README.matchAll(/```yaml\n([^`]+)```/g), ([, text]) =>

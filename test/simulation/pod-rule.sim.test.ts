@@ -67,12 +67,16 @@ describe("a program that has never started", () => {
   );
 
   it("fails after six restarts, and the status names the refusal", () =>
-    withBill({}, Array(20).fill(REFUSED), async (w) => {
-      await w.until("12:40:00");
-      expect([await verdictOf(w), w.times("bill").length]).toEqual([[0, "Failed", true], 7]);
-      expect(w.get("bill").status?.consecutiveFailures).toBe(1);
-      expect(await w.ask("status bill -o wide")).toContain("OutOfcpu");
-    }));
+    withBill(
+      {},
+      Array.from({ length: 20 }, () => REFUSED),
+      async (w) => {
+        await w.until("12:40:00");
+        expect([await verdictOf(w), w.times("bill").length]).toEqual([[0, "Failed", true], 7]);
+        expect(w.get("bill").status?.consecutiveFailures).toBe(1);
+        expect(await w.ask("status bill -o wide")).toContain("OutOfcpu");
+      },
+    ));
 
   it("uses up no automatic retry, and the program counts only its own attempts", () =>
     withBill(RETRY, [REFUSED, FAILS, REFUSED], async (w) => {
