@@ -1,4 +1,4 @@
-/** A job that needs each time goes from release 0.3.0 to 0.4.0, and then to this version. Its proof must agree with its Jobs. */
+/** A job that needs each time goes from release 0.3.0 to a later one, and then to this version. Its proof must agree with its Jobs. */
 import { join } from "node:path";
 import { expect, it, onTestFinished } from "vitest";
 import type { Job, JobTemplate } from "../../src/api/types.ts";
@@ -7,7 +7,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { ROOT } from "../../tools/ci/command.ts";
 import { run } from "../../tools/cluster/run.ts";
 import { until } from "../../tools/until.ts";
-import { sourceOf } from "../lock/stored/source.ts";
+import { LAST_RELEASE, OLDER_FORMAT, sourceOf } from "../lock/stored/source.ts";
 import { locked, openSite, templateOf, type Site } from "../takeover/site.ts";
 
 const STEP_MS = 1_000;
@@ -101,51 +101,57 @@ function billingIn({ client, namespace, jobsOf, kubeconfig }: Site) {
   return { runs, skipped, end, phase };
 }
 
-it("two upgrades, with failures and skips before, during and after them, end in a true proof", async () => {
-  using older = sourceOf("f7d0af7b");
-  using released = sourceOf("182d52b2");
-  const programIn = (root: string) => ({ program: join(root, "src/main.ts") });
-  const site = await openSite("upgrade-proof");
-  onTestFinished(() => site.close());
-  const { runs, skipped, end, phase } = billingIn(site);
-  await site.create(locked("bill", SPEC));
+it.each([
+  { from: "0.5.0", commit: LAST_RELEASE },
+  { from: "0.4.0", commit: OLDER_FORMAT },
+])(
+  "two upgrades by way of $from, with failures and skips before, during and after them, end in a true proof",
+  async ({ commit }) => {
+    using older = sourceOf("f7d0af7b");
+    using released = sourceOf(commit);
+    const programIn = (root: string) => ({ program: join(root, "src/main.ts") });
+    const site = await openSite(`proof-${commit}`);
+    onTestFinished(() => site.close());
+    const { runs, skipped, end, phase } = billingIn(site);
+    await site.create(locked("bill", SPEC));
 
-  // A ledger has ten lines, so the rest of each phase is only in the History.
-  const oldest = await site.replica("oldest", programIn(older.dir));
-  await phase(older.dir, 8);
-  await oldest.stop();
-  const old = await site.replica("old", programIn(released.dir));
-  await phase(released.dir, 11);
-  await site.replica("new");
-  await phase(released.dir, 1);
-  await old.stop();
-  await phase(ROOT, 1);
-  await end("Done");
-  await end("Done");
+    // A ledger has ten lines, so the rest of each phase is only in the History.
+    const oldest = await site.replica("oldest", programIn(older.dir));
+    await phase(older.dir, 8);
+    await oldest.stop();
+    const old = await site.replica("old", programIn(released.dir));
+    await phase(released.dir, 11);
+    await site.replica("new");
+    await phase(released.dir, 1);
+    await old.stop();
+    await phase(ROOT, 1);
+    await end("Done");
+    await end("Done");
 
-  const [first, last] = [runs[0]!, runs.at(-1)!];
-  expect(runs.slice(1).map(({ from }) => from)).toEqual(runs.slice(0, -1).map(({ to }) => to));
-  expect(runs.filter(({ from, to }) => to - from !== STEP_MS)).toMatchObject(
-    skipped.map((time) => ({ from: time - STEP_MS, to: time + STEP_MS })),
-  );
+    const [first, last] = [runs[0]!, runs.at(-1)!];
+    expect(runs.slice(1).map(({ from }) => from)).toEqual(runs.slice(0, -1).map(({ to }) => to));
+    expect(runs.filter(({ from, to }) => to - from !== STEP_MS)).toMatchObject(
+      skipped.map((time) => ({ from: time - STEP_MS, to: time + STEP_MS })),
+    );
 
-  const span = ["--from", rfc3339(first.to), "--to", rfc3339(last.to)];
-  async function proof() {
-    const flags = ["--periods", "--check", "--output=json", ...span];
-    const { code, out } = await site.command("history", "bill", ...flags);
-    const rows = (JSON.parse(out) as Record<string, string>[]).map((row) => ({
-      from: Date.parse(row.periodStart!),
-      to: Date.parse(row.scheduled!),
-      state: row.state,
-    }));
-    return { code, rows: rows.filter(({ to }) => !skipped.includes(to)) };
-  }
-  expect(await proof()).toEqual({ code: 1, rows: runs });
+    const span = ["--from", rfc3339(first.to), "--to", rfc3339(last.to)];
+    async function proof() {
+      const flags = ["--periods", "--check", "--output=json", ...span];
+      const { code, out } = await site.command("history", "bill", ...flags);
+      const rows = (JSON.parse(out) as Record<string, string>[]).map((row) => ({
+        from: Date.parse(row.periodStart!),
+        to: Date.parse(row.scheduled!),
+        state: row.state,
+      }));
+      return { code, rows: rows.filter(({ to }) => !skipped.includes(to)) };
+    }
+    expect(await proof()).toEqual({ code: 1, rows: runs });
 
-  const allDone = runs.map((one) => ({ ...one, state: "Done" }));
-  const done = () => runs.filter(({ state, to }) => state === "Done" && to <= last.to);
-  expect(await site.command("retry", "bill", "--all")).toMatchObject({ code: 0 });
-  while (done().length < allDone.length) await end("Done");
-  expect(done().toSorted((a, b) => a.to - b.to)).toEqual(allDone);
-  expect(await proof()).toEqual({ code: 0, rows: allDone });
-});
+    const allDone = runs.map((one) => ({ ...one, state: "Done" }));
+    const done = () => runs.filter(({ state, to }) => state === "Done" && to <= last.to);
+    expect(await site.command("retry", "bill", "--all")).toMatchObject({ code: 0 });
+    while (done().length < allDone.length) await end("Done");
+    expect(done().toSorted((a, b) => a.to - b.to)).toEqual(allDone);
+    expect(await proof()).toEqual({ code: 0, rows: allDone });
+  },
+);

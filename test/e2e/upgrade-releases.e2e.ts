@@ -11,9 +11,10 @@ import { LOCAL_IMAGE } from "../../tools/package/addresses.ts";
 import { CHART } from "../../tools/chart/helm.ts";
 import { PLACEHOLDER_IMAGE } from "../../tools/chart/static.ts";
 import { until } from "../../tools/until.ts";
+import { LAST_RELEASE, OLDER_FORMAT } from "../lock/stored/source.ts";
 import { openScene } from "../upgrade/scene.ts";
 import { otherRelease, type Release } from "./releases.ts";
-import { allReady, openSite, SYSTEM, WORK, type Site } from "./site.ts";
+import { allReady, isReady, openSite, SYSTEM, WORK, type Site } from "./site.ts";
 
 type Version = Pick<Release, "chart" | "tag">;
 const TODAY: Version = { chart: CHART, tag: "e2e" };
@@ -104,17 +105,17 @@ test.each([
   { tool: "helm", by: byHelm },
   { tool: "kubectl", by: byKubectl },
 ])(
-  "from 0.4.0 by $tool, a stuck rollout is undone, and the next one is on time",
+  "from 0.5.0 by $tool, a stuck and a finished rollout are undone, and each run is on time",
   async ({ by }) => {
-    await using u = await openUpgrade("182d52b2", by);
+    await using u = await openUpgrade(LAST_RELEASE, by);
     const { site, scene } = u;
     await u.beginUpgrade();
     const newPod = async () =>
       (await site.pods("operator")).find(({ spec }) => spec.containers[0]!.image.endsWith(":e2e"));
     const { name } = (await until("the first new replica", newPod)).metadata;
     await u.kubectl("rollout pause deployment/lockedcron");
-    await until("it waits", async () =>
-      (await u.kubectl(`logs ${name}`).catch(() => "")).includes("RolloutWaits"),
+    await until("it is ready beside the old ones", async () =>
+      (await site.pods("operator")).some((pod) => pod.metadata.name === name && isReady(pod)),
     );
     await scene.goesOn();
     await u.beginRollback();
@@ -128,8 +129,14 @@ test.each([
     expect(await scene.faults()).toEqual([]);
     expect(scene.late()).toEqual([]);
 
-    await u.rollBackInVain();
+    await u.beginRollback();
+    await u.rolledOut("rolled back");
+    expect(await newPod()).toBeUndefined();
     expect(await scene.faults()).toEqual([]);
+
+    await u.upgrade();
+    expect(await scene.faults()).toEqual([]);
+    expect(scene.late()).toEqual([]);
     await u.removeNamespace();
   },
 );
@@ -142,6 +149,7 @@ test.each([
   { release: "bd616cb6", tool: "helm", by: byHelm, isStopped: false },
   { release: "e8655f6c", tool: "kubectl", by: byKubectl, isStopped: false },
   { release: "f7d0af7b", tool: "helm", by: byHelm, isStopped: true },
+  { release: OLDER_FORMAT, tool: "helm", by: byHelm, isStopped: false },
 ])(
   "from $release by $tool, no run is repeated or lost; stopped first: $isStopped",
   async ({ release, by, isStopped }) => {

@@ -1,4 +1,4 @@
-/** A fleet that release 0.4.0 has made is upgraded one cluster at a time. Its LockedCronJobs run all the time. */
+/** A fleet that release 0.5.0 has made is upgraded one cluster at a time. Its LockedCronJobs run all the time. */
 import { mkdtemp, rm, symlink } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -11,13 +11,13 @@ import { ROOT } from "../../tools/ci/command.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
 import { crdServed } from "../../tools/lab/fixture.ts";
 import { checkOut } from "../e2e/releases.ts";
+import { LAST_RELEASE } from "../lock/stored/source.ts";
 import { until } from "../../tools/until.ts";
 import { replaceCluster } from "./installed/replace.ts";
 import { watchRuns, type Runs } from "./installed/runs.ts";
 import { openSites, SYSTEM, type Site, type Sites } from "./installed/sites.ts";
 import { brokenIn } from "./installed/verdict.ts";
 
-const RELEASE = "182d52b2";
 const JOIN = "fleet join eu-1 us-1 witness";
 /** Each cluster goes first for one. */
 const EXCLUSIVE = ["in-eu", "in-us"];
@@ -42,16 +42,16 @@ const UPGRADE =
 beforeAll(async () => {
   const old = await mkdtemp(join(tmpdir(), "lockedcron-release-"));
   stack.defer(() => rm(old, { recursive: true, force: true }));
-  await checkOut(RELEASE, old);
+  await checkOut(LAST_RELEASE, old);
   await symlink(join(ROOT, "node_modules"), join(old, "node_modules"));
   const clusters = ["eu-1", "us-1", "witness", "eu-2"].map(
     async (name) => [name, stack.use(await startCluster({ mode: "control-plane" }))] as const,
   );
-  const programs = { [RELEASE]: join(old, "src/main.ts") };
+  const programs = { [LAST_RELEASE]: join(old, "src/main.ts") };
   sites = stack.use(await openSites(Object.fromEntries(await Promise.all(clusters)), programs));
   [eu, us] = [sites.site("eu-1"), sites.site("us-1")];
   for (const site of [eu, us]) {
-    const values = `--set image.tag=${RELEASE},fleet.cluster=${site.name}`;
+    const values = `--set image.tag=${LAST_RELEASE},fleet.cluster=${site.name}`;
     await helm(site, `install lockedcron ${old}/charts/lockedcron --create-namespace ${values}`);
     await crdServed(site.cluster);
   }

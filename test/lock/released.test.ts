@@ -1,70 +1,57 @@
-/** During a rollout, processes with either import of 0.4.0 use the same nodes. Their code comes from the git history. */
+/** During a rollout, processes with the library of 0.5.0 use the same nodes. Their code comes from the git history. */
 import path from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { createQuorumLock, QuorumLock } from "../../src/lock/index.ts";
+import { afterAll, describe, expect, it } from "vitest";
+import { createQuorumLock } from "../../src/lock/index.ts";
 import { clientsOn } from "./clients.ts";
-import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
-import { type ReleasedSource, sourceOf } from "./stored/source.ts";
+import { freshKey, redisBed } from "./fixture.ts";
+import { LAST_RELEASE, sourceOf } from "./stored/source.ts";
 
 const bed = redisBed(3);
 const open = clientsOn(bed);
-const IMPORTS = {
-  "lockedcron-lock": "src/lock/index.ts",
-  "lockedcron/lock": "src/lock/compat/index.ts",
-};
+const { time } = open;
+const DEFAULT_LEASE_MS = 10_000;
 
-describe("beside 0.4.0", () => {
-  let source: ReleasedSource;
-  beforeAll(() => {
-    source = sourceOf("182d52b2");
-  });
-  afterAll(() => source[Symbol.dispose]());
+const source = sourceOf(LAST_RELEASE);
+afterAll(() => source[Symbol.dispose]());
+const { createQuorumLock: released } = (await import(
+  path.join(source.dir, "src/lock/index.ts")
+)) as { createQuorumLock: typeof createQuorumLock };
 
-  async function released(name: keyof typeof IMPORTS): Promise<QuorumLock> {
-    const module = (await import(path.join(source.dir, IMPORTS[name]))) as {
-      createQuorumLock: typeof createQuorumLock;
-    };
-    return open.library({}, module.createQuorumLock);
+describe.each([
+  { founder: "0.5.0", first: released, second: createQuorumLock },
+  { founder: "this version", first: createQuorumLock, second: released },
+])("on nodes that $founder has used first", ({ first, second }) => {
+  async function both() {
+    const locks = [await open.library({}, first), await open.library({}, second)] as const;
+    time.pass(DEFAULT_LEASE_MS + 1);
+    return locks;
   }
 
-  it.each(["lockedcron-lock", "lockedcron/lock"] as const)(
-    "a lock excludes %s in both directions, and tokens rise",
-    async (name) => {
-      const [old, lock, key] = [await released(name), await open.library(), freshKey()];
-      open.time.pass(30_001);
-      const counting = old as Partial<QuorumLock> & {
-        counter(): { next: QuorumLock["nextToken"] };
-      };
-      const oldToken = counting.nextToken ?? counting.counter().next;
+  it("a lock excludes the other version in both directions, and tokens rise", async () => {
+    const [[one, other], key] = [await both(), freshKey()];
+    const held = await one.acquire(key);
+    const before = await one.nextToken(key);
+    expect(await other.tryLock(key)).toBeNull();
+    await held.release();
+    await bed.everywhere(key, null);
 
-      const theirs = await old.acquire(key);
-      const first = await oldToken(key);
-      expect(await lock.tryLock(key)).toBeNull();
-      await theirs.release();
-      await bed.everywhere(key, null);
-
-      await using _ours = await lock.acquire(key);
-      const second = await lock.nextToken(key);
-      expect(await old.tryLock(key)).toBeNull();
-      expect(second).toBeGreaterThan(first);
-      expect(await oldToken(key)).toBeGreaterThan(second);
-    },
-  );
-
-  it("a long lease of lockedcron/lock outlasts a loss of data", async () => {
-    const held = await (await released("lockedcron/lock")).acquire("a", { leaseMs: LEASE_MS });
-    await bed.everywhere("a", held.value);
-    for (const server of bed.servers.slice(1)) await server.command("FLUSHALL");
-    const rival = await open.library();
-    open.time.pass(held.remainingMs() - 1);
-    expect([held.isHeld(), rival.health().quorum]).toEqual([true, false]);
+    await using _next = await other.acquire(key);
+    const after = await other.nextToken(key);
+    expect(await one.tryLock(key)).toBeNull();
+    expect(after).toBeGreaterThan(before);
+    expect(await one.nextToken(key)).toBeGreaterThan(after);
   });
 
-  it("a long lease of lockedcron/lock is not shortened", async () => {
-    await (await released("lockedcron/lock")).acquire("a", { leaseMs: LEASE_MS });
-    const rival = await open.library();
-    open.time.pass(10_001);
-    expect(await rival.tryLock("a")).toBeNull();
-    expect((await rival.inspect("a")).holder?.pttlMs).toBeGreaterThan(10_000);
+  it("the other version waits for a lock that two nodes have lost", async () => {
+    const [holder, key] = [await open.library({}, first), freshKey()];
+    time.pass(DEFAULT_LEASE_MS + 1);
+    const held = await holder.acquire(key, { leaseMs: DEFAULT_LEASE_MS });
+    await bed.everywhere(key, held.value);
+    for (const server of bed.servers.slice(1)) await server.command("FLUSHALL");
+    const rival = await open.library({}, second);
+    time.pass(held.remainingMs() - 1);
+    expect([held.isHeld(), rival.health().quorum]).toEqual([true, false]);
+    time.pass(DEFAULT_LEASE_MS);
+    expect(await rival.tryLock(key)).not.toBeNull();
   });
 });

@@ -207,7 +207,7 @@ export const valuesSchema: Schema = {
         enabled: auto,
         labels: words,
         runbookUrl: text({ pattern: '^(https?://[^\\s#"$]+)?$' }),
-        // The manual of 0.4.0 tells people to set it, and their upgrade must not fail. NOTES.txt warns of a severity.
+        // Stored values still have it, and the manual says that the chart accepts it. NOTES.txt warns of a severity.
         ticksMissedSeverity: text({ deprecated: true, description: "Has no effect. Remove it." }),
       }),
       dashboards: object({ enabled: flag, labels: words }),

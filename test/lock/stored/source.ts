@@ -4,6 +4,12 @@ import { tmpdir } from "node:os";
 import path from "node:path";
 import { ROOT } from "../../../tools/ci/command.ts";
 
+/** The commit of 0.5.0, at which the tests of the upgrade aim. */
+export const LAST_RELEASE = "bb302f7c";
+
+/** The commit of 0.4.0, the last release with an older ledger format. */
+export const OLDER_FORMAT = "182d52b2";
+
 export interface ReleasedSource extends Disposable {
   readonly dir: string;
 }

@@ -1,6 +1,6 @@
 /** One job that needs each minute, in two clusters with a witness. Times are minutes after 12:00 on 14 January 2027. */
 import { lendTime } from "../world/stand-ins.ts";
-import { writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
@@ -30,11 +30,17 @@ export async function releaseOf(commit: string): Promise<Release> {
   // It has to recognise the errors of the simulated API server by their class.
   const errors = new URL("../../../src/kube/errors.ts", import.meta.url);
   writeFileSync(join(src, "kube/errors.ts"), `export * from "${errors.href}";`);
-  const { createController } = await import(join(src, "controller/controller.ts"));
-  const { createFleet } = await import(join(src, "fleet/member.ts"));
-  const { COMMANDS } = await import(join(src, "cli/commands/index.ts"));
+  // Files have moved between the releases.
+  const load = (...paths: string[]) =>
+    import(paths.map((path) => join(src, path)).find((file) => existsSync(file))!);
+  const { createController } = await load(
+    "controller/wiring/controller.ts",
+    "controller/controller.ts",
+  );
+  const { createFleet } = await load("fleet/member.ts");
+  const { COMMANDS } = await load("cli/dispatch/table.ts", "cli/commands/index.ts");
   await loadAll(COMMANDS);
-  const cli = await import(join(src, "cli/framework/run.ts"));
+  const cli = await load("cli/dispatch/run.ts", "cli/framework/run.ts");
   return { createController, createFleet, runCli: cli.runCli };
 }
 

@@ -1,6 +1,7 @@
 /** Each cluster of a fleet proves the work of all, and periods join when the job moves. */
 import { expect, it } from "vitest";
 import { IS_QUICK } from "../../../tools/ci/scope.ts";
+import { LAST_RELEASE } from "../../lock/stored/source.ts";
 import { releaseOf, timeOf, untilMinute, withBilling, type Billing } from "./billing.ts";
 import { THIS_RELEASE } from "./world.ts";
 
@@ -83,32 +84,12 @@ it("the next cluster begins where the last period ended, after a skip and an edi
     await expectFaults(billing, 4, []);
   }));
 
-it("each list in the register has the newest skip, as release 0.4.0 needs it", () =>
-  withBilling({}, async ({ eu }) => {
-    await untilMinute(0.5);
-    await eu.command("skip", "bill", "--run", timeOf(2));
-    await untilMinute(2.3);
-    let register = "";
-    eu.api.on("configmaps", ({ after }) => {
-      const text = JSON.stringify(after).replaceAll("\\", "");
-      if (text.includes("open-times")) register = text;
-    });
-    await eu.command("skip", "bill", "--run", timeOf(9));
-    await untilMinute(2.6);
-    const [tick, previous] = [2, 1].map((minute) => Date.parse(timeOf(minute)));
-    const lists = register.split("open-times").slice(1);
-    expect(lists.length).toBeGreaterThan(0);
-    for (const list of lists)
-      expect(list).toContain(`"passedOn":{"tick":${tick},"previous":${previous}}`);
-    expect(JSON.stringify(eu.ledger())).not.toContain("passedOn");
-  }));
-
 // These load a second controller from the git history.
 if (!IS_QUICK) {
-  const released = await releaseOf("182d52b2");
+  const released = await releaseOf(LAST_RELEASE);
 
   it.each([{}, ALLOW, { concurrencyPolicy: "Forbid" }, { ...ALLOW, maxActiveRuns: 3 }])(
-    "a healthy job with %j has no more writes than in 0.4.0",
+    "a healthy job with %j has no more writes than in 0.5.0",
     async (spec) => {
       async function writesOf(release: typeof released) {
         const writes = { ledgers: 0, configmaps: 0 };
@@ -126,7 +107,7 @@ if (!IS_QUICK) {
     },
   );
 
-  it.each(["eu", "us"] as const)("periods join across a skip if %s has 0.4.0", (old) =>
+  it.each(["eu", "us"] as const)("periods join across a skip if %s has 0.5.0", (old) =>
     withBilling({}, async (billing) => {
       const { eu, us, periods } = billing;
       billing[old].install(released);
@@ -143,7 +124,7 @@ if (!IS_QUICK) {
     }),
   );
 
-  it("a cluster with 0.4.0 keeps a skipped period when the other one changes its list", () =>
+  it("a cluster with 0.5.0 keeps a skipped period when the other one changes its list", () =>
     withBilling({}, async ({ eu, us, periods }) => {
       us.install(released);
       await untilMinute(0.7);
@@ -156,7 +137,7 @@ if (!IS_QUICK) {
       expect(periods).toEqual(["eu 0-1", "us 1-3"]);
     }));
 
-  it.each(["eu", "us"] as const)("a backfill takes a skip back if %s has 0.4.0", (old) =>
+  it.each(["eu", "us"] as const)("a backfill takes a skip back if %s has 0.5.0", (old) =>
     withBilling({}, async (billing) => {
       const { eu, periods } = billing;
       billing[old].install(released);

@@ -6,14 +6,19 @@ import {
   QUEUED_TRIGGER_PREFIX,
   TRIGGER_ANNOTATION,
 } from "../../../src/api/names.ts";
-import { isOutdated } from "../../../src/domain/formats/ledger.ts";
 import { errorOfStatus } from "../../../src/kube/errors.ts";
 import type { KubeClient } from "../../../src/kube/verbs.ts";
+import { LAST_RELEASE, OLDER_FORMAT } from "../../lock/stored/source.ts";
 import { releaseOf, untilMinute, withBilling } from "../fleet/billing.ts";
 import { THIS_RELEASE } from "../fleet/world.ts";
+import { personAt } from "../world/command-line.ts";
 import { withJobs, type World } from "./world.ts";
 
-const RELEASES = { "0.2.0": await releaseOf("e8655f6c"), "0.4.0": await releaseOf("182d52b2") };
+const RELEASES = {
+  "0.2.0": await releaseOf("e8655f6c"),
+  "0.4.0": await releaseOf(OLDER_FORMAT),
+  "0.5.0": await releaseOf(LAST_RELEASE),
+};
 const RANGE = { id: "december", from: "2026-12-01T00:00:00Z", to: "2026-12-06T23:59:59Z" };
 const DAYS = [1, 2, 3, 4, 5, 6].map((day) => `12-0${day}T02:00`);
 const BY_KUBECTL = { [BACKFILL_ANNOTATION]: JSON.stringify(RANGE) };
@@ -31,23 +36,28 @@ const withOld = (release: keyof typeof RELEASES, play: (w: World) => Promise<unk
     await play(w);
   });
 
-describe.each(["0.2.0", "0.4.0"] as const)("a backfill that %s has half done", (release) => {
-  it.each([
-    ["its ledger", () => {}],
-    ["its checkpoint and status", (w: World) => w.api.delete("ledgers", w.keyOf("bill"))],
-  ])("goes on from %s", (_, lose) =>
-    withOld(release, async (w) => {
-      w.annotate("bill", BY_KUBECTL);
-      await w.wait(150);
-      expect(w.times("bill")).toEqual(DAYS.slice(0, 3));
-      await install(w, THIS_RELEASE, () => lose(w));
-      await w.wait(600);
-      expect(w.times("bill")).toEqual(DAYS);
-      expect(w.periods("bill").slice(1)).toEqual(DAYS.slice(1).map((to, n) => `${DAYS[n]} ${to}`));
-      expect(w.requests("bill")).toMatchObject([{ id: RANGE.id, state: "Done" }]);
-    }),
-  );
-});
+describe.each(["0.2.0", "0.4.0", "0.5.0"] as const)(
+  "a backfill that %s has half done",
+  (release) => {
+    it.each([
+      ["its ledger", () => {}],
+      ["its checkpoint and status", (w: World) => w.api.delete("ledgers", w.keyOf("bill"))],
+    ])("goes on from %s", (_, lose) =>
+      withOld(release, async (w) => {
+        w.annotate("bill", BY_KUBECTL);
+        await w.wait(150);
+        expect(w.times("bill")).toEqual(DAYS.slice(0, 3));
+        await install(w, THIS_RELEASE, () => lose(w));
+        await w.wait(600);
+        expect(w.times("bill")).toEqual(DAYS);
+        expect(w.periods("bill").slice(1)).toEqual(
+          DAYS.slice(1).map((to, n) => `${DAYS[n]} ${to}`),
+        );
+        expect(w.requests("bill")).toMatchObject([{ id: RANGE.id, state: "Done" }]);
+      }),
+    );
+  },
+);
 
 it.each([
   ["before", true],
@@ -96,6 +106,29 @@ it.each(["0.2.0", "0.4.0"] as const)("commands change no job of %s, and still re
   }),
 );
 
+it.each([
+  { commands: "this version", operator: "0.5.0", cli: THIS_RELEASE, runs: RELEASES["0.5.0"] },
+  { commands: "0.5.0", operator: "this version", cli: RELEASES["0.5.0"], runs: THIS_RELEASE },
+])("the commands of $commands work with the operator of $operator", ({ cli, runs }) =>
+  withOld("0.5.0", async (w) => {
+    await install(w, runs);
+    const { command } = personAt(w.stage, w.keyOf("bill").namespace, cli.runCli);
+    for (const line of [
+      "backfill bill --from 2026-12-01 --to 2026-12-02 --yes",
+      "trigger bill",
+      "skip bill --next",
+      "suspend bill",
+      "status bill",
+      "history bill",
+      "resume bill",
+    ]) {
+      expect({ line, ...(await command(...line.split(" "))) }).toMatchObject({ line, code: 0 });
+      await w.wait(150);
+    }
+    expect(w.times("bill")).toEqual([...DAYS.slice(0, 2), expect.any(String)]);
+  }),
+);
+
 describe("a backfill of a user who may not read ledgers, which tell the operator's age", () => {
   function backfill(w: World) {
     const list: KubeClient["list"] = (type, ...rest) =>
@@ -123,7 +156,7 @@ describe("a backfill of a user who may not read ledgers, which tell the operator
 });
 
 it.each(["eu", "us"] as const)(
-  "a backfill moves between two clusters of which %s has 0.4.0",
+  "a backfill moves between two clusters of which %s has 0.5.0",
   (old) =>
     withBilling(
       {},
@@ -143,14 +176,12 @@ it.each(["eu", "us"] as const)(
           site.order(null);
         }
         await untilMinute(15);
-        const upgraded = [eu, us].filter((site) => !isOutdated(site.ledger()));
-        expect(upgraded).toEqual([old === "eu" ? us : eu]);
         const past = periods.filter((period) => period.includes("--"));
         expect(past.map((period) => period.slice(3))).toEqual(
           Array.from({ length: 20 }, (_, n) => `${n - 60}-${n - 59}`),
         );
         expect(new Set(past.map((period) => period.slice(0, 2))).size).toBe(2);
       },
-      RELEASES["0.4.0"],
+      RELEASES["0.5.0"],
     ),
 );

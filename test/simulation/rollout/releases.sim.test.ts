@@ -1,9 +1,10 @@
-/** Rollouts from the controller of release 0.4.0 to this one, on virtual time. The verdict comes from the Jobs. */
-import { expect, it } from "vitest";
+/** Rollouts from the controller of a release to this one, on virtual time. The verdict comes from the Jobs. */
+import { describe, expect, it } from "vitest";
 import { NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
 import { healthOf } from "../../../src/domain/objects/conditions.ts";
-import { LEDGER_VERSION } from "../../../src/domain/formats/ledger.ts";
+import { LEDGER_VERSION, type Ledger } from "../../../src/domain/formats/ledger.ts";
+import { LAST_RELEASE, OLDER_FORMAT } from "../../lock/stored/source.ts";
 import { faultsOf, startOf, type Start } from "../../upgrade/verdict.ts";
 import { releaseOf, timeOf, untilMinute, withBilling, type Billing } from "../fleet/billing.ts";
 import { THIS_RELEASE } from "../fleet/world.ts";
@@ -11,7 +12,10 @@ import type { Crash } from "../plan.ts";
 import { withJobs, type World } from "../requests/world.ts";
 import { personAt } from "../world/command-line.ts";
 
-const released = await releaseOf("182d52b2");
+type Release = typeof THIS_RELEASE;
+
+const released = await releaseOf(LAST_RELEASE);
+const olderFormat = await releaseOf(OLDER_FORMAT);
 const STEP_MS = 10_000;
 /** A Job that is gone cannot keep a second one of its name out. */
 const OFTEN = {
@@ -33,12 +37,25 @@ function rolloutIn(w: World, count: number) {
   w.api.on<Job>("jobs", ({ before, after }) => {
     if (!before && after!.metadata.labels![NAME_LABEL] !== "long") starts.push(startOf(after!));
   });
+  /** By replica. */
+  const releases = new Map<string, Release>();
   let slots = 0;
+  /** A crash that waits for a step of the protocol would hit the first replica that comes there. */
+  let awaited: { slot: number; point: string } | undefined;
   /** @returns its slot */
-  async function add({ createController }: typeof THIS_RELEASE): Promise<number> {
-    w.replicas.release.createController = ({ locks, ...o }) =>
-      createController({
+  async function add(release: Release): Promise<number> {
+    const slot = slots++;
+    w.replicas.release.createController = ({ locks, onStep, ...o }) => {
+      releases.set(o.replica, release);
+      return release.createController({
         ...o,
+        async onStep(point, ...rest) {
+          if (point === awaited?.point) {
+            if (slot !== awaited.slot) return;
+            awaited = undefined;
+          }
+          await onStep?.(point, ...rest);
+        },
         locks: {
           ...locks,
           async extendMany(entries) {
@@ -49,17 +66,28 @@ function rolloutIn(w: World, count: number) {
           },
         },
       });
-    w.replicas.start(slots++);
+    };
+    w.replicas.start(slot);
     await w.wait(4);
-    return slots - 1;
+    return slot;
   }
-  const end = (slot: number, crash: Partial<Crash> = {}) =>
+  function end(slot: number, crash: Partial<Crash> = {}): void {
+    expect(awaited, "a crash that has not happened").toBeUndefined();
+    if (crash.point !== undefined) awaited = { slot, point: crash.point };
     w.replicas.crash({ do: "stop", at: 0, slot, podGoes: true, ...crash });
+  }
   return {
     add,
     end,
     starts,
     lockStates,
+    /** The releases whose replicas have started the last runs of the jobs. */
+    starters: () =>
+      new Set(
+        NAMES.flatMap((name) => (JSON.parse(w.ledgerText(name)) as Ledger).decisions.slice(-2)).map(
+          ({ replica }) => releases.get(replica),
+        ),
+      ),
     versions: () => new Set(NAMES.map((name) => JSON.parse(w.ledgerText(name)).version)),
     faults: () => faultsOf(starts, { names: NAMES, stepMs: STEP_MS, until: w.stage.time.now }),
     /** As the Deployment of the chart does: one more, and then one less. The last old one stays. */
@@ -75,14 +103,19 @@ function rolloutIn(w: World, count: number) {
 type Rollout = ReturnType<typeof rolloutIn>;
 
 /** So many old replicas have run the jobs for a minute, and the run of `long` is active. */
-const withOld = (count: number, seed: number, play: (w: World, r: Rollout) => Promise<unknown>) =>
+const withOld = (
+  old: Release,
+  count: number,
+  seed: number,
+  play: (w: World, r: Rollout) => Promise<unknown>,
+) =>
   withJobs(
     {},
     async (w) => {
       w.replicas.crash({ do: "stop", at: 0, slot: 0, podGoes: true });
       await w.wait(1);
       const rollout = rolloutIn(w, count);
-      for (let i = 0; i < count; i++) await rollout.add(released);
+      for (let i = 0; i < count; i++) await rollout.add(old);
       w.pods("long", { seconds: 3_600 });
       w.create("long", { schedule: "1 12 * * *", lock: { leaseSeconds: 10 } });
       for (const [name, spec] of Object.entries(JOBS)) w.create(name, spec);
@@ -108,62 +141,115 @@ const CASES = Object.keys(ENDS).flatMap((how) =>
   [1, 3].flatMap((count) => [1, 4, 8].map((seed) => ({ how, count, seed }))),
 );
 
-it.each(CASES)("the last of $count old replicas $how, seed $seed", ({ how, count, seed }) =>
-  withOld(count, seed, async (w, r) => {
-    await r.upToTheLast();
-    await w.wait(30);
-    expect(r.versions()).not.toContain(LEDGER_VERSION);
-    expect(degraded(w)).toEqual([]);
-    r.end(count - 1, ENDS[how]);
-    await w.wait(120);
-    r.end(count - 1);
-    await w.wait(60);
-    expect(r.versions()).toEqual(new Set([LEDGER_VERSION]));
-    expect(r.faults()).toEqual([]);
-    expect(r.lockStates).toEqual(new Set(["renewed"]));
-    expect(degraded(w)).toEqual([]);
-  }),
-);
+describe("from 0.5.0, which has the same ledger format", () => {
+  // Beside three new replicas, the last old one may be first for no job, and so never claim.
+  it.each(CASES.filter(({ how, count }) => count === 1 || !ENDS[how]!.point))(
+    "the last of $count old replicas $how, seed $seed",
+    ({ how, count, seed }) =>
+      withOld(released, count, seed, async (w, r) => {
+        await r.upToTheLast();
+        await w.wait(30);
+        expect(degraded(w)).toEqual([]);
+        r.end(count - 1, ENDS[how]);
+        await w.wait(120);
+        r.end(count - 1);
+        await w.wait(60);
+        expect(r.starters()).toEqual(new Set([THIS_RELEASE]));
+        expect(r.faults()).toEqual([]);
+        expect(r.lockStates).toEqual(new Set(["renewed"]));
+        expect(degraded(w)).toEqual([]);
+      }),
+  );
 
-it("a rollout that is stuck for ten minutes is undone", () =>
-  withOld(3, 1, async (w, r) => {
-    await r.upToTheLast();
-    await w.wait(600);
-    for (const slot of [3, 4, 5]) {
-      await r.add(released);
-      r.end(slot);
-    }
-    await w.wait(60);
-    expect(r.versions()).not.toContain(LEDGER_VERSION);
-    expect(r.faults()).toEqual([]);
-    expect(degraded(w)).toEqual([]);
-  }));
+  it("both versions start runs while a rollout is stuck for ten minutes", () =>
+    withOld(released, 1, 1, async (w, r) => {
+      await r.upToTheLast();
+      await w.wait(600);
+      expect(r.starters()).toEqual(new Set([released, THIS_RELEASE]));
+      expect(r.faults()).toEqual([]);
+      expect(r.lockStates).toEqual(new Set(["renewed"]));
+      expect(degraded(w)).toEqual([]);
+    }));
 
-it("after a rollback 0.4.0 starts nothing and says why, and the next upgrade loses nothing", () =>
-  withOld(1, 1, async (w, r) => {
-    await r.upToTheLast();
-    r.end(0);
-    await w.wait(30);
-    const old = await r.add(released);
-    await w.wait(60);
-    expect(r.faults()).toEqual([]);
+  it.each(Object.keys(ENDS))(
+    "a finished upgrade is rolled back and repeated, and each last replica %s",
+    (how) =>
+      withOld(released, 1, 1, async (w, r) => {
+        for (const release of [THIS_RELEASE, released, THIS_RELEASE]) {
+          const last = (await r.add(release)) - 1;
+          r.end(last, ENDS[how]);
+          await w.wait(120);
+          r.end(last);
+          await w.wait(60);
+          expect(r.starters()).toEqual(new Set([release]));
+          expect(r.faults()).toEqual([]);
+          expect(degraded(w)).toEqual([]);
+        }
+        expect(r.lockStates).toEqual(new Set(["renewed"]));
+      }),
+  );
+});
 
-    r.end(1);
-    await w.wait(2);
-    const count = r.starts.length;
-    await w.wait(60);
-    expect(r.starts).toHaveLength(count);
-    expect(degraded(w)).toEqual(NAMES.map(() => "LedgerUnreadable"));
-    expect(healthOf(w.get("queue"))!.message).toMatch(/newer release.*Upgrade this replica/);
+describe("from an older ledger format, for whose replicas the new ones wait", () => {
+  it.each(CASES.filter(({ seed }) => seed === 1))(
+    "the last of $count old replicas $how, seed $seed",
+    ({ how, count, seed }) =>
+      withOld(olderFormat, count, seed, async (w, r) => {
+        await r.upToTheLast();
+        await w.wait(30);
+        expect(r.versions()).not.toContain(LEDGER_VERSION);
+        expect(degraded(w)).toEqual([]);
+        r.end(count - 1, ENDS[how]);
+        await w.wait(120);
+        r.end(count - 1);
+        await w.wait(60);
+        expect(r.versions()).toEqual(new Set([LEDGER_VERSION]));
+        expect(r.faults()).toEqual([]);
+        expect(r.lockStates).toEqual(new Set(["renewed"]));
+        expect(degraded(w)).toEqual([]);
+      }),
+  );
 
-    await r.add(THIS_RELEASE);
-    await w.wait(10);
-    expect(r.starts.length).toBeGreaterThan(count);
-    r.end(old);
-    await w.wait(180);
-    expect(r.faults().filter((fault) => !fault.includes("late"))).toEqual([]);
-    expect(degraded(w)).toEqual([]);
-  }));
+  it("a rollout that is stuck for ten minutes is undone", () =>
+    withOld(olderFormat, 3, 1, async (w, r) => {
+      await r.upToTheLast();
+      await w.wait(600);
+      for (const slot of [3, 4, 5]) {
+        await r.add(olderFormat);
+        r.end(slot);
+      }
+      await w.wait(60);
+      expect(r.versions()).not.toContain(LEDGER_VERSION);
+      expect(r.faults()).toEqual([]);
+      expect(degraded(w)).toEqual([]);
+    }));
+
+  it("after a rollback the old release starts nothing and says why, and the next upgrade loses nothing", () =>
+    withOld(olderFormat, 1, 1, async (w, r) => {
+      await r.upToTheLast();
+      r.end(0);
+      await w.wait(30);
+      const old = await r.add(olderFormat);
+      await w.wait(60);
+      expect(r.faults()).toEqual([]);
+
+      r.end(1);
+      await w.wait(2);
+      const count = r.starts.length;
+      await w.wait(60);
+      expect(r.starts).toHaveLength(count);
+      expect(degraded(w)).toEqual(NAMES.map(() => "LedgerUnreadable"));
+      expect(healthOf(w.get("queue"))!.message).toMatch(/newer release.*Upgrade this replica/);
+
+      await r.add(THIS_RELEASE);
+      await w.wait(10);
+      expect(r.starts.length).toBeGreaterThan(count);
+      r.end(old);
+      await w.wait(180);
+      expect(r.faults().filter((fault) => !fault.includes("late"))).toEqual([]);
+      expect(degraded(w)).toEqual([]);
+    }));
+});
 
 /** A new replica joins the old one, which ends ten seconds later. */
 function upgrade({ site }: Billing["eu"], how: Crash["do"]): void {
@@ -221,7 +307,7 @@ it.each(FLEETS)(
     ),
 );
 
-it("a time that 0.4.0 has skipped keeps its period open after the upgraded cluster has changed the list", () =>
+it("a time that 0.5.0 has skipped keeps its period open after the upgraded cluster has changed the list", () =>
   withBilling(
     { schedule: "*/5 * * * *" },
     async (b) => {
@@ -236,6 +322,30 @@ it("a time that 0.4.0 has skipped keeps its period open after the upgraded clust
     },
     released,
   ));
+
+it("replicas of both versions in one cluster do not rewrite each other's part of the register", async () => {
+  async function writesBeside(second: Release): Promise<number> {
+    let writes = 0;
+    const play = async ({ eu, us, periods }: Billing) => {
+      await untilMinute(0.7);
+      await eu.command("skip", "bill", "--run", timeOf(2));
+      await untilMinute(2.3);
+      for (const { site } of [eu, us]) {
+        site.release = second;
+        site.replicas.start(1);
+      }
+      await untilMinute(2.6);
+      for (const { api } of [eu, us]) api.on("configmaps", () => writes++);
+      await untilMinute(8.6);
+      expect(periods.map((period) => period.slice(3))).toEqual(
+        "0-1 1-3 3-4 4-5 5-6 6-7 7-8".split(" "),
+      );
+    };
+    await withBilling({}, play, released);
+    return writes;
+  }
+  expect(await writesBeside(THIS_RELEASE)).toBeLessThanOrEqual(await writesBeside(released));
+});
 
 it.each(["eu", "us"] as const)("a backfill goes on while a fleet is upgraded, %s first", (first) =>
   withBilling(

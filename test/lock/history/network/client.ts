@@ -44,7 +44,7 @@ async function stay(
 
 async function hold(held: LockHandle, ms: number): Promise<void> {
   const { signal, value } = held;
-  const token = start.takesTokens ? await held.token().then(String, () => undefined) : undefined;
+  const token = await held.token().then(String, () => undefined);
   const what = { key: held.keys[0]!, value, how: "acquired", ...(token && { token }) } as const;
   await stay(what, ms, () => (start.trustsSignal ? !signal.aborted : held.isHeld()));
 }

@@ -12,7 +12,6 @@ export interface Start {
   readonly handsOver: boolean;
   /** It looks at the signal, and not at `isHeld()`. */
   readonly trustsSignal: boolean;
-  readonly takesTokens: boolean;
 }
 
 /** By name. */

@@ -2,7 +2,7 @@
 import path from "node:path";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { ROOT } from "../../../../tools/ci/command.ts";
-import { type ReleasedSource, sourceOf } from "../../stored/source.ts";
+import { LAST_RELEASE, type ReleasedSource, sourceOf } from "../../stored/source.ts";
 import { DNS_FAULTS, PROCESS_FAULTS, SERVER_FAULTS } from "./faults.ts";
 import { type Client, runNetworkHistory } from "./run.ts";
 
@@ -14,23 +14,16 @@ const ALL_FAULTS = [DNS_FAULTS, SERVER_FAULTS, PROCESS_FAULTS];
 
 let release: ReleasedSource;
 beforeAll(() => {
-  release = sourceOf("182d52b2");
+  release = sourceOf(LAST_RELEASE);
 });
 afterAll(() => release[Symbol.dispose]());
 
 const library = (name: string, root = ROOT): Client => ({
   name,
   entry: path.join(root, "src/lock/index.ts"),
-  recovers: root === ROOT,
+  recovers: true,
   handsOver: true,
   trustsSignal: true,
-  takesTokens: true,
-});
-/** `lockedcron/lock` of the release. Its tokens count by one, and may go back when nodes lose their data. */
-const adapter = (): Client => ({
-  ...library("adapter", release.dir),
-  entry: path.join(release.dir, "src/lock/compat/index.ts"),
-  takesTokens: false,
 });
 const released = (): Client => library("release", release.dir);
 
@@ -39,7 +32,7 @@ it.concurrent.each(SEEDS)(
   async (seed) => {
     const { violations, stays, faults, mostLookUps } = await runNetworkHistory({
       seed,
-      clients: [library("a"), library("b"), released(), seed % 4 === 0 ? adapter() : library("c")],
+      clients: [library("a"), library("b"), released(), library("c")],
       pods: seed % 2 === 0 ? 4 : 2,
       faults: ALL_FAULTS,
       durationMs: (MINUTES * 60_000) / SEEDS.length,
@@ -81,6 +74,7 @@ it.each([
   const avoiding = { handsOver: false, trustsSignal: false };
   const clients = ["a", "b", "c"].map((name) => ({
     ...library(name, faulty.dir),
+    recovers: false,
     ...avoiding,
     ...use,
   }));

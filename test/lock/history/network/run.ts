@@ -12,7 +12,7 @@ import { startNetwork } from "./network.ts";
 
 export interface Client extends Omit<Start, "nodes" | "zoneFile" | "seed"> {
   readonly name: string;
-  /** A release stays connected to a wrong server, and so may never get all votes again. */
+  /** The client of 3fed74e7 stays connected to a wrong server, and so may never get all votes again. */
   readonly recovers: boolean;
 }
 
