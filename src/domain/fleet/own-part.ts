@@ -75,7 +75,7 @@ export function ownPart(sight: Sight, here: Here): Part | undefined {
     took: orNone([
       ...(told?.took ?? []).filter(isPeriodsEntry),
       ...took,
-      ...listEntries(ledger, told, sight.seen?.state),
+      ...listEntries(ledger, told),
     ]),
   });
 }
