@@ -3,11 +3,9 @@ import { type Contact, watchContact } from "./contact.ts";
 import { healthOf } from "./health.ts";
 import type { NodeContext } from "./node/context.ts";
 import { createIntervals } from "./node/intervals.ts";
-import { createOtherLeases } from "./node/marker.ts";
 import { isClosed } from "./reasons.ts";
 import { createNodeList } from "./node/node-list.ts";
 import { createNode, type LockNode } from "./node/node.ts";
-import { createSeating } from "./node/seating.ts";
 import { checkMs, DEFAULT_LEASE_MS, MIN_LEASE_MS, parseTiming } from "./options/checks.ts";
 import { parseLists } from "./options/list.ts";
 import { parseNodes } from "./options/node-config.ts";
@@ -49,8 +47,6 @@ export function connectNodes(options: QuorumLockOptions, clock: Clock): LockNode
     every: createIntervals(),
     names,
     nodeList: createNodeList(names),
-    askSeat: createSeating(options.maxLeaseMs !== undefined),
-    otherLeases: createOtherLeases(clock, timing.factsMs),
     mostMs,
     waitMs: longestMs,
     fenced,

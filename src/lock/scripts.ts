@@ -184,7 +184,6 @@ const sources = {
    *   ARGV[4]   a new random number
    *   ARGV[5]   how long a new seat waits, milliseconds
    *   ARGV[6]   0: only a server of our list may get a seat; 1: any server but those of unknown lists; 2: and our list is in force
-   *   ARGV[7]   a seat that still waits, and began with fewer milliseconds, is replaced: its client did not know of longer leases
    * Returns the seat ('' for none), its list, its number of evicted keys ('' when scripts cannot read it), its wait (-2: none,
    * -1: until our list is in force), its fingerprint ('' with OBJECT), since when it has lost no data, and why the server refuses
    * new keys, if it does.
@@ -222,7 +221,6 @@ if process then
 else
   kept = kept and encoding == 'raw'
 end
-if left > 0 and (tonumber(redis.call('GET', KEYS[2])) or 0) < tonumber(ARGV[7]) then kept = false end
 local inForce = stage == 2 or left ~= -1
 if not kept then
   seat = ARGV[4]
@@ -247,9 +245,8 @@ ${SINCE}
 return {seat, ARGV[1], counted or '', wait, process and process .. '/' .. size or '', since, written.err}`,
   /**
    * Gives a number that is larger than all before on this server, and than its clock (docs/design/lock.md#fencing-tokens).
-   *   KEYS[1]   the last token of one lock. Clients with a marker (node/marker.ts) know only this key. It stays until the clock has passed it
+   *   KEYS[1]   the last token of one lock. It stays until the clock has passed it, or for ever if it was stored so
    *   KEYS[2]   the last token of any lock
-   *   KEYS[3]   the marker. Its clients count by one and have no clock, so beside them KEYS[1] stays for ever
    *   ARGV[1]   the smallest number to return; '' for the next one
    */
   counter: `
@@ -261,7 +258,7 @@ local all = tonumber(redis.call('GET', KEYS[2]) or '0')
 local next = ARGV[1] == '' and math.max(own + 1, all + 1, now) or math.max(own, tonumber(ARGV[1]))
 local text = string.format('%.0f', next)
 if next > all then redis.call('SET', KEYS[2], text) end
-if redis.call('PTTL', KEYS[1]) == -1 or redis.call('GET', KEYS[3]) then
+if redis.call('PTTL', KEYS[1]) == -1 then
   redis.call('SET', KEYS[1], text)
 else
   local aheadMs = math.min(math.max(0, math.ceil((next - now) / 1000)), ${TOKEN_AHEAD_MS})

@@ -11,7 +11,6 @@ const LEASES = "src/upgrade/";
 /** Each file with the reason why its reader cannot lie in migrations/. */
 const MAY_NAME_A_RELEASE = {
   "src/controller/runs/end.ts": "only a live read shows that a stored Job is a placeholder",
-  "src/lock/node/marker.ts": "the lock is a package of its own, and its stored data are in Redis",
 };
 
 /** Each file with the stored data that it opens. */

@@ -2,8 +2,6 @@ import { afterEach, beforeEach } from "vitest";
 import { createQuorumLock, type QuorumLock, type QuorumLockOptions } from "../../src/lock/index.ts";
 import { type Bed, LEASE_MS, LockTime, PATIENT } from "./fixture.ts";
 
-export const MARKER = "lockedcron:probe:incarnation";
-
 export interface Clients {
   readonly time: LockTime;
   /** @param create of another release */

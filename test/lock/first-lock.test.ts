@@ -39,7 +39,7 @@ it("gets the lock on nodes with a long maxLeaseMs", async () => {
 it("gets the lock while one node is away", async () => {
   await bed.servers[0]!.kill();
   const { outcome, seconds } = await waitFor(freshKey(), {});
-  expect([outcome, seconds >= 30]).toEqual(["acquired", true]);
+  expect([outcome, seconds >= 10]).toEqual(["acquired", true]);
 });
 
 it("gets the lock under Sentinel", async () => {

@@ -1,6 +1,6 @@
 /** What fencing tokens leave on the nodes. */
 import { expect, it } from "vitest";
-import { clientsOn, MARKER } from "./clients.ts";
+import { clientsOn } from "./clients.ts";
 import { freshKey, LEASE_MS, redisBed } from "./fixture.ts";
 
 // One node, so that each call has reached all.
@@ -32,7 +32,7 @@ it("tokens rise when the key of their name has expired, and the clock is behind 
   expect(await lock.nextToken(key)).toBeGreaterThan(before);
 });
 
-it("the key stays until the clock has passed its token, because older clients know no other key", async () => {
+it("the key stays until the clock has passed its token", async () => {
   const [lock, key] = [await library(), freshKey()];
   await giveTokenAhead(key, 10 * HOUR_MS);
   await lock.nextToken(key);
@@ -46,14 +46,7 @@ it("a clock that was years ahead does not keep keys for years", async () => {
   expect(await ttlOf(key)).toBeLessThan(25 * HOUR_MS);
 });
 
-it("keys stay beside a marker, whose clients count by one and have no clock", async () => {
-  const [lock, key] = [await library(), freshKey()];
-  await bed.all("SET", MARKER, "a.run.1 list");
-  await lock.nextToken(key);
-  expect(await ttlOf(key)).toBe(-1);
-});
-
-it("a key that was stored for ever stays, also without a marker", async () => {
+it("a key that was stored for ever stays", async () => {
   const [lock, key] = [await library(), freshKey()];
   await bed.all("SET", `fence:${key}`, "1");
   await lock.nextToken(key);

@@ -1,12 +1,12 @@
-import { MARKER_KEY, PROBE_KEY } from "../node/keys.ts";
+import { PROBE_KEY } from "../node/keys.ts";
 import type { LockNodes } from "../nodes.ts";
 import { quorumOf } from "../quorum.ts";
 import { scripts } from "../scripts.ts";
 
 /** Of KEYS[1] of the script `counter`. */
 const PREFIX = "fence:";
-/** KEYS[2] and KEYS[3] of the script `counter`. */
-const SHARED_KEYS = [`${PROBE_KEY}:token`, MARKER_KEY];
+/** KEYS[2] of the script `counter`. */
+const TOKEN_KEY = `${PROBE_KEY}:token`;
 
 /**
  * A counter on a majority of the nodes. It never goes back while one node of the last majority keeps its data. If all lose them,
@@ -23,7 +23,7 @@ export function createCounter({
     const { promise, resolve, reject } = Promise.withResolvers<bigint>();
     const answers: bigint[] = [];
     const failures: string[] = [];
-    const keys = [PREFIX + key, ...SHARED_KEYS];
+    const keys = [PREFIX + key, TOKEN_KEY];
     const words = ["eval", scripts.counter.source, String(keys.length), ...keys, least];
 
     function answered(reply: unknown): void {

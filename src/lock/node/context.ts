@@ -4,8 +4,7 @@ import type { ListNames } from "../options/list.ts";
 import type { NodeConfig } from "../options/node-config.ts";
 import type { ReadyClient } from "./client.ts";
 import type { Every } from "./intervals.ts";
-import type { OtherLeases } from "./marker.ts";
-import type { NodeList, Seat } from "./node-list.ts";
+import type { NodeList } from "./node-list.ts";
 
 /** One look at one server. */
 export interface Look {
@@ -25,9 +24,6 @@ export interface NodeContext extends Timing {
   readonly clientName: string;
   readonly names: ListNames;
   readonly nodeList: NodeList;
-  /** Asks the server for its seat, and takes one where that is allowed. */
-  readonly askSeat: (look: Look) => Promise<Seat>;
-  readonly otherLeases: OtherLeases;
   /** No lease is longer, milliseconds. 0: not limited. */
   readonly mostMs: number;
   /** How long a server that lost votes must not vote. */

@@ -3,6 +3,3 @@ export const PROBE_KEY = "lockedcron:probe";
 
 /** The key that each vote compares. */
 export const SEAT_KEY = `${PROBE_KEY}:seat`;
-
-/** See marker.ts. */
-export const MARKER_KEY = `${PROBE_KEY}:incarnation`;

@@ -145,7 +145,7 @@ async function serve(
   const isSame = current.runId === runId;
   if (!isSame && current.runId !== undefined) {
     // The address leads to another server now. What that one knows may be old, even if it has a seat.
-    current.notBefore = clock.monotonic() + Math.max(waitMs, context.otherLeases.longestMs());
+    current.notBefore = clock.monotonic() + waitMs;
   }
   let isKnown = false;
   const seat = keepSeat(ready, config, context, (found) => {

@@ -1,4 +1,3 @@
-import { MARKER_KEY } from "./keys.ts";
 import type { ListNames } from "../options/list.ts";
 import { quorumOf } from "../quorum.ts";
 import { PROBE_KEY } from "./keys.ts";
@@ -20,8 +19,6 @@ export interface Seat {
   readonly full?: NodeFailure;
   /** What a vote checks instead of the encoding, where scripts may not call OBJECT. */
   readonly fingerprint?: string;
-  /** Its marker names an unknown list (marker.ts). */
-  readonly hasOtherMarker?: true;
   /** Why it has none. */
   readonly failure?: NodeFailure;
 }
@@ -43,8 +40,6 @@ export interface NodeList {
   isComplete(): boolean;
   /** No node had a seat when we came, and this one has none yet. */
   isNew(node: string): boolean;
-  /** This node has no seat yet, and may only seem new: when we came, no node showed a seat, but one could not be read. */
-  isInDoubt(node: string): boolean;
   /** Why this node must not vote; undefined when it may. */
   trouble(node: string): NodeFailure | undefined;
 }
@@ -66,16 +61,10 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
   const all = new Set([...nodes, ...(previous?.nodes ?? [])]);
   /** The nodes that had no seat when we came; undefined until a majority has answered. */
   let fresh: Set<string> | undefined;
-  let wasInDoubt = false;
 
   const listOf = (node: string) => seats.get(node)?.list ?? "";
-  const showsNoSeat = (): boolean => [...all].every((node) => listOf(node) === "");
   /** One of our nodes that serves an unknown list. */
-  const foreign = () =>
-    nodes.find((node) => !["", list, previous?.list].includes(listOf(node))) ?? marked();
-  /** A marker counts only before the first seat. Users of seats may have changed the list since, and left it behind. */
-  const marked = (): string | undefined =>
-    showsNoSeat() ? nodes.find((node) => seats.get(node)?.hasOtherMarker) : undefined;
+  const foreign = () => nodes.find((node) => !["", list, previous?.list].includes(listOf(node)));
   /** A list that cannot vote must not replace another one. */
   const isReached = () => nodes.filter((node) => seats.get(node)).length >= quorumOf(nodes.length);
   const isComplete = () => seats.size === all.size;
@@ -96,17 +85,10 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     return new Set([...seats.keys()].filter((node) => isNew && seats.get(node) !== undefined));
   }
 
-  const mayHideSeat = (): boolean =>
-    showsNoSeat() &&
-    [...seats.values()].some((seat) => seat === undefined || seat.failure !== undefined);
-
   return {
     saw(node, seat) {
       if (seat !== undefined || !seats.has(node)) seats.set(node, seat);
-      if (fresh === undefined) {
-        fresh = findFresh();
-        wasInDoubt = fresh !== undefined && mayHideSeat();
-      }
+      fresh ??= findFresh();
       // It may restart before the next look.
       if (seat === undefined || seat.failure !== undefined) fresh?.delete(node);
     },
@@ -117,11 +99,9 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
     },
     isComplete,
     isNew: (node) => fresh?.has(node) === true && listOf(node) === "",
-    isInDoubt: (node) => wasInDoubt && listOf(node) === "",
     trouble(node) {
       const other = foreign();
       const seat = seats.get(node);
-      if (other === node && seat?.hasOtherMarker && seat.name === "") return isMarkedByOther(node);
       if (other === node) return servesOther(node, listOf(node), list);
       if (other !== undefined) return { reason: "NODELIST", message: `see ${other}` };
       if (seat?.failure !== undefined) return seat.failure;
@@ -131,14 +111,6 @@ export function createNodeList({ list, nodes, previous }: ListNames): NodeList {
       return seat?.waitMs === Infinity ? CHANGING : undefined;
     },
   };
-}
-
-function isMarkedByOther(node: string): NodeFailure {
-  const message =
-    `${node} is used with another list of nodes, by lockedcron/lock: give all processes the same nodes and \`listId\`. ` +
-    "If the nodes have changed, give the old ones in `previous`. " +
-    `If no process uses the other list, delete ${MARKER_KEY} there`;
-  return { reason: "NODELIST", message };
 }
 
 /** @param its name of the list, as options/list.ts makes it */

@@ -2,6 +2,7 @@ import type { NodeConfig } from "../options/node-config.ts";
 import type { ReadyClient } from "./client.ts";
 import type { NodeContext } from "./context.ts";
 import type { Seat } from "./node-list.ts";
+import { askSeat } from "./seating.ts";
 
 const NONE: Seat = { name: "", list: "", evicted: "", waitMs: 0 };
 
@@ -22,7 +23,7 @@ export function keepSeat(
 ): SeatKeeper {
   const { client, explain } = ready;
   const { name } = config;
-  const { nodeList, askSeat, onNews } = context;
+  const { nodeList, onNews } = context;
   let asking = false;
   /** What we were allowed to do at the last look. */
   let stage = -1;
