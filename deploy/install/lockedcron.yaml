@@ -1302,7 +1302,7 @@ spec:
     - name: user
       expression: "request.userInfo.username == 'lockedcron:ui' && has(request.userInfo.extra) && 'lockedcron.io/person' in request.userInfo.extra ? request.userInfo.extra['lockedcron.io/person'][0] : request.userInfo.username"
     - name: forged
-      expression: variables.changed.filter(k, k in variables.now && ((k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) || k == 'lockedcron.io/backfill-by' && variables.now[k].startsWith('{"uid":"' + dyn(oldObject).metadata.uid + '"')) && !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
+      expression: variables.changed.filter(k, k in variables.now && (k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) && !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
   validations:
     - expression: size(variables.forged) == 0
       messageExpression: "'the annotation ' + variables.forged[0] + ' names another user than ' + variables.user + '. Leave it out'"

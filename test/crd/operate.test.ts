@@ -269,9 +269,6 @@ describe.concurrent("another user's name", () => {
       boundTrigger(uid),
       boundTrigger(uid, '{"id":"t","user":"editor","\\u0075ser":"bob"}'),
       { [`lockedcron.io/request.1${boundSuffix(uid)}`]: '{"id":"b","user":"bob"}' },
-      {
-        [BACKFILL_BY_ANNOTATION]: JSON.stringify({ uid, id: "b", request: BACKFILL, user: "bob" }),
-      },
     ];
     for (const one of forged)
       expect(await refusal(annotate(one), "editor")).toContain("another user than editor");

@@ -3,7 +3,6 @@
 {{- if include "lockedcron.hasPolicies" . }}
 {{- $requester := merge (dict "name" (printf "%s-requester" $full)) $o }}
 # Checks the user's name in each request that is bound to its LockedCronJob: see src/domain/requests/bound-request.ts.
-# During a rollout, replicas of 0.4.0 also trust a name in backfill-by that has the uid.
 apiVersion: admissionregistration.k8s.io/v1
 kind: ValidatingAdmissionPolicy
 metadata:
@@ -19,8 +18,7 @@ spec:
     - name: forged
       expression: >-
         variables.changed.filter(k, k in variables.now &&
-        ((k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) ||
-        k == 'lockedcron.io/backfill-by' && variables.now[k].startsWith('{"uid":"' + dyn(oldObject).metadata.uid + '"')) &&
+        (k.startsWith('lockedcron.io/trigger.') || k.startsWith('lockedcron.io/request.')) && k.endsWith('.' + dyn(oldObject).metadata.uid.substring(0, 18)) &&
         !variables.now[k].endsWith(',"user":' + strings.quote(variables.user) + '}'))
   validations:
     - expression: size(variables.forged) == 0
