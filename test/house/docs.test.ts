@@ -64,12 +64,12 @@ it("users meet the commit of each release once, beside its upgrade steps", () =>
   const found = files
     .filter(({ path: at }) => /\.md$|^(charts|crds|deploy|examples)\//.test(at))
     .flatMap(({ path: at, text }) =>
-      (text.match(/75173a8|d0ec88d|3fed74e7|bd616cb6|e8655f6c|f7d0af7b|182d52b2/g) ?? []).map(
-        () => at,
-      ),
+      (
+        text.match(/75173a8|d0ec88d|3fed74e7|bd616cb6|e8655f6c|f7d0af7b|182d52b2|bb302f7c/g) ?? []
+      ).map(() => at),
     );
   expect(found).toEqual([
-    ...Array.from({ length: 3 }, () => "CHANGELOG.md"),
+    ...Array.from({ length: 4 }, () => "CHANGELOG.md"),
     ...Array.from({ length: 4 }, () => "docs/upgrade.md"),
   ]);
 });
