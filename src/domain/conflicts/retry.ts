@@ -29,30 +29,6 @@ export function nextTimeCancelsTries(facts: ConflictFacts): Conflict[] {
   );
 }
 
-/** A written limit that replaces only failed pods is a choice, as on nodes that vanish without notice. */
-export function podsAreReplaced({ spec, template }: ConflictFacts): Conflict[] {
-  const job = spec.retry && template();
-  if (job === undefined || job.backoff.limit === 0) return [];
-  const { field, limit } = job.backoff;
-  const cause = `Kubernetes also repeats the work within each Job, because ${field} is ${limit}`;
-  const wayOut = `Set ${field}: 0 in the Job template`;
-  if (job.replacesTerminating) {
-    return conflictAt(
-      "retry",
-      `${cause}. It even replaces an evicted pod that then finishes, so the work can be done twice. ${wayOut}, or remove podReplacementPolicy`,
-    );
-  }
-  return job.hasDefaultBackoff ? conflictAt("retry", `${cause} by default. ${wayOut}`) : [];
-}
-
-export function containersRestart({ spec, template }: ConflictFacts): Conflict[] {
-  if (spec.retry === undefined || template()?.restartsContainers !== true) return [];
-  return conflictAt(
-    "retry",
-    "the kubelet also restarts a failed container within each Job, because restartPolicy is OnFailure. Set restartPolicy: Never in the Job template",
-  );
-}
-
 export function eachExitIsFinal({ spec, template }: ConflictFacts): Conflict[] {
   if (spec.retry === undefined || template()?.isEachExitFinal !== true) return [];
   return conflictAt(

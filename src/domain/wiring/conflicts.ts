@@ -29,13 +29,7 @@ import {
 import { withoutScheduledTimes } from "../conflicts/manual.ts";
 import { cronJobReplacesLateRuns, fallbackRuledOut } from "../takeover/conflicts.ts";
 import { inheritedTimeDropped, periodDropped, wrongPeriodPair } from "../conflicts/period.ts";
-import {
-  containersRestart,
-  delayAboveMaximum,
-  eachExitIsFinal,
-  nextTimeCancelsTries,
-  podsAreReplaced,
-} from "../conflicts/retry.ts";
+import { delayAboveMaximum, eachExitIsFinal, nextTimeCancelsTries } from "../conflicts/retry.ts";
 import type { Conflict, ConflictFacts, Rule } from "../conflicts/rule.ts";
 import { orderChangesWithClocks } from "../conflicts/zones.ts";
 import {
@@ -59,8 +53,6 @@ export const CONFLICT_RULES = {
   movedTimeDelayed,
   delayAboveMaximum,
   nextTimeCancelsTries,
-  podsAreReplaced,
-  containersRestart,
   eachExitIsFinal,
   noTimeForUpstream,
   noWaitForTrigger,

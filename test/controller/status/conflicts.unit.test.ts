@@ -26,18 +26,19 @@ function setUp() {
 
 const templateOf = (characters: number): JobTemplate => ({
   spec: {
-    backoffLimit: 2,
-    podReplacementPolicy: "TerminatingOrFailed",
+    podFailurePolicy: {
+      rules: [{ action: "FailJob", onExitCodes: { operator: "NotIn", values: [0] } }],
+    },
     template: { spec: { containers: [{ name: "main", args: ["x".repeat(characters)] }] } },
   },
 });
 
 it.each([10, 20_000, 300_000])(
-  "the status knows the backoffLimit of a template of %i characters",
+  "the status knows the podFailurePolicy of a template of %i characters",
   (size) => {
     const { apply, message } = setUp();
     apply(KEY, packed({ schedule: "@daily", retry: { limit: 1 }, jobTemplate: templateOf(size) }));
-    expect(message()).toContain("backoffLimit is 2");
+    expect(message()).toContain("podFailurePolicy has FailJob");
   },
 );
 
@@ -50,7 +51,7 @@ it("the rules do not run again for the same spec", () => {
   );
   message();
   get.mockClear();
-  expect(message()).toContain("backoffLimit is 2");
+  expect(message()).toContain("podFailurePolicy has FailJob");
   expect(get).not.toHaveBeenCalled();
 });
 

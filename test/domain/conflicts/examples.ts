@@ -295,42 +295,13 @@ export const EXAMPLES: Readonly<Record<RuleName, Examples>> = {
       { ...delayed(86_400), ...after("unknown") },
     ],
   },
-  podsAreReplaced: {
-    broken: [
-      [
-        { ...RETRY, job: { backoffLimit: 1, podReplacementPolicy: "TerminatingOrFailed" } },
-        "backoffLimit is 1. It even replaces an evicted pod",
-      ],
-      [
-        { ...RETRY, job: { backoffLimit: undefined, podFailurePolicy: { rules: [] } } },
-        "is 6 by default. Set backoffLimit: 0",
-      ],
-      [
-        {
-          ...RETRY,
-          job: {
-            backoffLimit: undefined,
-            backoffLimitPerIndex: 2,
-            podReplacementPolicy: "TerminatingOrFailed",
-          },
-        },
-        "Set backoffLimitPerIndex: 0",
-      ],
-    ],
-    sound: [
-      { job: { backoffLimit: 6 } },
-      { ...RETRY, job: { backoffLimit: undefined } },
-      { ...RETRY, job: { backoffLimit: 2 } },
-      { ...RETRY, job: { backoffLimit: undefined, backoffLimitPerIndex: 0 } },
-    ],
-  },
-  containersRestart: {
-    broken: [[{ ...RETRY, restartPolicy: "OnFailure" }, "Set restartPolicy: Never"]],
-    sound: [{ restartPolicy: "OnFailure" }],
-  },
   eachExitIsFinal: {
     broken: [[failurePolicy(onExit("FailJob", "NotIn", 0)), "List only the final codes"]],
     sound: [
+      // Kubernetes' own retries multiply with spec.retry, and do not defeat it.
+      { ...RETRY, restartPolicy: "OnFailure", job: { backoffLimit: undefined } },
+      { ...RETRY, job: { backoffLimit: undefined, podFailurePolicy: { rules: [] } } },
+      { ...RETRY, job: { backoffLimit: 1, podReplacementPolicy: "TerminatingOrFailed" } },
       failurePolicy(onExit("FailJob", "In", 42)),
       failurePolicy(onExit("FailJob", "NotIn", 0, 75)),
       failurePolicy(onExit("Count", "In", 75), onExit("FailJob", "NotIn", 0)),

@@ -112,8 +112,6 @@ it("the table has a mark for each pair", () => {
 
 it.each([
   ...pairsWith("W"),
-  ["retry", "job.backoffLimit"],
-  ["retry", "restartPolicy"],
   ["retry", "job.podFailurePolicy"],
   ["lock.atMostSeconds", "job.activeDeadlineSeconds"],
 ])("%s with %s has a rule", (one, other) => {
