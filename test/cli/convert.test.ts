@@ -30,7 +30,7 @@ const objects = (text: string) =>
   parseAllDocuments(text).map((document) => document.toJS() as Record<string, any>); // oxlint-disable-line typescript/no-explicit-any -- looks into YAML
 
 const SCANNERS: unknown = expect.stringMatching(/^note: scanners .*\n?$/);
-const NO_POD_RETRIES: unknown = expect.stringMatching(/^-: report: a failed pod no longer starts/);
+const RETRY_NOTE: unknown = expect.stringMatching(/^-: report: it gets retry: /);
 
 describe("a CronJob", () => {
   test("becomes a LockedCronJob that does the same; comments stay, what the cluster added goes", async () => {
@@ -38,7 +38,7 @@ describe("a CronJob", () => {
       ["convert", "-f", "-"],
       cronJob("schedule: 0 3 * * * # quiet then", "timeZone: Europe/Berlin"),
     );
-    expect([code, ...error.split("\n")]).toEqual([0, NO_POD_RETRIES, SCANNERS, ""]);
+    expect([code, ...error.split("\n")]).toEqual([0, RETRY_NOTE, SCANNERS, ""]);
     expect(out).toMatch(/^# nightly report\napiVersion: lockedcron\.io\/v1alpha1\n/);
     expect(out).toContain("schedule: 0 3 * * * # quiet then");
     expect(objects(out)).toMatchObject([
@@ -94,7 +94,7 @@ describe("a CronJob", () => {
     const { code, out, error } = await call(["convert", "-"], daily);
     expect(code).toBe(0);
     expect(error.split("\n")).toEqual([
-      NO_POD_RETRIES,
+      RETRY_NOTE,
       "-: report: clock changes no longer skip or repeat a run. In the next 2 years:",
       "-: report:   new runs: 2027-03-28T03:00:00+02:00, 2028-03-26T03:00:00+02:00",
       "-: report:   no runs any more: 2027-10-31T02:00:00+01:00, 2028-10-29T02:00:00+01:00",
@@ -168,10 +168,12 @@ describe("a CronJob", () => {
       apiVersion: "lockedcron.io/v1alpha1",
       kind: "LockedCronJob",
       metadata: { name: "report" },
-      spec: { schedule, concurrencyPolicy: "Allow", jobTemplate },
+      spec: { schedule, concurrencyPolicy: "Allow", retry: "RETRY", jobTemplate },
     };
-    expect(JSON.parse(out)).toEqual(converted);
-    if (indent > 0) expect(out).toBe(JSON.stringify(converted, null, indent));
+    const retry = '{ "limit": 6, "delaySeconds": 10 }';
+    const wanted = JSON.stringify(converted, null, indent).replace('"RETRY"', retry);
+    expect(JSON.parse(out)).toEqual(JSON.parse(wanted));
+    if (indent > 0) expect(out).toBe(wanted);
   });
 
   test("keeps the policy that comes from a merge key", async () => {

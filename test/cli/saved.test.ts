@@ -89,15 +89,15 @@ function saved(jobs: readonly Fields[], type: typeof NATIVE, how: Way): Uint8Arr
 
 const jobs = fc.array(job, { minLength: 1, maxLength: 3 });
 
-test("convert changes the kind and the policy, and no other value", async () => {
+test("convert changes the kind, the policy and the retry, and no other value", async () => {
   const property = fc.property(jobs, way, async (all, how) => {
     const { code, out, error } = await call(["convert", "-"], saved(all, NATIVE, how));
     expect(code).toBe(0);
-    expect(error).toMatch(/^(.*: a failed pod no longer starts .*\n)+note: scanners .*\n$/);
+    expect(error).toMatch(/^(.*: it gets retry: .*\n)+note: scanners .*\n$/);
     const values = all.map(({ metadata, spec }) => ({
       ...OURS,
       metadata,
-      spec: { concurrencyPolicy: "Allow", ...spec },
+      spec: { concurrencyPolicy: "Allow", retry: { limit: 6, delaySeconds: 10 }, ...spec },
     }));
     expect(read(out)).toEqual({ values, unreadable: [] });
   });

@@ -180,7 +180,8 @@ test("an overlay gives the same objects after convert, and after the way back", 
   await writeFile(at("base/kustomization.yaml"), "components: [../lockedcron]\n", { flag: "a" });
   const ours = { apiVersion: "lockedcron.io/v1alpha1", kind: "LockedCronJob" };
   const { CronJob, Deployment } = before;
-  const after = { Deployment, LockedCronJob: { ...CronJob, ...ours } };
+  const moved = { ...(CronJob as { spec: object }).spec, retry: { limit: 6, delaySeconds: 10 } };
+  const after = { Deployment, LockedCronJob: { ...CronJob, ...ours, spec: moved } };
   expect(await build()).toEqual(after);
 
   // Here the schema takes the place of the built-in one.

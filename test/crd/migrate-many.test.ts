@@ -17,6 +17,9 @@ const site = operatorIn(NAMESPACE);
 
 const HELM = { "app.kubernetes.io/managed-by": "Helm", "app.kubernetes.io/instance": "shop" };
 
+const RETRY = { limit: 6, delaySeconds: 10 };
+const WRITES = "writes retry: { limit: 6, delaySeconds: 10 }";
+
 const migrate = (...argv: string[]) => site.command("migrate", ...argv, "-n", NAMESPACE);
 const keyOf = (name: string) => ({ namespace: NAMESPACE, name });
 const locked = (name: string) => undefinedIfGone(site.admin.get(lockedCronJobs, keyOf(name)));
@@ -64,7 +67,7 @@ describe.concurrent("migrate", () => {
         "-",
         "copy",
         "runs may overlap",
-        "create a LockedCronJob, suspend the CronJob",
+        `create a LockedCronJob, suspend the CronJob; ${WRITES}`,
       ],
       [
         NAMESPACE,
@@ -74,7 +77,14 @@ describe.concurrent("migrate", () => {
         "runs may overlap",
         expect.stringMatching(/^cannot be moved: .* is being deleted/),
       ],
-      [NAMESPACE, "all-of-helm", "Helm", "reference", "runs may overlap", "create a LockedCronJob"],
+      [
+        NAMESPACE,
+        "all-of-helm",
+        "Helm",
+        "reference",
+        "runs may overlap",
+        `create a LockedCronJob; ${WRITES}`,
+      ],
     ]);
     expect(await locked("all-by-hand")).toBeUndefined();
 
@@ -87,6 +97,7 @@ describe.concurrent("migrate", () => {
     expect((await locked("all-by-hand"))?.spec).toMatchObject({
       schedule: WAITING,
       suspend: false,
+      retry: RETRY,
     });
     const reference = await locked("all-of-helm");
     expect(reference?.spec.cronJobRef).toEqual({ name: "all-of-helm", fallback: true });
@@ -101,7 +112,11 @@ describe.concurrent("migrate", () => {
     );
     expect((await migrate("all-of-helm", "--by=copy")).error).toMatch(/For a copy, run .* --back/);
 
-    expect(await migrate("-l", "team=all", "--back")).toMatchObject({ code: 0, error: "" });
+    expect(await migrate("-l", "team=all", "--back")).toEqual({
+      code: 0,
+      out: expect.not.stringContaining("retry"),
+      error: "",
+    });
     expect(await locked("all-of-helm")).toBeUndefined();
     // The ended hold stays until the operator has deleted the Takeover, which the command does not wait for.
     const { metadata } = await until(
@@ -129,7 +144,7 @@ describe.concurrent("migrate", () => {
         apiVersion: lockedCronJobs.apiVersion,
         kind: lockedCronJobs.kind,
         metadata: { ...keyOf("git"), labels: { team: "git", answer: "no" } },
-        spec: { cronJobRef: { name: "git", fallback: true } },
+        spec: { cronJobRef: { name: "git", fallback: true }, retry: RETRY },
       },
     ]);
     await migrate("git", "--by=reference");

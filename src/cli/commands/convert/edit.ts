@@ -56,7 +56,7 @@ export function editsBetween(text: string, map: unknown, before: unknown, after:
   const place = placeFor(kept);
   return [
     ...changes,
-    ...removed,
+    ...(added.length === 0 ? removed.map((edit) => withLastBreak(text, edit, kept)) : removed),
     ...(place === undefined ? [] : added.map((name) => line(text, map, place, name, after[name]))),
   ];
 }
@@ -144,6 +144,15 @@ function without(
     : { start, end: fields[i + 1]?.start ?? end, text: "" };
 }
 
+/** A text that ends without a line break still does so when its last line goes. A block before that line needs its break. */
+function withLastBreak(text: string, removal: Edit, kept: readonly Field[]): Edit {
+  const { start, end } = removal;
+  const before = kept.at(-1)?.value;
+  const isLastLine = end === text.length && !text.endsWith("\n") && text[start - 1] === "\n";
+  if (!isLastLine || !isScalar(before) || before.type?.startsWith("BLOCK") === true) return removal;
+  return { ...removal, start: start - eolAt(text, start).length };
+}
+
 /** New fields follow the short ones, where people see them. */
 function placeFor(kept: readonly Field[]): Field | undefined {
   const firstLong = kept.findIndex(({ value }) => !isScalar(value));
@@ -151,7 +160,7 @@ function placeFor(kept: readonly Field[]): Field | undefined {
 }
 
 function line(text: string, map: YAMLMap, after: Field, name: string, value: unknown): Edit {
-  const field = `${isJson(map) ? JSON.stringify(name) : name}: ${written(value, map)}`;
+  const field = fieldText(map, name, value);
   if (map.flow === true) {
     // Not by the beginning of the line: JSON may have megabytes in one line.
     let from = after.start;
@@ -167,11 +176,18 @@ function line(text: string, map: YAMLMap, after: Field, name: string, value: unk
   return { start, end: start, text: isLast ? eol + indent + field : indent + field + eol };
 }
 
+const fieldText = (map: Parent, name: string, value: unknown): string =>
+  `${isJson(map) ? JSON.stringify(name) : name}: ${written(value, map)}`;
+
 /** How the line ends that is before the line at `start`. */
 const eolAt = (text: string, start: number): string => (text[start - 2] === "\r" ? "\r\n" : "\n");
 
 /** @param before how the old value was written */
 function written(value: unknown, map: Parent, before?: Scalar["type"]): string {
+  if (isRecord(value)) {
+    const fields = Object.entries(value).map(([name, inner]) => fieldText(map, name, inner));
+    return `{ ${fields.join(", ")} }`;
+  }
   if (typeof value !== "string") return String(value);
   const isSpecial = map.flow === true && !/^[\w./-]+$/.test(value);
   if (isSpecial || value.includes("\n") || isJson(map)) return doubleQuoted(value);

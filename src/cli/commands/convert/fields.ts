@@ -2,7 +2,13 @@
 import { isNativePolicy } from "../../../api/native-policy.ts";
 import { SPEC_FIELDS, type FieldNameOf } from "../../../api/spec/index.ts";
 import type { JobTemplate, LockedCronJobSpec } from "../../../api/types.ts";
+import { present } from "../../../base/present.ts";
 import { variablesOf, type WithTemplate } from "../../../domain/objects/variables.ts";
+import {
+  isKubernetesRetry,
+  losesPodRetries,
+  type Templated,
+} from "../../../domain/takeover/retry.ts";
 
 const OWN_FIELDS = SPEC_FIELDS.filter((field) => field.kind === "own");
 
@@ -34,10 +40,20 @@ export const lossOf = (name: string, why: string): Loss => ({
   message: `spec.${name}: ${why}`,
 });
 
-/** `lock.atMostSeconds` is not among them: see `deadlineToSet`. */
-export function lostFields({ lock = {}, ...others }: LockedCronJobSpec): Loss[] {
+/**
+ * `lock.atMostSeconds` is not among them: see `deadlineToSet`. Nor is the retry of a move, because Kubernetes' own retries return.
+ * @param cronJob has the template that the CronJob will run; undefined if that is not known
+ */
+export function lostFields(own: LockedCronJobSpec, cronJob: Templated | undefined): Loss[] {
+  const { lock = {}, retry, ...others } = own;
   const hasLock = Object.keys(lock).some((field) => field !== "atMostSeconds");
-  const spec: LockedCronJobSpec = hasLock ? { ...others, lock } : others;
+  const isRetryKept =
+    isKubernetesRetry(retry) && (cronJob === undefined || losesPodRetries(cronJob));
+  const spec: LockedCronJobSpec = {
+    ...others,
+    ...(hasLock && { lock }),
+    ...(!isRetryKept && present({ retry })),
+  };
   return OWN_FIELDS.filter(
     ({ name, harmless }) => spec[name] !== undefined && spec[name] !== harmless,
   ).map(({ name, lost }) => lossOf(name, lost));
@@ -61,11 +77,11 @@ export function lostVariables(spec: WithTemplate): Loss[] {
 }
 
 /** What ends when the CronJob of a reference runs by itself again. */
-export function lostByReference(spec: LockedCronJobSpec): Loss[] {
+export function lostByReference(spec: LockedCronJobSpec, cronJob: Templated | undefined): Loss[] {
   const { concurrencyPolicy = "Forbid" } = spec;
   const policy = `a CronJob has no ${concurrencyPolicy}. Its own policy counts again, and of the runs that wait only the newest starts`;
   return [
     ...(isNativePolicy(concurrencyPolicy) ? [] : [lossOf("concurrencyPolicy", policy)]),
-    ...lostFields(spec),
+    ...lostFields(spec, cronJob),
   ];
 }

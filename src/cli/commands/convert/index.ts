@@ -5,6 +5,7 @@ import type { CommandSpec, Io } from "../../framework/command.ts";
 import { convertPart, type Task } from "./document.ts";
 import { NATIVE, OURS } from "./kinds.ts";
 import { useFinder } from "./kustomization.ts";
+import { RETRY_LINE } from "./retries.ts";
 import { partsOf } from "../../manifests/documents.ts";
 import { readInput } from "../../manifests/input.ts";
 import { FILENAME } from "../../framework/flags.ts";
@@ -15,9 +16,11 @@ export const convert: CommandSpec = {
   example: "lockedcron convert cronjob.yaml > lockedcronjob.yaml",
   details: `Prints the manifests with each CronJob replaced by a LockedCronJob. All other text stays as it is, with its comments. Fields that the cluster added, such as status and uid, are removed. Standard error lists the runs that change because the kinds treat clock changes differently. It also names each CronJob that was passed over.
 
-With Kustomize, also convert each kustomization.yaml and each patch. Then copy the folder examples/kustomize, from the repository or the npm package. Add it to the components of each kustomization that lists a LockedCronJob.
+A CronJob whose template relies on Kubernetes' six retries gets ${RETRY_LINE} in their place, unless it names its date or period. Standard error names both cases.
 
-With --to cronjob it converts LockedCronJobs back. Standard error then also lists what a CronJob cannot do, and the exit code is 1 if there is anything. lock.atMostSeconds becomes activeDeadlineSeconds.
+With Kustomize, also convert each kustomization.yaml and each patch. A patch gets no spec.retry, nor does a base without restartPolicy or containers. Then copy the folder examples/kustomize, from the repository or the npm package. Add it to the components of each kustomization that lists a LockedCronJob.
+
+With --to cronjob it converts LockedCronJobs back. Standard error then also lists what a CronJob cannot do, and the exit code is 1 if there is anything. lock.atMostSeconds becomes activeDeadlineSeconds, and the spec.retry that convert has written gives way to Kubernetes' retries.
 
 With --to scanner, each LockedCronJob with a jobTemplate gets only the kind and apiVersion of a CronJob, so that a security scanner checks its pods. Do not apply that output.`,
   operand: { value: "FILE", many: true, suggest: "file" },

@@ -17,7 +17,7 @@ import {
 import { isNativePolicy } from "../../../api/native-policy.ts";
 import { PAUSE } from "../../../domain/formats/pause.ts";
 import { fits } from "../../../domain/formats/schema.ts";
-import { getsNoPodRetries } from "../../../domain/job/backoff-limit.ts";
+import { retryOfMove } from "../../../domain/takeover/retry.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import type { LockedCronJobSpec, ObjectMeta } from "../../../api/types.ts";
 import { isRecord, valueAt } from "../../../base/is-record.ts";
@@ -41,6 +41,8 @@ import {
   lossOf,
   type Loss,
 } from "./fields.ts";
+import { INHERITED, isUnfinished, leavesRetryOpen, patchNotes, UNFINISHED } from "./overlays.ts";
+import { noteOnNew } from "./retries.ts";
 import { LAST_APPLIED } from "../../../domain/requests/managers.ts";
 
 export type Fields = Record<string, unknown>;
@@ -83,8 +85,6 @@ const PATCH =
   "is Allow in a CronJob, and Forbid in a LockedCronJob";
 const NO_POLICY =
   "has no restartPolicy, so it is taken for a patch. If it is none, set restartPolicy and concurrencyPolicy";
-const NO_POD_RETRIES =
-  "a failed pod no longer starts again. If its work may be repeated, set spec.retry, or backoffLimit in the Job template";
 
 /** What a kustomization uses an object for. A patch must not get fields: they would replace those of its base. */
 export type Role = "resource" | "patch";
@@ -105,14 +105,15 @@ export function asOther(source: Fields, now: number, role?: Role): Converted {
 function asOtherPatch(source: Fields): Converted {
   const spec = isRecord(source.spec) ? source.spec : {};
   const notes = spec.concurrencyPolicy === null ? [`spec.concurrencyPolicy: ${OTHER_DEFAULT}`] : [];
-  if (source.kind !== KIND) return { object: { ...source, ...OURS }, lost: [], notes };
+  if (source.kind !== KIND)
+    return { object: { ...source, ...OURS }, lost: [], notes: [...notes, ...patchNotes(spec)] };
   const lost = Object.keys(spec)
     .filter((field) => !isNativeField(field))
     .map((field) => lossOf(field, "a CronJob has no such field. Remove it from this patch"));
   return { object: { ...source, ...NATIVE }, lost, notes };
 }
 
-/** Nothing of a CronJob is lost. */
+/** No field of a CronJob is lost. */
 function toLockedCronJob(source: Fields, role?: Role): Converted {
   const object = { ...withoutServerFields(source), ...OURS };
   const { spec } = source;
@@ -125,8 +126,22 @@ function toLockedCronJob(source: Fields, role?: Role): Converted {
   }
   // The defaults differ. So an absent or empty policy is written out.
   const concurrencyPolicy = spec.concurrencyPolicy || "Allow";
-  const notes = getsNoPodRetries(valueAt(spec, "jobTemplate.spec")) ? [NO_POD_RETRIES] : [];
-  return { object: { ...object, spec: { ...spec, concurrencyPolicy } }, lost: [], notes };
+  const { fields, notes } = retryOver(spec, role);
+  return {
+    object: { ...object, spec: { ...spec, concurrencyPolicy, ...fields } },
+    lost: [],
+    notes,
+  };
+}
+
+function retryOver(spec: Fields, role?: Role): { fields: Fields; notes: string[] } {
+  // Someone has begun the conversion by hand.
+  if ("retry" in spec) return { fields: {}, notes: [] };
+  if (isUnfinished(spec) && leavesRetryOpen(spec)) return { fields: {}, notes: [UNFINISHED] };
+  const [retry, note] = [retryOfMove(spec), noteOnNew(spec)];
+  const notes = note === undefined ? [] : [note.text];
+  if (retry === undefined) return { fields: {}, notes };
+  return { fields: { retry }, notes: role === "resource" ? [...notes, INHERITED] : notes };
 }
 
 function toCronJob(source: Fields, now: number, role?: Role): Converted {
@@ -144,7 +159,11 @@ function toCronJob(source: Fields, now: number, role?: Role): Converted {
   const own = withoutNulls(spec) as LockedCronJobSpec;
   if (own.cronJobRef !== undefined) {
     const none = `not converted: it has no Job template, and refers to CronJob ${own.cronJobRef.name}. Keep that CronJob, run lockedcron migrate --back, and remove this manifest`;
-    return { object: source, lost: [{ message: none }, ...lostByReference(own)], notes: [] };
+    return {
+      object: source,
+      lost: [{ message: none }, ...lostByReference(own, undefined)],
+      notes: [],
+    };
   }
   const schedule = scheduleOver(source, own);
   const policies = policiesOver(own);
@@ -227,7 +246,7 @@ function policiesOver(spec: LockedCronJobSpec): Part {
   const policy = `a CronJob has no ${concurrencyPolicy}. It is Forbid now, which starts only the latest missed run`;
   return {
     fields: { ...WITHOUT_OWN_FIELDS, concurrencyPolicy: isNative ? concurrencyPolicy : "Forbid" },
-    lost: [...(isNative ? [] : [lossOf("concurrencyPolicy", policy)]), ...lostFields(spec)],
+    lost: [...(isNative ? [] : [lossOf("concurrencyPolicy", policy)]), ...lostFields(spec, spec)],
   };
 }
 

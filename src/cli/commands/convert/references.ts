@@ -7,6 +7,7 @@ import { isRecord } from "../../../base/is-record.ts";
 import { quote } from "../../framework/command.ts";
 import type { Path } from "../../manifests/manifests.ts";
 import { OTHER_DEFAULT, type Fields } from "./kinds.ts";
+import { operationNotes } from "./overlays.ts";
 
 export interface Type {
   apiVersion: string;
@@ -96,6 +97,9 @@ function checkOperation(operation: Fields, path: Path, context: Context): void {
   if (op === "remove" && field === "/spec/concurrencyPolicy") context.say(path, OTHER_DEFAULT);
   if (op !== "remove" && field === "/spec" && isRecord(value) && "jobTemplate" in value) {
     if (!value.concurrencyPolicy) context.say(path, OTHER_DEFAULT);
+  }
+  if (to.kind === KIND && (op === "add" || op === "replace")) {
+    for (const note of operationNotes(String(field), value)) context.say(path, note);
   }
   const isKind = field === "/kind" && value === from.kind;
   if (isKind || (field === "/apiVersion" && String(value).startsWith(`${gvkOf(from).group}/`))) {

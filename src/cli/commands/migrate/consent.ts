@@ -1,7 +1,9 @@
-/** The losses of the way back that cost work, and so need --yes. */
+/** The runs that the way back loses. Those that cost work need --yes. */
+import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { commandFor } from "../../../client/text/reader.ts";
 import { spanAndWhy } from "../../../client/view/pauses.ts";
+import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { pausesOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../../domain/takeover/move.ts";
 import type { Loss } from "../convert/fields.ts";
@@ -40,9 +42,18 @@ function lostPauses(locked: LockedCronJob, now: number): Loss[] {
     }));
 }
 
+/** It needs no --yes, because the next run does the work, unless the job has open runs. */
+function lostRetry(locked: LockedCronJob): Loss[] {
+  if (conditionOf(locked, "Ready")?.reason !== Reason.RetryDelay) return [];
+  const message =
+    "a failed run waits for its automatic retry, which a CronJob does not start. To keep it, go back when that run has ended";
+  return [{ field: "an automatic retry that waits", message }];
+}
+
 /** What only the LockedCronJob knows of its times. */
 export const lostTimes = (locked: LockedCronJob, now: number): Loss[] => [
   ...lostOpenTimes(locked),
+  ...lostRetry(locked),
   ...lostSkips(locked),
   ...lostPauses(locked, now),
 ];

@@ -14,6 +14,7 @@ import {
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
+import { noteOnExisting, noteOnNew } from "../convert/retries.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
 import { edit } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
@@ -76,17 +77,22 @@ const isRefused = async (move: Move): Promise<boolean> =>
 const isForMove = ({ scope, note, until }: JobPause): boolean =>
   scope === "Job" && note === undefined && until === Infinity;
 
+const pauseNotes = (locked: LockedCronJob, pauses: readonly JobPause[], now: number): string[] =>
+  pauses
+    .filter((pause) => !isForMove(pause))
+    .map((pause) => `It stays suspended${pauseText(locked, pause, now)}.`);
+
 function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undefined): Step[] {
   const { client, name, io } = move;
   const isActive = cronJob.spec.suspend !== true || isUnderWay(existing) || isUnderWay(cronJob);
   const annotations = isActive ? markOf("over") : {};
   const pauses = existing === undefined ? [] : pausesOf(existing, io.now()).filter(({ id }) => id);
+  const retries =
+    existing === undefined ? noteOnNew(cronJob.spec) : noteOnExisting(cronJob.spec, existing.spec);
   const notes =
     existing === undefined
       ? asOther(cronJob, io.now()).notes
-      : pauses
-          .filter((pause) => !isForMove(pause))
-          .map((pause) => `It stays suspended${pauseText(existing, pause, io.now())}.`);
+      : [...pauseNotes(existing, pauses, io.now()), ...(retries ? [retries.text] : [])];
   return [
     {
       text:
@@ -95,6 +101,7 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
           : `Use LockedCronJob ${name}, which exists and is suspended.`,
       effect: existing === undefined ? "create a LockedCronJob" : "update the LockedCronJob",
       notes: [...deployWarning(move, cronJob), ...notes],
+      retries,
       async check() {
         await may(move, [...(existing ? [] : ["create"]), "patch", "update"], lockedCronJobs);
         await (existing

@@ -7,6 +7,7 @@ import { refuseOlderReplicas } from "../../../client/requests/older-operator.ts"
 import { withCluster } from "../../cluster/cluster.ts";
 import { workingReplicas } from "../../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Mistake } from "../../framework/command.ts";
+import { RETRY_LINE } from "../convert/retries.ts";
 import { printManifests } from "./manifests.ts";
 import { moveMany, showMany } from "./many.ts";
 import { checkAll, planOf, type Way } from "./plan.ts";
@@ -23,6 +24,8 @@ export const migrate: CommandSpec = {
   details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No run starts twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. So it does if the CronJob has no timeZone, and its last run does not fit its schedule in UTC. If you stop the command, repeat it with the same flags.
 
 By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller may start the runs without a lock; see docs/migrate.md. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
+
+If the template relies on Kubernetes' six retries, a new LockedCronJob gets ${RETRY_LINE} in their place, unless the template names its date or period. A LockedCronJob that exists gets none. Each dry run names the retry that is written, or the retries that are lost.
 
 With --back, the CronJob continues after the last run of the LockedCronJob. A LockedCronJob with cronJobRef is deleted with its history, so export that first. A copy stays, suspended, and you need permission to patch cronjobs/status. lock.atMostSeconds becomes activeDeadlineSeconds. If the template names a LOCKEDCRON_ variable, runs are open, or a skip waits, the command needs --yes.
 

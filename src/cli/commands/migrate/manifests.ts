@@ -26,6 +26,10 @@ export async function printManifests(
       const steps = await planOf({ client, namespace, name, io }, subject, wish);
       const manifest = manifestOf(subject, wish, io.now());
       await io.out(`---\n${yamlOf(manifest)}`);
+      for (const { retries } of steps) {
+        if (retries !== undefined && retries.isInManifest !== true)
+          io.error(`${keyOf(namespace, name)}: ${retries.text}\n`);
+      }
       if (wayOf(subject, wish) === "copy" && steps.some(({ stopsRuns }) => stopsRuns)) {
         io.error(
           `${keyOf(namespace, name)}: move it before you apply this copy. Otherwise both start runs.\n`,

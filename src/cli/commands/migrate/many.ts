@@ -119,5 +119,7 @@ function changeOf(steps: readonly Step[]): string {
   const lost = new Set(
     steps.flatMap((step) => step.lost ?? []).flatMap(({ field }) => field ?? []),
   );
-  return lost.size === 0 ? effects : `${effects}; loses ${[...lost].join(", ")}`;
+  const retries = steps.flatMap((step) => step.retries?.brief ?? []);
+  const losses = lost.size === 0 ? [] : [`loses ${[...lost].join(", ")}`];
+  return [effects, ...retries, ...losses].join("; ");
 }

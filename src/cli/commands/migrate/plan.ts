@@ -75,7 +75,7 @@ async function over(move: Move, pair: Pair, way: Way): Promise<Step[]> {
       `LockedCronJob ${name} exists, and refers to CronJob ${target}. Write a LockedCronJob of another name for CronJob ${name}`,
     );
   }
-  if (way === "reference") return referAgain(move, locked);
+  if (way === "reference") return referAgain(move, locked, cronJob);
   throw new Error(
     `LockedCronJob ${locked.metadata.name} refers to CronJob ${name}. For a copy, run ${goBack}, and repeat this command`,
   );

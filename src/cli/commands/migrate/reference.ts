@@ -4,15 +4,18 @@ import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import { ConditionType, Reason } from "../../../api/reasons.ts";
+import { present } from "../../../base/present.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
+import { retryOfMove } from "../../../domain/takeover/retry.ts";
 import { cronJobRefTo, overridesPolicy } from "../../../domain/takeover/rules.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lossOf, lostByReference, lostVariables, type Loss } from "../convert/fields.ts";
+import { noteOnExisting, noteOnNew } from "../convert/retries.ts";
 import { lostOpenTimes, lostTimes, refuseLosses } from "./consent.ts";
 import { asOther } from "./hand-over.ts";
 import { edit, releaseFields } from "./managers.ts";
@@ -44,7 +47,7 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
     apiVersion: API_VERSION,
     kind: KIND,
     metadata,
-    spec: { cronJobRef: cronJobRefTo(cronJob) },
+    spec: { cronJobRef: cronJobRefTo(cronJob), ...present({ retry: retryOfMove(cronJob.spec) }) },
   };
 }
 
@@ -71,6 +74,7 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
       text: `Create LockedCronJob ${name}, which refers to the CronJob. The spec of the CronJob stays as it is.`,
       effect: "create a LockedCronJob",
       notes: [...stays, ...waits, ...asOther(cronJob, io.now()).notes],
+      retries: noteOnNew(cronJob.spec),
       async check() {
         await may(move, ["create", "patch"], lockedCronJobs);
         await create(true);
@@ -85,12 +89,14 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
 }
 
 /** What is left to do when the reference exists. */
-export function referAgain(move: Move, locked: LockedCronJob): Step[] {
+export function referAgain(move: Move, locked: LockedCronJob, cronJob: CronJob): Step[] {
   // The operator may have given the CronJob back already.
   if (isUnderWay(locked)) throw new Error(underWay(locked));
   if (hasTaken(locked)) return [];
   const step = takeOver({ ...move, name: locked.metadata.name }, move.name, false);
-  return [{ ...step, effect: "wait for the operator" }];
+  const retries = noteOnExisting(cronJob.spec, locked.spec);
+  const notes = retries === undefined ? [] : [retries.text];
+  return [{ ...step, effect: "wait for the operator", notes, retries }];
 }
 
 /** @param isOurs this command creates the reference */
@@ -166,7 +172,7 @@ function lostBy(locked: LockedCronJob, cronJob: CronJob | undefined, now: number
   const policy = "the policy of the CronJob counts again, and it is not Forbid";
   return [
     ...(overridesPolicy(locked, cronJob) ? [lossOf("concurrencyPolicy", policy)] : []),
-    ...lostByReference(locked.spec),
+    ...lostByReference(locked.spec, cronJob?.spec),
     ...lostVariables(cronJob?.spec ?? {}),
     ...lostTimes(locked, now),
   ];

@@ -14,6 +14,7 @@ import { isAllowed } from "../../../kube/auth/rights.ts";
 import { cronJobs, jobs, ledgers, lockedCronJobs, type Named } from "../../cluster/cluster.ts";
 import type { Io } from "../../framework/command.ts";
 import type { Loss } from "../convert/fields.ts";
+import type { RetryNote } from "../convert/retries.ts";
 
 export interface Move extends Named {
   io: Pick<Io, "out" | "error" | "now">;
@@ -33,6 +34,8 @@ export interface Step {
   notes?: readonly string[];
   /** What a CronJob cannot do. The notes say it, too. */
   lost?: readonly Loss[];
+  /** What becomes of Kubernetes' retries. The notes say it, too. */
+  retries?: RetryNote | undefined;
   /** Until a later step, neither of the two objects starts runs. */
   stopsRuns?: true;
   /** Throws what would keep the move from ending. All checks come before the first act, and change nothing. */

@@ -1,0 +1,35 @@
+/** The spec.retry that a CronJob gets when it moves (docs/design/extensions.md#the-retry-of-a-move). Pure. */
+import type { LockedCronJobSpec } from "../../api/types.ts";
+import { valueAt } from "../../base/is-record.ts";
+import { getsNoPodRetries } from "../job/backoff-limit.ts";
+import { namesDate, namesPeriod } from "../ledger/each-time.ts";
+
+export type RetrySpec = NonNullable<LockedCronJobSpec["retry"]>;
+
+/** Of a CronJob or a LockedCronJob. The template of a file may lack any field. */
+export type Templated = Pick<LockedCronJobSpec, "jobTemplate">;
+
+/** Kubernetes replaces a failed pod six times, first after 10 s, and doubles that delay. */
+export const KUBERNETES_RETRY = { limit: 6, delaySeconds: 10 } as const satisfies RetrySpec;
+
+export const isKubernetesRetry = (retry: RetrySpec | undefined): boolean =>
+  retry?.limit === KUBERNETES_RETRY.limit &&
+  retry.delaySeconds === KUBERNETES_RETRY.delaySeconds &&
+  retry.maxDelaySeconds === undefined;
+
+/** A CronJob with this template gets Kubernetes' six retries, and a LockedCronJob does not. */
+export const losesPodRetries = ({ jobTemplate }: Templated): boolean =>
+  getsNoPodRetries(jobTemplate?.spec);
+
+/**
+ * undefined: the template has its own word on retries, or names its date or period. Saturday's run bills half of the customers, and
+ * fails. A retry that nobody has asked for would bill them again, while without one, Saturday stays open until a person has looked.
+ */
+export function retryOfMove(spec: Templated): RetrySpec | undefined {
+  const isDated = namesDate(spec) || namesPeriod(spec);
+  return losesPodRetries(spec) && !isDated ? KUBERNETES_RETRY : undefined;
+}
+
+/** spec.retry follows such a Job only if none of its pods has finished. */
+export const hasSeveralPods = ({ jobTemplate }: Templated): boolean =>
+  Number(valueAt(jobTemplate, "spec.completions") ?? valueAt(jobTemplate, "spec.parallelism")) > 1;
