@@ -4,3 +4,6 @@ export const PERSON_MANAGERS = {
   page: "lockedcron-ui",
   kubectl: "lockedcron-kubectl",
 } as const;
+
+/** The field manager of what the operator writes. */
+export const OPERATOR_MANAGER = "lockedcron";

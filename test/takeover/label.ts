@@ -5,6 +5,7 @@ import { exists, isGivenBack, isGone, triggered } from "./ownership.ts";
 import { cronJob, LASTING, NEVER, type Site } from "./site.ts";
 
 const LABEL = "lockedcron.io/takeover";
+const RETRY = { limit: 6, delaySeconds: 10 };
 
 const idle = (name: string, labels = {}) => ({
   ...cronJob(name, { ...LASTING, schedule: NEVER }),
@@ -63,4 +64,30 @@ export async function lifeOfLabel(site: Site): Promise<void> {
   expect(await exists(site, "takeover", "in")).toBe(true);
   await site.kubectl(`patch job ${locked} -p {"spec":{"activeDeadlineSeconds":1}}`);
   await Promise.all([isGone(site, "lcj", "in"), isGivenBack(site, "in")]);
+  await lifeOfRetry(site);
+}
+
+/** Only a real API server tells who has written a field. */
+async function lifeOfRetry(site: Site): Promise<void> {
+  const names = ["by-label", "by-person"];
+  const retryOf = async (name: string) => (await site.get(name)).spec.retry;
+  const patch = (what: string, body: object) =>
+    site.kubectl(`patch ${what} --type=merge -p ${JSON.stringify(body)}`);
+  await site.create(...names.map((name) => idle(name, { [LABEL]: "true" })));
+  await Promise.all(names.map((name) => isTaken(site, name)));
+  expect(await Promise.all(names.map(retryOf))).toEqual([RETRY, RETRY]);
+  await patch("lcj by-person", { spec: { retry: null } });
+  await patch("lcj by-person", { spec: { retry: RETRY } });
+
+  // The operator copies a label only after it has decided on the retry.
+  const labels = { "lockedcron.io/severity": "page" };
+  const once = { metadata: { labels }, spec: { jobTemplate: { spec: { backoffLimit: 0 } } } };
+  for (const name of names) {
+    await patch(`cronjob ${name}`, once);
+    await until(
+      `${name} has followed its CronJob`,
+      async () => (await site.get(name)).metadata.labels?.["lockedcron.io/severity"] === "page",
+    );
+  }
+  expect(await Promise.all(names.map(retryOf))).toEqual([undefined, RETRY]);
 }

@@ -7,6 +7,7 @@ import { clipped, cut } from "../../base/text.ts";
 import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
+import { retryOfMove } from "../../domain/takeover/retry.ts";
 import { identityOf, keptMetadata } from "../caches/kept.ts";
 import { packed } from "../caches/templates.ts";
 import { sizeFacts } from "../caches/size.ts";
@@ -39,7 +40,7 @@ export function keptOfCronJob(
         ? before.spec
         : packed({ ...spec, schedule: clipped(spec.schedule, MAX_KEPT_SCHEDULE) }),
     status: present({ lastScheduleTime, lastSuccessfulTime, active }),
-    ...present({ ttlSeconds }),
+    ...present({ ttlSeconds, retryOfMove: retryOfMove(spec) }),
     ...(metadata.annotations?.[IGNORE_HEALTH_ANNOTATION] && { hasHealthAnnotation: true as const }),
     images: cut(imagesOf({ spec })),
   };

@@ -1,5 +1,6 @@
 /** Creates and removes the references that the label lockedcron.io/takeover asks for. The rules are in domain/takeover/label.ts. */
 import type { CronJob } from "../../api/cron-job.ts";
+import { OPERATOR_MANAGER } from "../../api/managers.ts";
 import {
   scopesOf,
   API_VERSION,
@@ -13,7 +14,6 @@ import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { controlledBy } from "../../domain/takeover/jobs.ts";
 import { ALERT_LABELS, decideLabel, type LabelStep } from "../../domain/takeover/label.ts";
 import { markOf } from "../../domain/takeover/move.ts";
-import { cronJobRefTo } from "../../domain/takeover/rules.ts";
 import {
   hasReason,
   undefinedIfGone,
@@ -124,21 +124,25 @@ async function carryOut(client: KubeClient, cronJob: CronJob, step: LabelStep): 
     const labels = Object.fromEntries(
       Object.entries(own).filter(([key]) => ALERT_LABELS.includes(key)),
     );
-    return client.create(lockedCronJobs, {
-      apiVersion: API_VERSION,
-      kind: KIND,
-      metadata: { namespace, name, labels, ownerReferences: [controlledBy(cronJob)] },
-      spec: { cronJobRef: cronJobRefTo(cronJob) },
-    } as LockedCronJob);
+    const metadata = { namespace, name, labels, ownerReferences: [controlledBy(cronJob)] };
+    const object = { apiVersion: API_VERSION, kind: KIND, metadata, spec: step.spec };
+    return client.create(lockedCronJobs, object as LockedCronJob, {
+      fieldManager: OPERATOR_MANAGER,
+    });
   }
   const { name: reference, uid, resourceVersion } = step.reference.metadata;
   const place = { namespace, name: reference };
   if (step.do === "delete") {
     return undefinedIfGone(client.delete(lockedCronJobs, place, { preconditions: { uid } }));
   }
-  const body =
-    step.do === "relabel"
-      ? { metadata: { uid, labels: step.labels } }
-      : { metadata: { resourceVersion, annotations: markOf("back") }, spec: { suspend: true } };
-  return client.patch(lockedCronJobs, place, { type: "merge", body }, { metadataOnly: true });
+  const patch = (body: object): Promise<unknown> =>
+    client.patch(lockedCronJobs, place, { type: "merge", body }, { metadataOnly: true });
+  if (step.do === "relabel") return patch({ metadata: { uid, labels: step.labels } });
+  // Only in this version, because a person may just have written a retry of their own.
+  if (step.do === "removeRetry")
+    return patch({ metadata: { resourceVersion }, spec: { retry: null } });
+  return patch({
+    metadata: { resourceVersion, annotations: markOf("back") },
+    spec: { suspend: true },
+  });
 }

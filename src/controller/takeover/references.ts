@@ -10,6 +10,7 @@ import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { present } from "../../base/present.ts";
 import { statesPolicy } from "../../domain/requests/deploys.ts";
+import type { HeldCronJob } from "../../domain/takeover/hold.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
 import { isMovedBack } from "../../domain/takeover/move.ts";
 import { isActive, type MovedBack } from "../../domain/takeover/moved-back.ts";
@@ -40,7 +41,7 @@ export interface References {
   /** The CronJob with the name of this LockedCronJob. */
   twinOf(owner: Key): Reference | undefined;
   /** undefined while it is not known. */
-  objectsOf(cronJob: Key): { cronJob?: CronJob; takeover?: Takeover } | undefined;
+  objectsOf(cronJob: Key): { cronJob?: HeldCronJob; takeover?: Takeover } | undefined;
   /** As in a Reference. */
   lastStartedOf(cronJob: Key): number | undefined;
   usersOf(cronJob: Key): Key[];

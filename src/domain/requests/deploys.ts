@@ -1,5 +1,6 @@
 /** The operator's copy of a LockedCronJob drops most of its managedFields. This file keeps what they say of people and deploys. Pure. */
 import { hasStoredDefaults } from "../migrations/spec.ts";
+import { OPERATOR_MANAGER } from "../../api/managers.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
@@ -12,6 +13,8 @@ export interface DeployFacts {
   hasFieldsToDisown?: true;
   /** The job has a cronJobRef, and its concurrencyPolicy Forbid is known to come from its author. */
   statesPolicy?: true;
+  /** The operator has written spec.retry for the takeover label, and nobody else has written to it. */
+  hasOperatorsRetry?: true;
 }
 
 type CopyWithDeploys = LockedCronJob & { deploys?: DeployFacts };
@@ -27,8 +30,16 @@ export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deplo
   const deploys: DeployFacts = present({
     hasFieldsToDisown: hasFieldsToDisown(object) || undefined,
     statesPolicy: statesPolicy(object) || undefined,
+    hasOperatorsRetry: hasOperatorsRetry(object) || undefined,
   });
   return Object.keys(deploys).length === 0 ? {} : { deploys };
+}
+
+/** A field without a manager may be a person's: see managers.ts. */
+function hasOperatorsRetry(object: LockedCronJob): boolean {
+  if (object.spec.retry === undefined) return false;
+  const writers = managersOf(object).filter((entry) => owns(entry, ["spec", "retry"]));
+  return writers.length > 0 && writers.every(({ manager }) => manager === OPERATOR_MANAGER);
 }
 
 /**

@@ -12,6 +12,7 @@ import { isRecord } from "../../base/is-record.ts";
 import { present } from "../../base/present.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
+import type { RetrySpec } from "./retry.ts";
 
 /** How long before a scheduled time it is written. Other replicas have time to do it for a dead one, ms. */
 export const LEAD_MS = 20_000;
@@ -45,6 +46,8 @@ export interface HeldCronJob extends CronJob {
   images?: string;
   /** ttlSecondsAfterFinished of its Jobs. */
   ttlSeconds?: number;
+  /** The answer of `retryOfMove`, because a large template is not kept. */
+  retryOfMove?: RetrySpec;
   /** It has Argo CD's annotation `ignore-healthcheck`, with any value. */
   hasHealthAnnotation?: true;
 }

@@ -2,14 +2,19 @@
 import { isToCover, type CronJob } from "../../api/cron-job.ts";
 import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { conditionOf } from "../objects/conditions.ts";
+import { deploysOf } from "../requests/deploys.ts";
 import { pausesOf } from "../suspend/suspension.ts";
+import type { HeldCronJob } from "./hold.ts";
 import { labelledUidOf } from "./reference.ts";
+import { isKubernetesRetry } from "./retry.ts";
+import { cronJobRefTo } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
 
 export interface LabelFacts {
-  cronJob: CronJob;
+  cronJob: HeldCronJob;
   /** The LockedCronJobs that name it or have its name, also those that are being deleted. */
   users: readonly LockedCronJob[];
   /** Its namespace has the label with the value `true`. */
@@ -18,7 +23,8 @@ export interface LabelFacts {
 }
 
 export type LabelStep =
-  | { do: "create" }
+  | { do: "create"; spec: LockedCronJobSpec }
+  | { do: "removeRetry"; reference: LockedCronJob }
   /** null removes a label. */
   | { do: "relabel"; reference: LockedCronJob; labels: Record<string, string | null> }
   /** As `lockedcron migrate --back` does. */
@@ -32,6 +38,20 @@ const isAskedFor = (cronJob: CronJob, isNamespaceLabelled: boolean): boolean =>
 /** No manifest has the reference, so it gets the labels of its alerts from the CronJob. */
 export const ALERT_LABELS = [SEVERITY_LABEL, RECEIVER_LABEL];
 
+/**
+ * The label takes a CronJob over on Monday, and on Tuesday its chart gets `backoffLimit: 0`. No deploy reaches the reference, which
+ * would repeat Wednesday's failed run six times. A retry that a person has written stays, also if it has the same values.
+ */
+const hasOutdatedRetry = (reference: LockedCronJob, cronJob: HeldCronJob): boolean =>
+  cronJob.retryOfMove === undefined &&
+  isKubernetesRetry(reference.spec.retry) &&
+  deploysOf(reference).hasOperatorsRetry === true;
+
+function creation(cronJob: HeldCronJob): LabelStep {
+  const spec = { cronJobRef: cronJobRefTo(cronJob), ...present({ retry: cronJob.retryOfMove }) };
+  return { do: "create", spec };
+}
+
 export function decideLabel({
   cronJob,
   users,
@@ -40,7 +60,8 @@ export function decideLabel({
 }: LabelFacts): LabelStep | undefined {
   const isWanted = isAskedFor(cronJob, isNamespaceLabelled);
   const reference = users.find((one) => labelledUidOf(one) === cronJob.metadata.uid);
-  if (reference === undefined) return isWanted && users.length === 0 ? { do: "create" } : undefined;
+  if (reference === undefined)
+    return isWanted && users.length === 0 ? creation(cronJob) : undefined;
   if (reference.metadata.deletionTimestamp !== undefined) return undefined;
   if (isGoingBack(reference)) {
     const { reason, observedGeneration } = conditionOf(reference, ConditionType.CronJobTaken) ?? {};
@@ -48,6 +69,7 @@ export function decideLabel({
     const isOver = isFree && observedGeneration === reference.metadata.generation;
     return isOver ? { do: "delete", reference } : undefined;
   }
+  if (hasOutdatedRetry(reference, cronJob)) return { do: "removeRetry", reference };
   // The CronJob would start the runs that a person has suspended.
   if (!isWanted)
     return pausesOf(reference, now).length > 0 ? undefined : { do: "giveBack", reference };
