@@ -10,6 +10,8 @@ spec:
   timeZone: Etc/UTC
   jobTemplate:
     spec:
+      # A run that fails is not repeated, because the next one follows in a minute.
+      backoffLimit: 0
       activeDeadlineSeconds: 300
       template:
         spec:

@@ -15,6 +15,7 @@ spec:
     onQuorumLoss: Proceed
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 300
       ttlSecondsAfterFinished: 600
       template:

@@ -19,6 +19,7 @@ spec:
     waitSeconds: 240
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         metadata:
@@ -74,6 +75,7 @@ spec:
     waitSeconds: 240
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         metadata:

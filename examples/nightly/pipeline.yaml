@@ -35,6 +35,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -62,6 +63,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -89,6 +91,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -116,6 +119,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -143,6 +147,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -170,6 +175,7 @@ spec:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:
@@ -201,6 +207,7 @@ spec:
     - name: report-fees
   jobTemplate:
     spec:
+      backoffLimit: 0
       activeDeadlineSeconds: 3600
       template:
         spec:

@@ -13,6 +13,8 @@ spec:
   lock: { atMostSeconds: 240 }
   jobTemplate:
     spec:
+      # The next run makes up for one that fails, so it needs no retry.
+      backoffLimit: 0
       # Without this, the last failed Job stays, and keeps KubeJobFailed firing.
       ttlSecondsAfterFinished: 3600
       template:

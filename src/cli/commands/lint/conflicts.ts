@@ -1,5 +1,6 @@
 /** Fields that defeat each other, by the rules of the operator. Some rules need the other jobs, so they run after the last file. */
 import { splitKey } from "../../../api/names.ts";
+import { present } from "../../../base/present.ts";
 import { conflictsIn } from "../../../domain/wiring/conflicts.ts";
 import { conflictText } from "../../../domain/conflicts/text.ts";
 import type { Spec, NamedSpec } from "../../../domain/conflicts/rule.ts";
@@ -7,11 +8,13 @@ import { templateFactsOf, type TemplateFacts } from "../../../domain/conflicts/t
 import { fullName } from "../../../domain/ledger/lock-terms.ts";
 import type { Manifest, Path } from "../../manifests/manifests.ts";
 import type { Finding } from "./finding.ts";
+import { retryNeedOf, type RetryNeed } from "./retries.ts";
 import type { Subject } from "./rules.ts";
 
 /** All that is kept of a manifest until the last file is read. */
 export interface Outline extends NamedSpec {
   template: TemplateFacts | undefined;
+  retryNeed: RetryNeed;
   /** By the path below `spec`, joined with dots. */
   lines: ReadonlyMap<string, number>;
 }
@@ -36,6 +39,7 @@ export function outlineOf(
     key,
     spec,
     template: jobTemplate && templateFactsOf(jobTemplate),
+    retryNeed: retryNeedOf(present({ jobTemplate })),
     lines: new Map(
       pathsIn({ ...spec, jobTemplate: null }, []).map((path) => [
         path.join("."),

@@ -27,11 +27,10 @@ export function checkHints(spec: LockedCronJobSpec, now: number, hint: Report): 
     );
   }
   const job = spec.jobTemplate.spec;
-  // With retry, this is a conflict, and gets a warning.
-  if (spec.retry === undefined && job.template.spec.restartPolicy === "OnFailure") {
+  if (job["backoffLimit"] === 0 && job.template.spec.restartPolicy === "OnFailure") {
     hint(
       [...JOB, "template", "spec", "restartPolicy"],
-      "with OnFailure, Kubernetes starts a failed program again, even if backoffLimit is 0. If the work must not be repeated, set it to Never",
+      "with OnFailure, Kubernetes starts a failed program again, although backoffLimit is 0. If a run that fails must not be repeated, set it to Never",
     );
   }
   const { concurrencyPolicy = "Forbid", lock } = spec;

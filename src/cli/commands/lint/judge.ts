@@ -23,6 +23,7 @@ import { checkMetadata } from "./metadata.ts";
 import { mixedMutexes, mutexUseOf, type MutexUse } from "./mutexes.ts";
 import { checkOctal } from "./octal.ts";
 import { checkRepeated } from "./repeated.ts";
+import { needOfCronJob, retryFindings, type RetryNeed } from "./retries.ts";
 import { checkDoubts, checkName, checkRules, checkSchedule, type Subject } from "./rules.ts";
 import { checkSchema, withoutNulls, type Report, type Schema } from "./schema.ts";
 import { pathText, readDocument, type Manifest, type Path } from "../../manifests/manifests.ts";
@@ -74,6 +75,7 @@ interface Judged {
   lockedCronJobs: (JudgedManifest & { file: string; use: MutexUse })[];
   /** The places of the ConfigMaps that are no calendars, by name. */
   configMaps: Map<unknown, string>;
+  cronJobs: Map<Key, RetryNeed>;
   calendarUses: CalendarUse[];
   skipped: number;
 }
@@ -89,18 +91,20 @@ export async function judgeFiles(
     problems: [],
     lockedCronJobs: [],
     configMaps: new Map(),
+    cronJobs: new Map(),
     calendarUses: [],
     skipped: 0,
   };
   for (const input of inputs) judgeFile(input, context, judged);
-  const { problems, lockedCronJobs, configMaps, calendarUses, skipped } = judged;
+  const { problems, lockedCronJobs, configMaps, cronJobs, calendarUses, skipped } = judged;
   const ofMutexes = mixedMutexes(lockedCronJobs.map(({ use }) => use));
   const ofRelations = relationFindings(lockedCronJobs.map(({ relations }) => relations));
   const outlines = lockedCronJobs.flatMap(({ outline }) => outline ?? []);
   const ofConflicts = conflictFindings(outlines, now);
   const ofJobs = lockedCronJobs.flatMap(({ file, findings, use, relations, outline }) => {
-    const conflicts = outline === undefined ? [] : ofConflicts(outline);
-    const all = [...findings, ...ofMutexes(use), ...ofRelations(relations), ...conflicts];
+    const ofSpec =
+      outline === undefined ? [] : [...ofConflicts(outline), ...retryFindings(outline, cronJobs)];
+    const all = [...findings, ...ofMutexes(use), ...ofRelations(relations), ...ofSpec];
     return placed(
       file,
       all.toSorted((a, b) => a.line - b.line),
@@ -137,7 +141,10 @@ function judgeFile(
       } else if (!isCalendar(manifest)) {
         judged.skipped += 1;
         const place = `${name}:${manifest.lineOf(["kind"])}`;
-        if (manifest.value.kind === "CronJob") cronJob ??= place;
+        if (manifest.value.kind === "CronJob") {
+          cronJob ??= place;
+          judged.cronJobs.set(...needOfCronJob(manifest, context.namespace));
+        }
         if (manifest.value.kind === "ConfigMap") {
           const labels = `${name}:${manifest.lineOf(["metadata", "labels"])}`;
           judged.configMaps.set(valueAt(manifest.value, "metadata.name"), labels);
