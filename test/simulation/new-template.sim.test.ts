@@ -38,7 +38,6 @@ it.each<[string, object]>([
   withJobs({ load: { ...BROKEN, ...spec } }, async (w) => {
     await expectReplacement(w, correct);
     expect(await w.outcomes("load")).toEqual(["Failed", "Succeeded"]);
-    expect(w.get("load").status?.lastFailureTime).toBeUndefined();
   }),
 );
 

@@ -57,11 +57,13 @@ describe("a program that has never started", () => {
   ])("starts again if its pod was %s, and that is no failure", (_, written, first) =>
     withBill(written, [first, first], async (w) => {
       await w.until("12:01:12");
-      expect(await isListed(w)).toBe(false);
+      expect([await isListed(w), w.get("bill").status?.consecutiveFailures ?? 0]).toEqual([
+        false,
+        0,
+      ]);
       await w.until("12:05:00");
       expect(await verdictOf(w)).toEqual(DONE);
       expect(w.times("bill")).toEqual(["12:01", "12:01", "12:01"]);
-      expect(w.get("bill").status?.lastFailureTime).toBeUndefined();
       expect(all<Event>(w, "events").filter(({ type }) => type === "Warning")).toEqual([]);
     }),
   );

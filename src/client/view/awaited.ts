@@ -6,7 +6,7 @@ import { isConfirmed, mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { provesSuccess, type JobView } from "../../domain/job/job.ts";
 import { dueIn, listTimes } from "../../domain/ledger/backlog.ts";
-import { jobOfTry, RESTARTS } from "../../domain/ledger/retries.ts";
+import { jobOfTry, KUBERNETES_RETRY } from "../../domain/ledger/retries.ts";
 import { manualJobName, triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { timesLeft } from "../../domain/requests/open.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
@@ -66,7 +66,7 @@ export function lastTryOf(
 /** Without the ledger, nothing tells how many of the earlier Jobs never started. */
 function mayGetTry({ object }: Observed, end: End, number: number): boolean {
   const { limit = 0 } = object.spec.retry ?? {};
-  const restarts = end.reason === Reason.NeverStarted ? RESTARTS.limit : 0;
+  const restarts = end.reason === Reason.NeverStarted ? KUBERNETES_RETRY.limit : 0;
   return number <= limit + restarts || waitingTries({ object }).length > 0;
 }
 

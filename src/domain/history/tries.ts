@@ -1,6 +1,6 @@
 /** Which Jobs are tries of one run (spec.retry), and which of them are kept. Pure. */
 import { jobName, MAX_RETRY_LIMIT } from "../../api/names.ts";
-import { jobOfTry, RESTARTS } from "../ledger/retries.ts";
+import { jobOfTry, KUBERNETES_RETRY } from "../ledger/retries.ts";
 import { kindOfRun, type RunRecord } from "../ledger/run-kind.ts";
 
 export interface Try {
@@ -33,7 +33,7 @@ export function triesOf(name: string, runs: readonly JobAndTime[]): Tries {
     const firsts = new Set([...jobs.filter((job) => !open.has(job)), ...scheduled]);
     for (
       let number = 2;
-      open.size > 0 && number <= MAX_RETRY_LIMIT + RESTARTS.limit + 1;
+      open.size > 0 && number <= MAX_RETRY_LIMIT + KUBERNETES_RETRY.limit + 1;
       number++
     ) {
       for (const first of firsts) {

@@ -3,13 +3,12 @@ import { valueAt } from "../../base/is-record.ts";
 
 const POD_RETRY_FIELDS = ["backoffLimit", "backoffLimitPerIndex", "podFailurePolicy"];
 
-export const DEFAULT_BACKOFF_LIMIT = 6;
 /** Above so many completions, the API server takes a limit per index only with `maxFailedIndexes`. */
 const MOST_INDEXES = 100_000;
 
 /** @param spec of a Job or its template */
 export const hasOnePod = (spec: unknown): boolean =>
-  ["parallelism", "completions"].every((field) => Number(valueAt(spec, field) ?? 1) <= 1);
+  Number(valueAt(spec, "completions") ?? valueAt(spec, "parallelism") ?? 1) <= 1;
 
 /**
  * Whether a Job gets a limit of 0, because its template asks for no repetition. A pod bills at 02:10 and vanishes with its

@@ -23,9 +23,9 @@ import { conditionOf } from "../objects/conditions.ts";
 import { parseTerms } from "../formats/ledger-schema.ts";
 import type { Trace } from "../formats/mark.ts";
 import type { LockTerms, Manual } from "../formats/run.ts";
-import { isOfTrigger } from "../ledger/retries.ts";
+import { isOfTrigger, KUBERNETES_RETRY } from "../ledger/retries.ts";
 import { MANUAL_KINDS } from "../ledger/run-kind.ts";
-import { DEFAULT_BACKOFF_LIMIT, hasOnePod } from "./backoff-limit.ts";
+import { hasOnePod } from "./backoff-limit.ts";
 import { present } from "../../base/present.ts";
 
 /** What the operator needs to know of a Job; small, so that a cache can hold many. */
@@ -194,7 +194,7 @@ function ignoresPods({ spec }: Job): boolean {
  */
 export function guardsRetries(job: Job): boolean {
   const { spec = {}, status = {} } = job;
-  const { backoffLimit = DEFAULT_BACKOFF_LIMIT, podReplacementPolicy, suspend } = spec;
+  const { backoffLimit = KUBERNETES_RETRY.limit, podReplacementPolicy, suspend } = spec;
   if (backoffLimit === 0 || podReplacementPolicy !== "Failed" || !hasOnePod(spec)) return false;
   const isQueued = suspend === true || conditionOf({ status }, "Suspended") !== undefined;
   return !isQueued && !ignoresPods(job) && !isManagedElsewhere(job);

@@ -17,8 +17,8 @@ import type { Entry, Ledger, Retry } from "../formats/ledger.ts";
 export const MAX_RETRIES = 100;
 export const DEFAULT_DELAY_SECONDS = 60;
 const DEFAULT_MAX_DELAY_SECONDS = 86_400;
-/** As many and as late as the pods that a CronJob's Job would get. */
-export const RESTARTS = { limit: 6, delaySeconds: 10 } as const;
+/** By default, Kubernetes replaces a failed pod six times, first after 10 s, and doubles that delay. Restarts do the same. */
+export const KUBERNETES_RETRY = { limit: 6, delaySeconds: 10 } as const;
 
 /** What the run of a try has in `manual`. */
 export const manualOfTry = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
@@ -121,8 +121,8 @@ export function nextRestart(
   isAtOnce: boolean,
 ): Retry | undefined {
   const restarts = (run.restarts ?? Infinity) + 1;
-  if (restarts > RESTARTS.limit) return undefined;
-  const seconds = isAtOnce ? 0 : backoffMs(restarts, RESTARTS.delaySeconds, Infinity);
+  if (restarts > KUBERNETES_RETRY.limit) return undefined;
+  const seconds = isAtOnce ? 0 : backoffMs(restarts, KUBERNETES_RETRY.delaySeconds, Infinity);
   return { ...tryAfter(owner, run, endedAt + 1000 * seconds), restarts, isRestart: true };
 }
 
@@ -175,11 +175,7 @@ export function cancelRetry(
   const job = manualJobName(name, manualOfTry({ id }), tick);
   const rest = withoutRetries(ledger, (one) => one.id === id);
   const mayHaveSucceeded = why.reason === Reason.MayHaveRun;
-  // A Job that never started becomes a failure only now.
-  const isRestart = ledger.retries?.some((one) => one.id === id && one.isRestart) === true;
-  const isFailure = isRestart && (ledger.lastLaunched ?? 0) <= tick && !mayHaveSucceeded;
-  const failed = isFailure ? { ...rest, lastFailure: why.at } : rest;
-  const counted = mayHaveSucceeded ? rest : countLastFailure(failed);
+  const counted = mayHaveSucceeded ? rest : countLastFailure(rest);
   return addMissedJob(counted, { ...why, tick, decision: "Missed" }, job);
 }
 

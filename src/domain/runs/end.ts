@@ -104,7 +104,6 @@ export function withOutcome(
     const isLastTryWithoutResult = run?.manual?.kind === "retry" && later !== true;
     return isLastTryWithoutResult ? countLastFailure(ledger) : ledger;
   }
-  if (retry?.isRestart === true) return withRetry(ledger, retry);
   const failed = { ...ledger, lastFailure: Math.max(failure, lastFailure) };
   return retry === undefined
     ? { ...failed, consecutiveFailures: consecutiveFailures + 1 }

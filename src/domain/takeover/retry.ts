@@ -1,16 +1,13 @@
 /** The spec.retry that a CronJob gets when it moves (docs/design/extensions.md#the-retry-of-a-move). Pure. */
 import type { LockedCronJobSpec } from "../../api/types.ts";
-import { valueAt } from "../../base/is-record.ts";
-import { getsNoPodRetries } from "../job/backoff-limit.ts";
+import { getsNoPodRetries, hasOnePod } from "../job/backoff-limit.ts";
 import { namesDate, namesPeriod } from "../ledger/each-time.ts";
+import { KUBERNETES_RETRY } from "../ledger/retries.ts";
 
 export type RetrySpec = NonNullable<LockedCronJobSpec["retry"]>;
 
 /** Of a CronJob or a LockedCronJob. The template of a file may lack any field. */
 export type Templated = Pick<LockedCronJobSpec, "jobTemplate">;
-
-/** Kubernetes replaces a failed pod six times, first after 10 s, and doubles that delay. */
-export const KUBERNETES_RETRY = { limit: 6, delaySeconds: 10 } as const satisfies RetrySpec;
 
 export const isKubernetesRetry = (retry: RetrySpec | undefined): boolean =>
   retry?.limit === KUBERNETES_RETRY.limit &&
@@ -32,4 +29,4 @@ export function retryOfMove(spec: Templated): RetrySpec | undefined {
 
 /** spec.retry follows such a Job only if none of its pods has finished. */
 export const hasSeveralPods = ({ jobTemplate }: Templated): boolean =>
-  Number(valueAt(jobTemplate, "spec.completions") ?? valueAt(jobTemplate, "spec.parallelism")) > 1;
+  !hasOnePod(jobTemplate?.spec);

@@ -161,6 +161,18 @@ describe("from 0.5.0, which has the same ledger format", () => {
       }),
   );
 
+  it("a restart that 0.5.0 finds after a rollback becomes a failure that a person sees", () =>
+    withJobs({ dump: { schedule: "*/2 * * * *", concurrencyPolicy: "Forbid" } }, async (w) => {
+      await w.until("12:03:00");
+      w.pods("dump", { isRefused: true });
+      await w.until("12:04:03");
+      w.replicas.release.createController = released.createController;
+      await w.withoutOperator(() => {});
+      await w.until("12:05:00");
+      expect(await w.outcomes("dump")).toEqual(["Succeeded", "Failed", "Missed"]);
+      expect(w.get("dump").status?.consecutiveFailures).toBe(1);
+    }));
+
   it("both versions start runs while a rollout is stuck for ten minutes", () =>
     withOld(released, 1, 1, async (w, r) => {
       await r.upToTheLast();
