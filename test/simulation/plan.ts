@@ -48,9 +48,14 @@ export interface Program {
   /** From SIGTERM to its end. */
   stopsMs: number;
   fails: boolean;
+  /** What it needs is away until this instant, so an earlier start fails within a second. */
+  failsUntil?: number;
   exceedsMemory?: boolean;
-  /** It exits with 0, with or without its work, or has to be killed. Default: it exits with 143. */
-  onTerm?: "finishes" | "quits" | "hangs";
+  /**
+   * It exits with 0, with or without its work, or has to be killed. One that `ignores` the signal is killed after `stopsMs`, unless it
+   * ends earlier by itself. Default: it exits with 143.
+   */
+  onTerm?: "finishes" | "quits" | "hangs" | "ignores";
   /** With which it fails. Default: 1. */
   exitCode?: number;
   /** Default: CRI-O, with which the exit code 255 puts a run in doubt. */
@@ -78,7 +83,14 @@ export interface Work extends Program {
   waitsMs?: number;
   /** The kubelet refuses the pod as soon as it gets it. */
   isRefused?: boolean;
-  disruption?: { how: Disruption; afterMs: number };
+  disruption?: {
+    how: Disruption;
+    afterMs: number;
+    /** The machine is off, so the program does not go on. */
+    isOff?: boolean;
+    /** With `nodeLost`: so long after the loss, somebody deletes the Node. */
+    deletedAfterMs?: number;
+  };
 }
 
 export type Step = Crash | Disturbance | Act | Restore;

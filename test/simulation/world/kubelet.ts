@@ -37,8 +37,10 @@ const DISRUPTION_REASONS: Partial<Record<Disruption, string>> = {
   nodeDeleted: "DeletionByPodGC",
   nodeLost: "DeletionByTaintManager",
 };
-const RESTART_MS = 10_000;
-const ON_TERM = { finishes: 0, quits: 0, hangs: 137 };
+/** With OnFailure, the first restart comes at once. The wait for each further one doubles. */
+const RESTART_MS = { atOnce: 1_000, second: 10_000, most: 300_000 };
+const FAILING_START_MS = 1_000;
+const ON_TERM = { finishes: 0, quits: 0, hangs: 137, ignores: 137 };
 
 type Name = "init" | "sidecar" | "main" | "proxy";
 
@@ -51,9 +53,15 @@ interface Sandbox {
   /** No container has been created. */
   isWaiting?: boolean;
   isCutOff?: boolean;
+  isOff?: boolean;
   restarts?: number;
-  /** How the main container has ended before its last restart, if the kubelet has made that up. */
+  /** How the main container has ended before its last restart. */
   lastState?: object;
+}
+
+function restartMsAfter(restarts: number): number {
+  const { atOnce, second, most } = RESTART_MS;
+  return restarts === 0 ? atOnce : Math.min(second * 2 ** (restarts - 1), most);
 }
 
 export const isTerminal = ({ status }: Pod): boolean =>
@@ -158,19 +166,23 @@ export function startKubelet(stage: Stage) {
 
   function run(sandbox: Sandbox, name: "init" | "main"): void {
     const { pod, states, work } = sandbox;
-    const { lastsMs, fails, exceedsMemory, exitCode = 1 } = programOf(sandbox, name);
+    const program = programOf(sandbox, name);
+    const { exceedsMemory, exitCode = 1, failsUntil = 0 } = program;
+    const { lastsMs, fails } =
+      time.now < failsUntil ? { lastsMs: FAILING_START_MS, fails: true } : program;
     sandbox.active = name;
     states[name] = { running: {} };
     if (name === "main" && work.sidecar) states.sidecar = { running: {} };
     if (name === "main" && work.proxy) states.proxy = { running: {} };
     report(sandbox, name === "main" ? "Running" : "Pending");
     time.after(lastsMs, () => {
-      if (!sandbox.isCutOff && !isWanted(pod)) return;
+      const isInCrashLoop = fails && sandbox.restarts !== undefined;
+      const goesOn = (program.onTerm === "ignores" || isInCrashLoop) && sandbox.active === name;
+      if (sandbox.isOff || !(sandbox.isCutOff || goesOn || isWanted(pod))) return;
       if ((fails || exceedsMemory) && pod.spec?.restartPolicy === "OnFailure") {
         sandbox.active = undefined;
-        sandbox.restarts = (sandbox.restarts ?? 0) + 1;
         states[name] = exceedsMemory ? exited(137, "OOMKilled") : exited(1);
-        time.after(RESTART_MS, () => isWanted(pod) && run(sandbox, name));
+        time.after(restartMsAfter(sandbox.restarts ?? 0), () => restart(sandbox, name));
         return report(sandbox, "Running");
       }
       if (exceedsMemory) return end(sandbox, name, 137, "OOMKilled");
@@ -182,16 +194,25 @@ export function startKubelet(stage: Stage) {
     });
   }
 
+  /** The count rises only now. So at its backoffLimit, the Job controller stops a program that has just started again. */
+  function restart(sandbox: Sandbox, name: "init" | "main"): void {
+    if (!isWanted(sandbox.pod)) return;
+    sandbox.restarts = (sandbox.restarts ?? 0) + 1;
+    if (name === "main") sandbox.lastState = sandbox.states.main!;
+    run(sandbox, name);
+  }
+
   function terminate(pod: Pod): void {
     const sandbox = sandboxes.get(pod.metadata.uid);
     if (sandbox?.isCutOff === true) return;
     time.after(sandbox?.isWaiting === false ? sandbox.work.stopsMs : IDLE_STOP_MS, () => {
-      if (sandbox === undefined || sandbox.isWaiting === true)
-        return write(pod, {
-          phase: "Failed",
-          containerStatuses: [{ name: "main", state: NOT_FOUND }],
-        });
+      if (sandbox === undefined || sandbox.isWaiting === true) {
+        const names = sandbox?.work.proxy ? ["main", "proxy"] : ["main"];
+        const containerStatuses = names.map((name) => ({ name, state: NOT_FOUND }));
+        return write(pod, { phase: "Failed", containerStatuses });
+      }
       const { active } = sandbox;
+      if (isTerminal(current(pod) ?? pod)) return;
       if (active === undefined) return report(sandbox, "Failed");
       const program = programOf(sandbox, active);
       if (active === "main" && codeOnTerm(program) === 0)
@@ -200,19 +221,16 @@ export function startKubelet(stage: Stage) {
     });
   }
 
-  function restartAfterReboot({
-    pod,
-    restarts = 0,
-    work: { disruption: _, ...work },
-  }: Sandbox): void {
+  function restartAfterReboot({ pod, restarts = 0, work }: Sandbox): void {
     const { state: lastState } = ON_RETURN.reboot.containerStatuses[0]!;
     const sandbox: Sandbox = { pod, work, active: undefined, states: {}, isWaiting: false };
     sandboxes.set(pod.metadata.uid, Object.assign(sandbox, { lastState, restarts: restarts + 1 }));
     run(sandbox, "main");
   }
 
-  function disrupt(sandbox: Sandbox, how: Disruption): void {
+  function disrupt(sandbox: Sandbox, disruption: NonNullable<Work["disruption"]>): void {
     const { pod } = sandbox;
+    const { how, isOff = false, deletedAfterMs } = disruption;
     if (!isWanted(pod)) return;
     say?.(`DISRUPTION of pod ${pod.metadata.name}: ${how}`);
     const conditions = [
@@ -237,18 +255,19 @@ export function startKubelet(stage: Stage) {
       api.create(resources.events, { metadata: { name, namespace }, ...event } as never);
       return terminate(pod);
     }
-    sandbox.isCutOff = true;
+    Object.assign(sandbox, { isCutOff: true, isOff });
     note(sandbox, "lost");
     if (how === "reboot" && pod.spec?.restartPolicy === "OnFailure")
       return void time.after(RETURN_MS, () => isWanted(pod) && restartAfterReboot(sandbox));
     if (how === "reboot" || how === "emptied" || how === "rejected")
       return void time.after(RETURN_MS, () => write(pod, { phase: "Failed", ...ON_RETURN[how] }));
-    if (how === "nodeDeleted") {
-      return void time.after(REMOVAL_MS[how], () => {
-        write(pod, { phase: "Failed", conditions }, "kube-controller-manager");
-        if (current(pod)) api.delete("pods", pod.metadata);
-      });
+    function collect(): void {
+      const collected = [{ ...conditions[0], reason: DISRUPTION_REASONS.nodeDeleted }];
+      write(pod, { phase: "Failed", conditions: collected }, "kube-controller-manager");
+      if (current(pod)) api.delete("pods", pod.metadata);
     }
+    if (how === "nodeDeleted") return void time.after(REMOVAL_MS[how], collect);
+    if (deletedAfterMs !== undefined) time.after(deletedAfterMs, collect);
     const unready = [
       { type: "Ready", status: "False" },
       { type: "ContainersReady", status: "True" },
@@ -292,7 +311,7 @@ export function startKubelet(stage: Stage) {
           report(sandbox, "Pending");
           time.after(waitsMs, () => (sandbox.isCutOff ?? isWanted(pod)) && begin());
         }
-        if (disruption) time.after(disruption.afterMs, () => disrupt(sandbox, disruption.how));
+        if (disruption) time.after(disruption.afterMs, () => disrupt(sandbox, disruption));
       });
     },
     /** It does not have the container of a restored pod. */
