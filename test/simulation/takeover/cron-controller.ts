@@ -53,7 +53,8 @@ export function jobOf({ metadata, spec }: CronJob, name: string, annotations: ob
 
 const ownerOf = ({ metadata }: Job): string | undefined =>
   metadata.ownerReferences?.find(({ controller }) => controller)?.name;
-const isFinished = ({ status }: Job): boolean => status?.conditions !== undefined;
+const isFinished = ({ status }: Job): boolean =>
+  status?.conditions?.some(({ type }) => type === "Complete" || type === "Failed") === true;
 
 const hasSucceeded = ({ status }: Job): boolean =>
   status?.conditions?.some(({ type }) => type === "Complete") === true;
@@ -61,7 +62,10 @@ const hasSucceeded = ({ status }: Job): boolean =>
 const countsFrom = ({ metadata, status }: CronJob): number =>
   Date.parse(status?.lastScheduleTime ?? metadata.creationTimestamp);
 
-export function startCronController(stage: Stage, plan: TakeoverPlan) {
+export function startCronController(
+  stage: Stage,
+  plan: Pick<TakeoverPlan, "lagMs" | "hasPolicy" | "findsJobs">,
+) {
   const { lagMs, hasPolicy, findsJobs = false } = plan;
   const { time, api, say, fault } = stage;
   const cronJobs = new Map<string, CronJob>();
@@ -75,6 +79,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
   let heardAt = 0;
   /** A controller that has started again hears nothing of the cluster before the restore. */
   let restarts = 0;
+  let isDown = false;
 
   function hear(update: () => void): void {
     heardAt = Math.max(heardAt, time.now + lagMs, state.deafUntil);
@@ -182,7 +187,7 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
   /** @returns when to look again, ms from now */
   async function sync(name: string): Promise<number | undefined> {
     const cronJob = cronJobs.get(name);
-    if (cronJob === undefined) return undefined;
+    if (cronJob === undefined || isDown) return undefined;
     const status: Status = { ...cronJob.status };
     await prune(cronJob);
     for (const one of status.active ?? []) {
@@ -267,8 +272,11 @@ export function startCronController(stage: Stage, plan: TakeoverPlan) {
 
   return {
     state,
-    /** The control plane starts again after a restore. */
+    /** It does nothing until `restart`. */
+    stop: (): void => void (isDown = true),
+    /** The control plane starts again, as after a restore. */
     restart(): void {
+      isDown = false;
       restarts++;
       const all = <T>(plural: string) => [...api.table(plural).objects.values()] as T[];
       for (const cache of [cronJobs, jobs, takeovers]) cache.clear();

@@ -5,7 +5,6 @@ import { conditionOf } from "../../../src/domain/objects/conditions.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { jobTemplate, withJobs, type World } from "../requests/world.ts";
 import { SCHEDULED, startCronController } from "./cron-controller.ts";
-import type { TakeoverPlan } from "./plan.ts";
 
 function siteOf(w: World) {
   const key = w.keyOf("bill");
@@ -41,6 +40,6 @@ export type Site = ReturnType<typeof siteOf>;
 
 export const withSite = (play: (site: Site) => Promise<unknown>): Promise<void> =>
   withJobs({}, (w) => {
-    startCronController(w.stage, { lagMs: 3, hasPolicy: true } as TakeoverPlan);
+    startCronController(w.stage, { lagMs: 3, hasPolicy: true });
     return play(siteOf(w));
   });
