@@ -85,7 +85,7 @@ types: deps ## check types
 
 ##@ Measure
 .PHONY: bench
-bench: bench-schedule bench-calendars bench-open-times bench-spot bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-commands bench-proof bench-ui bench-lock bench-once ## all but bench-compare, one after the other (about two hours; results in bench/out)
+bench: bench-schedule bench-calendars bench-open-times bench-twin bench-manifests bench-footprint bench-run-locks bench-whole-life bench-burst bench-full-hour bench-tick bench-marks bench-coordination bench-fair bench-migrate bench-commands bench-proof bench-ui bench-lock bench-once ## all but bench-compare, one after the other (about two hours; results in bench/out)
 
 .PHONY: bench-whole-life
 bench-whole-life: setup ## the main benchmark: what a run costs over its whole life, beside CronJob (bench/out/whole-life.json)
@@ -147,9 +147,9 @@ bench-schedule: deps ## the calendar: next, ranges, memory of 10,000 schedules
 bench-calendars: deps ## holiday calendars: time and memory for ten times the input, and what a time zone costs
 	@node bench/calendars.ts
 
-.PHONY: bench-spot
-bench-spot: deps ## how often a person is asked in a simulated month on spot nodes: [BENCH="DAYS_OF_A_NODE SEED"]
-	@node test/simulation/spot/month.ts $(BENCH)
+.PHONY: bench-twin
+bench-twin: deps ## runs lost and doubled in a simulated month, as plain CronJobs and taken over: [BENCH="--seed 2 --details"]
+	@node test/simulation/twin/main.ts $(BENCH)
 
 .PHONY: bench-open-times
 bench-open-times: deps ## a job that has failed each minute for a week, beside a healthy one

@@ -1,0 +1,32 @@
+/** The product that takes the CronJobs over: its programs, and the manifest that its README shows. */
+import { execFileSync } from "node:child_process";
+import { parse } from "yaml";
+import { getsNoPodRetries } from "../../../src/domain/job/backoff-limit.ts";
+import { ROOT } from "../../../tools/ci/command.ts";
+import { blocksOf } from "../../../tools/docs/blocks.ts";
+import { releaseOf } from "../fleet/billing.ts";
+import { THIS_RELEASE } from "../fleet/world.ts";
+import type { Member } from "./fleet.ts";
+
+export interface Product {
+  release: typeof THIS_RELEASE;
+  /** The spec of the LockedCronJob that takes this CronJob over. */
+  takeoverOf(member: Member): object;
+}
+
+/** @param commit default: the working tree */
+export async function productOf(commit?: string): Promise<Product> {
+  const readme =
+    commit && execFileSync("git", ["show", `${commit}:README.md`], { cwd: ROOT, encoding: "utf8" });
+  const { text } = blocksOf("README.md", readme).find((one) => one.text.includes("cronJobRef:"))!;
+  const { cronJobRef, retry, ...rest } = parse(text).spec;
+  return {
+    release: commit === undefined ? THIS_RELEASE : await releaseOf(commit),
+    takeoverOf: ({ name, spec }) => ({
+      ...rest,
+      cronJobRef: { ...cronJobRef, name },
+      // As in `migrate`: a template that keeps its pod retries gets no further ones.
+      ...(retry && getsNoPodRetries(spec.jobTemplate!.spec) && { retry }),
+    }),
+  };
+}
