@@ -255,7 +255,7 @@ export const ENDINGS: Record<string, Ending> = {
   "proxy-exits": {
     pods: ["fails"],
     proxy: "exits0",
-    shows: doubted(`${FAILED}: Failed main=1 proxy=0`, 0),
+    shows: tried(`${FAILED}: Failed main=1 proxy=0`),
   },
   "defaults-limit-finishes": {
     pods: ["finishesLate"],

@@ -133,6 +133,22 @@ describe("a program that has ended with an error", () => {
   );
 });
 
+it.each([
+  ["sql-proxy", "Forbid", DONE],
+  ["k8s-backup", "Forbid", [0, "InDoubt", true]],
+  ["sql-proxy", "Queue", [0, "InDoubt", true]],
+])(
+  "after an error beside %s, which has exited with 0, a job with %s and retry has %j",
+  (name, concurrencyPolicy, verdict) => {
+    const pod = { containers: ["main", name].map((one) => ({ name: one, image: "bill:1" })) };
+    const first = { ...FAILS, proxy: { lastsMs: 1, stopsMs: 1, fails: false } };
+    return withBill({ spec: { ...RETRY.spec, concurrencyPolicy }, pod }, [first], async (w) => {
+      await w.until("12:05:00");
+      expect(await verdictOf(w)).toEqual(verdict);
+    });
+  },
+);
+
 describe("a program that may have finished", () => {
   const SIDECAR = {
     job: { backoffLimit: 2 },

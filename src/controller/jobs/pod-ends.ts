@@ -117,9 +117,9 @@ export function createPodEnds(
       const haveEnded = listed.length < MOST_PODS && listed.every(({ hasEnded }) => hasEnded);
       return haveEnded && haveFinished(client, job, pods.of(job));
     },
-    async of(ref, mainDecides = false) {
+    async of(ref, mainDecides = "never") {
       const [seen, job] = await Promise.all([read(ref), readJob(client, ref)]);
-      const reports = seen.map(({ report }) => (mainDecides ? byMainContainer(report) : report));
+      const reports = seen.map(({ report }) => byMainContainer(report, mainDecides));
       const isComplete = ref.outcome === "Complete";
       const work = isComplete
         ? doubtOfSuccess(job, reports, await readStopped(client, ref.namespace, reports))

@@ -6,7 +6,7 @@ import type { EventReason, Reason } from "../../api/reasons.ts";
 import type { Event, KubeObject, LockedCronJob, Pod } from "../../api/types.ts";
 import type { NewJob } from "../../domain/job/build.ts";
 import type { LedgerState } from "../../domain/decide/types.ts";
-import type { PodReport } from "../../domain/job/pod-report.ts";
+import type { MainDecides, PodReport } from "../../domain/job/pod-report.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
@@ -111,11 +111,8 @@ export interface PodEnds {
   expect(job: JobRef): Promise<void>;
   /** Whether one live list shows that no pod of a complete Job runs, and that none was interrupted or repeated. If not, ask `of`. */
   showSuccess(job: JobView): Promise<boolean>;
-  /**
-   * Of a Job without live pods; undefined while the end of a pod is being looked for.
-   * @param mainDecides a pod whose main container has plainly failed is unfinished
-   */
-  of(job: JobRef, mainDecides?: boolean): Promise<Evidence | undefined>;
+  /** Of a Job without live pods; undefined while the end of a pod is being looked for. */
+  of(job: JobRef, mainDecides?: MainDecides): Promise<Evidence | undefined>;
 }
 
 export interface Owners {

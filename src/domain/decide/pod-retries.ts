@@ -15,8 +15,8 @@ import type { DecisionInput } from "./types.ts";
 export function endPodRetries(input: DecisionInput, run: Run): Decision | undefined {
   const job = input.jobsByName.get(run.jobName);
   if (job?.guardsRetries !== true || job.runId !== run.runId || job.deleting) return undefined;
-  const seen = input.podsOf?.(job) ?? [];
-  const pods = mainContainerDecides(run, input.owner) ? seen.map(byMainContainer) : seen;
+  const when = mainContainerDecides(run, input.owner);
+  const pods = (input.podsOf?.(job) ?? []).map((pod) => byMainContainer(pod, when));
   if (!pods.some(forbidsRepeat)) return undefined;
   const message = `Job ${job.name} gets no further pod, because its program may have finished`;
   return unlessPaused(input, { do: "endPodRetries", job, reason: Reason.MayHaveFinished, message });

@@ -14,7 +14,7 @@ import {
   wasNeverCreated,
   workOfContainer,
 } from "./container-end.ts";
-import { containersOf, mainOf } from "./pods.ts";
+import { containersOf, isHelperName, mainOf } from "./pods.ts";
 import { isStoppable, lastStartsOf, sandboxOf, type LastStart, type Sandbox } from "./stops.ts";
 
 /**
@@ -45,6 +45,8 @@ export interface PodReport {
   isRestartedInDoubt: boolean;
   /** The main container has plainly failed, whatever the others have done. */
   hasMainFailed: boolean;
+  /** By their names, the other containers only help the main one. */
+  hasOnlyHelpers: boolean;
   /** Of the containers that do the work. */
   restarts: number;
   /** The exit codes above 0, by container. */
@@ -88,6 +90,9 @@ export function reportOf(pod: DetailedPod): PodReport {
     isRestartedInDoubt:
       main !== undefined && metadata.deletionTimestamp === undefined && isRestartedInDoubt(main),
     hasMainFailed: hasMainFailed(pod),
+    hasOnlyHelpers: programContainers(pod).every(
+      ({ name }) => name === main?.name || isHelperName(name),
+    ),
     restarts: programStatuses(pod).reduce((sum, one) => sum + (one?.restartCount ?? 0), 0),
     codes: codes.slice(0, MOST_DETAILS),
     conditions: conditions.slice(0, MOST_DETAILS),
@@ -161,9 +166,14 @@ function hasMainFailed(pod: DetailedPod): boolean {
   return isObservedFailure(end, main) && workOfContainer(pod, main) === "Unfinished";
 }
 
-/** The report for a run whose main container alone decides. A log shipper that exits with 0 after the program has failed has billed nothing. */
-export const byMainContainer = (report: PodReport): PodReport =>
-  report.hasMainFailed ? { ...report, work: "Unfinished" } : report;
+/** When a plain failure of the main container shows that the work is undone, although another container has exited with 0. */
+export type MainDecides = "always" | "besideHelpers" | "never";
+
+/** A log shipper that exits with 0 after the program has failed has billed nothing. */
+export function byMainContainer(report: PodReport, when: MainDecides): PodReport {
+  const decides = when === "always" || (when === "besideHelpers" && report.hasOnlyHelpers);
+  return decides && report.hasMainFailed ? { ...report, work: "Unfinished" } : report;
+}
 
 function workOf(pod: DetailedPod): PodReport["work"] {
   if (pod.status?.phase === "Succeeded") return isInterrupted(pod) ? "Interrupted" : "Finished";

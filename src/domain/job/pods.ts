@@ -185,14 +185,14 @@ export function evictionClause({ metadata, status = {} }: DetailedPod): string |
   return EVICTIONS[cause.reason ?? ""] ?? `was evicted: ${why}`;
 }
 
+export const isHelperName = (container: string): boolean => /proxy|sidecar/.test(container);
+
 /** The one that kubectl chooses. But a service mesh may put its proxy first. */
 export function mainOf({ metadata, spec }: DetailedPod): string | undefined {
   const names = spec?.containers?.map(({ name }) => name) ?? [];
   const chosen = metadata.annotations?.["kubectl.kubernetes.io/default-container"];
   return (
-    names.find((name) => name === chosen) ??
-    names.find((name) => !/proxy|sidecar/.test(name)) ??
-    names[0]
+    names.find((name) => name === chosen) ?? names.find((name) => !isHelperName(name)) ?? names[0]
   );
 }
 

@@ -5,6 +5,7 @@ import type { Run } from "../formats/run.ts";
 import type { Evidence } from "../job/evidence.ts";
 import { finishedText, type JobView } from "../job/job.ts";
 import { isInDoubt } from "../job/pod-end.ts";
+import type { MainDecides } from "../job/pod-report.ts";
 import { RETRY_LIMITS } from "../job/pods.ts";
 import type { Ending } from "./end.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -58,11 +59,13 @@ export function resultOfJob(run: Run, job: JobView, at: number): Result {
 }
 
 /**
- * Whether a plain failure of the main container shows that the work is undone. Where a try or `retry --all` repeats a failed run
- * without a look at it, each container counts. So it does in a run that never started, whose main container we have killed.
+ * Each container counts where `retry --all` repeats a failed run without a look at it, and in a run that never started, whose main
+ * container we have killed. A try must not repeat a second worker either, such as `k8s-backup` beside a failed `etcd-backup`.
  */
-export const mainContainerDecides = (run: Run, owner: LockedCronJob | undefined): boolean =>
-  run.mayRetry !== true && !hasOwnWork({ owner }) && run.stop?.reason !== Reason.NeverStarted;
+export function mainContainerDecides(run: Run, owner: LockedCronJob | undefined): MainDecides {
+  if (hasOwnWork({ owner }) || run.stop?.reason === Reason.NeverStarted) return "never";
+  return run.mayRetry === true ? "besideHelpers" : "always";
+}
 
 /** The result of a finished Job, with what its pods say. */
 export function judgeJob(run: Run, job: JobView, at: number, pods: Evidence): Result {

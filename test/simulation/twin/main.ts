@@ -13,6 +13,7 @@ const { values } = parseArgs({
     seed: { type: "string", default: "1" },
     days: { type: "string", default: "3" },
     release: { type: "string" },
+    "retry-all": { type: "boolean", default: false },
     details: { type: "boolean", default: false },
   },
 });
@@ -32,7 +33,7 @@ const plan = drawPlan({
   rates: RATES,
   roughness: 30 / days,
 });
-const product = await productOf(values.release);
+const product = await productOf(values.release, values["retry-all"]);
 const plain = harmsOf(plan, await play(plan));
 const taken = harmsOf(plan, await play(plan, product));
 console.log(reportOf(plan, { plain, taken }));

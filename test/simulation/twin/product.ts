@@ -1,7 +1,7 @@
 /** The product that takes the CronJobs over: its programs, and the manifest that its README shows. */
 import { execFileSync } from "node:child_process";
 import { parse } from "yaml";
-import { getsNoPodRetries } from "../../../src/domain/job/backoff-limit.ts";
+import { retryOfMove } from "../../../src/domain/takeover/retry.ts";
 import { ROOT } from "../../../tools/ci/command.ts";
 import { blocksOf } from "../../../tools/docs/blocks.ts";
 import { releaseOf } from "../fleet/billing.ts";
@@ -14,8 +14,11 @@ export interface Product {
   takeoverOf(member: Member): object;
 }
 
-/** @param commit default: the working tree */
-export async function productOf(commit?: string): Promise<Product> {
+/**
+ * @param commit default: the working tree
+ * @param retriesAll each job gets the manifest as it stands. By default, only those get its `retry` for which `migrate` writes one
+ */
+export async function productOf(commit?: string, retriesAll = false): Promise<Product> {
   const readme =
     commit && execFileSync("git", ["show", `${commit}:README.md`], { cwd: ROOT, encoding: "utf8" });
   const { text } = blocksOf("README.md", readme).find((one) => one.text.includes("cronJobRef:"))!;
@@ -25,8 +28,7 @@ export async function productOf(commit?: string): Promise<Product> {
     takeoverOf: ({ name, spec }) => ({
       ...rest,
       cronJobRef: { ...cronJobRef, name },
-      // As in `migrate`: a template that keeps its pod retries gets no further ones.
-      ...(retry && getsNoPodRetries(spec.jobTemplate!.spec) && { retry }),
+      ...(retry && (retriesAll || retryOfMove(spec)) && { retry }),
     }),
   };
 }

@@ -122,7 +122,7 @@ export function startKubelet(stage: Stage) {
   function report(sandbox: Sandbox, phase: string): void {
     const { pod, states, isCutOff, lastState, restarts: restartCount = 0 } = sandbox;
     const statusOf = (name: Name, state: object) => ({
-      name,
+      name: name === "proxy" ? (pod.spec?.containers?.[1]?.name ?? name) : name,
       state,
       restartCount,
       ...(!("waiting" in state) && { containerID: `${sandbox.work.runtime ?? "cri-o"}://${name}` }),

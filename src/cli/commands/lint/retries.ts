@@ -2,10 +2,10 @@
 import { keyOf, splitKey, type Key } from "../../../api/names.ts";
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { isRecord, valueAt } from "../../../base/is-record.ts";
+import type { NamedSpec } from "../../../domain/conflicts/rule.ts";
 import { hasSeveralPods, retryOfMove, type Templated } from "../../../domain/takeover/retry.ts";
 import type { Manifest } from "../../manifests/manifests.ts";
 import { backoffLine, RETRY_LINE } from "../convert/retries.ts";
-import type { Outline } from "./conflicts.ts";
 import type { Finding } from "./finding.ts";
 
 /** All that is kept of a template. */
@@ -32,9 +32,14 @@ export function needOfCronJob({ value }: Manifest, namespace = "default"): [Key,
   return [key, retryNeedOf(isRecord(value.spec) ? value.spec : {})];
 }
 
+interface Linted extends NamedSpec {
+  lines: ReadonlyMap<string, number>;
+  retryNeed: RetryNeed;
+}
+
 /** @param cronJobs those of all files */
 export function retryFindings(
-  { key, spec, lines, retryNeed }: Outline,
+  { key, spec, lines, retryNeed }: Linted,
   cronJobs: ReadonlyMap<Key, RetryNeed>,
 ): Finding[] {
   if (spec.retry !== undefined) return [];
