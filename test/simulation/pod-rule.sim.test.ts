@@ -1,9 +1,11 @@
 /** Whether a program starts again depends on how its pod has ended. The verdict comes from what the programs have finished. */
 import { describe, expect, it } from "vitest";
 import type { Event, Job } from "../../src/api/types.ts";
+import { resources } from "../../src/kube/kinds.ts";
 import type { Disruption, Work } from "./plan.ts";
 import { statesOf } from "./requests/open-times.ts";
 import { withJobs, type World } from "./requests/world.ts";
+import { startCronController } from "./takeover/cron-controller.ts";
 import { podSpecWith } from "./world/spec.ts";
 
 interface Written {
@@ -121,6 +123,30 @@ describe("a program that has never started", () => {
 });
 
 describe("a program that has ended with an error", () => {
+  it.each([REFUSED, FAILS])(
+    "is repeated after %j, although its CronJob deletes each failed Job",
+    (first) =>
+      withBill({ spec: { schedule: "@manual" } }, [first], async (w) => {
+        startCronController(w.stage, { lagMs: 1, hasPolicy: true });
+        const spec = {
+          schedule: "1 12 * * *",
+          failedJobsHistoryLimit: 0,
+          jobTemplate: templateOf({}),
+        };
+        w.api.create(resources.cronJobs, { metadata: w.keyOf("dump"), spec } as never);
+        w.create("dump", {
+          cronJobRef: { name: "dump" },
+          concurrencyPolicy: "Forbid",
+          jobTemplate: undefined,
+          ...RETRY.spec,
+        });
+        await w.until("12:01:00.500");
+        await w.withoutOperator(() => {});
+        await w.until("12:05:00");
+        expect(finished(w)).toBe(1);
+      }),
+  );
+
   it.each([
     ["backoffLimit", TWO_RETRIES, [FAILS, hit("drain")]],
     ["OnFailure", ON_FAILURE, [hit("preemption")]],

@@ -293,7 +293,9 @@ export async function finish(
     ...pastOf(run, result, { startedAt: job.startedAt, endedAt: at }),
     ...present({ podFailures: podFailuresIn(context, run, job) }),
   };
-  const isDeleted = job.deleting && run.stop === undefined;
+  // A CronJob that keeps no failed Jobs deletes ours as soon as it fails. Nobody has meant to stop the run by that.
+  const isPruned = input.owner?.spec.failedJobsHistoryLimit === 0;
+  const isDeleted = job.deleting && run.stop === undefined && !isPruned;
   const lost = await runEnded(context, input, run, { ...result, past, isDeleted });
   if (lost !== undefined) return lost;
   const message = `Saw completed job: ${job.name}, condition: ${job.outcome}`;

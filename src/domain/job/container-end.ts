@@ -75,9 +75,8 @@ const FIRST_STATUS_MS = 5_000;
 export function isRefusedAtOnce({ metadata, status = {} }: DetailedPod): boolean {
   const { phase, reason, startTime = "" } = status;
   if (phase !== "Failed" || reason === undefined || hasContainerStatuses(status)) return false;
-  const { manager, time = "" } = writerOfPhase(metadata) ?? {};
-  const sinceFirstMs = Date.parse(time) - Date.parse(startTime);
-  return manager === "kubelet" && Math.abs(sinceFirstMs) <= FIRST_STATUS_MS;
+  const { time = "" } = writerOfPhase(metadata) ?? {};
+  return Math.abs(Date.parse(time) - Date.parse(startTime)) <= FIRST_STATUS_MS;
 }
 
 export const hasContainerStatuses = ({

@@ -72,9 +72,12 @@ export type WorkOfRun = Exclude<PodEnd, "Ignored"> | Doubt;
 export const isInDoubt = (work: WorkOfRun | PodEnd | undefined): work is Doubt =>
   DOUBTS.some((doubt) => doubt === work);
 
-/** Whether a further start of this pod's program, which Kubernetes is about to make or has made, may do the work twice. */
+/**
+ * Whether a further start of this pod's program, which Kubernetes is about to make or has made, may do the work twice. The Job also
+ * waits for a pod that is deleted by force, whose node may still report a plain error.
+ */
 export const forbidsRepeat = (report: PodReport): boolean =>
-  report.isRestartedInDoubt || (report.isFinal && !report.hasSucceeded && isInDoubt(report.work));
+  report.isRestartedInDoubt || (report.hasFailed && isInDoubt(report.work));
 
 /**
  * Kubernetes counts a pod as failed from its deletion on, however it ends. So each failed pod needs a report.

@@ -29,6 +29,7 @@ export interface PodReport {
   /** The pod has ended, or is removed without waiting for its node. */
   isFinal: boolean;
   hasSucceeded: boolean;
+  hasFailed: boolean;
   /** It is `Interrupted` only by a deletion that the clocks put after its end. That proves nothing either way. */
   looksCleanedUp: boolean;
   /** If the kubelet evicts it for that limit and it exits with 0, only an event tells of the eviction. */
@@ -79,6 +80,7 @@ export function reportOf(pod: DetailedPod): PodReport {
     uid: metadata.uid,
     isFinal: isTerminal || isUnbound || metadata.deletionGracePeriodSeconds === 0,
     hasSucceeded: status.phase === "Succeeded",
+    hasFailed: status.phase === "Failed",
     looksCleanedUp: work === "Interrupted" && looksCleanedUp(pod),
     hasDiskLimit: hasDiskLimit(pod),
     lastStarts: mayBeStopped ? lastStartsOf(programStatuses(pod), main).slice(0, MOST_DETAILS) : [],
