@@ -152,9 +152,17 @@ function whyNoRun(m: Model, run: Run): string | undefined {
   return holders.some(isKept) ? "before atLeastSeconds are over" : undefined;
 }
 
+/** "The run starts again by itself", if no program has started in the Job before it, and nobody has stopped that. */
+function isRestart({ runs, entries }: Model, run: Run): boolean {
+  const before = runs.findLast((one) => one.time === run.time && one.createdAt < run.createdAt);
+  if (before === undefined || !/-r[0-9a-z]{9}$/.test(run.job)) return false;
+  const hasFailed = entries.some(({ job, outcome }) => job === before.job && outcome === "Failed");
+  return hasFailed && before.runningAt === Infinity;
+}
+
 function whyNotOnRequest(m: Model, run: Run): string | undefined {
   const requests = m.requests.filter(({ id, at }) => id === run.request && at <= run.sentAt);
-  if (requests.length === 0) return "without a request";
+  if (requests.length === 0) return isRestart(m, run) ? undefined : "without a request";
   return requests.some(({ env }) => env === run.env)
     ? undefined
     : "with the variables of another request";
