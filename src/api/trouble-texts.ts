@@ -154,7 +154,7 @@ export const TROUBLE: Rows = {
     "Check the clocks of the nodes, and who else writes to this Redis.",
   ],
   MayHaveFinished: [
-    "Its work may be done although its Job failed, or done twice although its Job is complete. The run is in doubt, so it is not repeated automatically.",
+    "Its work may be done although its Job failed. The run is in doubt, so it is not repeated automatically.",
     "Check its results, and [confirm or retry it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   MayHaveRun: [
@@ -195,7 +195,7 @@ export const TROUBLE: Rows = {
   ],
   PodsPending: [
     "A run has its Job, but its pods do not start. It keeps its locks, so later runs may wait.",
-    "Correct what the message names. If that needs a new template, run `lockedcron stop NAME` and `lockedcron retry NAME`.",
+    "Correct what the message names. A new template replaces the Job. If a container has started already, run `lockedcron stop NAME` and `lockedcron retry NAME`.",
   ],
   QuorumLost: [
     "Most Redis nodes do not answer.",

@@ -19,7 +19,7 @@ const dated = (text: string): string =>
 
 test("a job without any retries gets a hint with the line to add, and that line ends it", async () => {
   expect(await hints(job())).toEqual([
-    `-:9: hint: spec.jobTemplate: a run that fails is not repeated, while a CronJob would get six retries. To repeat it after an error, add ${LINE} to spec. To keep it as it is, write backoffLimit: 0 into the Job template`,
+    `-:9: hint: spec.jobTemplate: a failed run of team/report is not repeated, while a CronJob would get six retries. To repeat it after an error, add ${LINE} to spec. To keep it as it is, write backoffLimit: 0 into the Job template`,
   ]);
   expect(await hints(job(LINE))).toEqual([]);
 });
@@ -58,7 +58,7 @@ describe("a takeover", () => {
     [
       "relies on Kubernetes' retries",
       CRON_JOB,
-      [/^-:7: hint: spec\.cronJobRef: a run .* add retry/],
+      [/^-:7: hint: spec\.cronJobRef: a failed run .* add retry/],
     ],
     ["has a limit", withJob(CRON_JOB, "backoffLimit: 0"), []],
     ["names its date", dated(CRON_JOB), []],

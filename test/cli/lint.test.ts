@@ -280,7 +280,7 @@ describe("lockedcron lint", () => {
       error: expect.stringContaining("0 errors, 0 warnings"),
     });
     expect(out.trim().split("\n")).toEqual([
-      expect.stringMatching(/^-:9: hint: spec\.jobTemplate: a run that fails is not repeated/),
+      expect.stringMatching(/^-:9: hint: spec\.jobTemplate: a failed run of \S+ is not repeated/),
       expect.stringMatching(/^-:10: hint: spec\.jobTemplate\.spec: .*Set lock\.atMostSeconds/),
     ]);
     const again = withJob(sound, "backoffLimit: 0", "activeDeadlineSeconds: 3600");

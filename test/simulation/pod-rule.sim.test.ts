@@ -213,6 +213,21 @@ describe("a program that may have finished", () => {
       }),
   );
 
+  it.each([
+    ["container", SIDECAR, [CRASHES], "and its container logs-sidecar with 1"],
+    [
+      "pod",
+      { job: { parallelism: 2, completions: 2 } },
+      [{ lastsMs: 1 }, FAILS],
+      "exited with 1, and a retry would repeat both",
+    ],
+  ])("has a status that names the %s which has failed beside it", (_, written, first, text) =>
+    withBill(written, first, async (w) => {
+      await w.until("12:03:00");
+      expect((await w.ask("status bill -o short")).replaceAll(/\s+/g, " ")).toContain(text);
+    }),
+  );
+
   it("is repeated if the template says that this does no harm", () =>
     withBill(
       { job: { backoffLimit: 2, podReplacementPolicy: "TerminatingOrFailed" } },

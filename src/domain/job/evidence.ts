@@ -43,8 +43,15 @@ const DOUBTS: Readonly<Record<Doubt, (pod: string) => string>> = {
 };
 
 /** Why the work may be done, as a clause. */
-export function doubtText(work: Doubt, { pod, error }: Evidence): string {
-  const text = DOUBTS[work](pod === undefined ? "a pod" : `pod ${pod.name}`);
+export function doubtText(work: Doubt, { pod, error, exit }: Evidence): string {
+  const doubt = DOUBTS[work](pod === undefined ? "a pod" : `pod ${pod.name}`);
+  const text = work === "Finished" && exit && pod ? doubt + besideText(exit, pod.name) : doubt;
   const detail = pod?.eviction ? `the pod ${pod.eviction}` : error && clipped(error, 200);
   return detail ? `${text} (${detail})` : text;
 }
+
+/** What has failed beside the work that is done. That decides between a confirmation and a retry. */
+const besideText = ({ pod, container, exitCode }: Exit, finished: string): string =>
+  pod === finished
+    ? `, and its container ${container} with ${exitCode}`
+    : `, pod ${pod} exited with ${exitCode}, and a retry would repeat both`;

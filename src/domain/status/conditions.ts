@@ -287,7 +287,7 @@ function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdic
       pending !== undefined && jobs.some(({ uid, unready }) => uid === jobUID && unready),
   );
   if (run === undefined) return undefined;
-  const wayOut = `To end the run: ${commandFor(owner.metadata, "stop")}`;
+  const wayOut = `If no container has started, a corrected template replaces the Job. To end the run: ${commandFor(owner.metadata, "stop")}`;
   return no(Reason.PodsPending, `Job ${run.jobName} does not start: ${run.pending}. ${wayOut}`);
 }
 

@@ -50,8 +50,8 @@ export function retryFindings(
   const template = name === undefined ? "the Job template" : `the Job template of CronJob ${name}`;
   const message =
     need === undefined
-      ? `if ${template} has restartPolicy: Never and no backoffLimit, a run that fails is not repeated. ${cure(spec, retryNeed, "that template")}. To check the template, lint the CronJob too`
-      : `a run that fails is not repeated, while a CronJob would get six retries. ${cure(spec, need, template)}. To keep it as it is, write backoffLimit: 0 into ${template}`;
+      ? `if ${template} has restartPolicy: Never and no backoffLimit, a failed run of ${key} is not repeated. ${cure(spec, retryNeed, "that template")}. To check the template, lint the CronJob too`
+      : `a failed run of ${key} is not repeated, while a CronJob would get six retries. ${cure(spec, need, template)}. To keep it as it is, write backoffLimit: 0 into ${template}`;
   return [{ line: lines.get(field) ?? 0, severity: "hint", text: `spec.${field}: ${message}` }];
 }
 
