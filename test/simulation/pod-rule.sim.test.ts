@@ -175,6 +175,20 @@ it.each([
   },
 );
 
+it.each([
+  [6, [0, "Failed", true]],
+  [5, DONE],
+])("after its activeDeadlineSeconds, a job with a retry limit of %i has %j", (limit, verdict) => {
+  const written = {
+    spec: { retry: { limit, delaySeconds: 10 } },
+    job: { activeDeadlineSeconds: 60 },
+  };
+  return withBill(written, [{ lastsMs: 600_000 }], async (w) => {
+    await w.until("12:05:00");
+    expect(await verdictOf(w)).toEqual(verdict);
+  });
+});
+
 describe("a program that may have finished", () => {
   const SIDECAR = {
     job: { backoffLimit: 2 },

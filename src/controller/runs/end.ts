@@ -47,7 +47,7 @@ const POD_ENDS_POLL_MS = 500;
 interface Ended
   extends
     Evidence,
-    Pick<Result, "restart">,
+    Partial<Pick<Result, "restart" | "why">>,
     Pick<Ending, "success" | "failure" | "missed" | "again" | "later"> {
   reason: Reason;
   message: string;

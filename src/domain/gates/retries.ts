@@ -8,6 +8,7 @@ import type { Retry } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import {
   attemptOf,
+  isKubernetesRetry,
   isOfSchedule,
   isOfTrigger,
   isSameWork,
@@ -35,7 +36,7 @@ function replacedAt(facts: Facts, retry: Retry): number {
   return (facts.ledger.lastLaunched ?? 0) > retry.tick ? 0 : nextDue(facts, retry.tick);
 }
 
-interface Failure extends Evidence, Pick<Result, "restart"> {
+interface Failure extends Evidence, Partial<Pick<Result, "restart" | "why">> {
   at: number;
   /** By a person, who may have meant to stop it. Or by its TTL, and its pods with it. */
   isDeleted?: boolean | undefined;
@@ -63,6 +64,9 @@ export function afterFailure(
     return { retry: restart, note: `. The run starts again at ${rfc3339(restart.at)}` };
   if (owner.spec.retry === undefined) return { note: "" };
   if (work === "Fatal") return none("podFailurePolicy calls this failure final");
+  // A CronJob that may run until 03:00 would otherwise go on until 09:00 after its move.
+  if (failure.why === "DeadlineExceeded" && isKubernetesRetry(owner.spec.retry))
+    return none("activeDeadlineSeconds are over, which ends Kubernetes' retries too");
   const retry = nextTry(owner, run, at);
   if (retry === undefined) return none(`retry.limit is ${owner.spec.retry.limit}`);
   if (isDeleted === true) return none("its Job was deleted");

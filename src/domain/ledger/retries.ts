@@ -20,6 +20,12 @@ const DEFAULT_MAX_DELAY_SECONDS = 86_400;
 /** By default, Kubernetes replaces a failed pod six times, first after 10 s, and doubles that delay. Restarts do the same. */
 export const KUBERNETES_RETRY = { limit: 6, delaySeconds: 10 } as const;
 
+/** Whether spec.retry stands in for those, as after the move of a CronJob. */
+export const isKubernetesRetry = (retry: LockedCronJob["spec"]["retry"]): boolean =>
+  retry?.limit === KUBERNETES_RETRY.limit &&
+  retry.delaySeconds === KUBERNETES_RETRY.delaySeconds &&
+  retry.maxDelaySeconds === undefined;
+
 /** What the run of a try has in `manual`. */
 export const manualOfTry = ({ id }: Pick<Retry, "id">): Manual => ({ kind: "retry", id });
 

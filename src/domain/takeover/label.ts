@@ -4,12 +4,12 @@ import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
+import { isKubernetesRetry } from "../ledger/retries.ts";
 import { conditionOf } from "../objects/conditions.ts";
 import { deploysOf } from "../requests/deploys.ts";
 import { pausesOf } from "../suspend/suspension.ts";
 import type { HeldCronJob } from "./hold.ts";
 import { labelledUidOf } from "./reference.ts";
-import { isKubernetesRetry } from "./retry.ts";
 import { cronJobRefTo } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
 

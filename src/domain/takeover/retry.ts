@@ -9,11 +9,6 @@ export type RetrySpec = NonNullable<LockedCronJobSpec["retry"]>;
 /** Of a CronJob or a LockedCronJob. The template of a file may lack any field. */
 export type Templated = Pick<LockedCronJobSpec, "jobTemplate">;
 
-export const isKubernetesRetry = (retry: RetrySpec | undefined): boolean =>
-  retry?.limit === KUBERNETES_RETRY.limit &&
-  retry.delaySeconds === KUBERNETES_RETRY.delaySeconds &&
-  retry.maxDelaySeconds === undefined;
-
 /** A CronJob with this template gets Kubernetes' six retries, and a LockedCronJob does not. */
 export const losesPodRetries = ({ jobTemplate }: Templated): boolean =>
   getsNoPodRetries(jobTemplate?.spec);

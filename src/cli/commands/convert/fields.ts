@@ -4,11 +4,8 @@ import { SPEC_FIELDS, type FieldNameOf } from "../../../api/spec/index.ts";
 import type { JobTemplate, LockedCronJobSpec } from "../../../api/types.ts";
 import { present } from "../../../base/present.ts";
 import { variablesOf, type WithTemplate } from "../../../domain/objects/variables.ts";
-import {
-  isKubernetesRetry,
-  losesPodRetries,
-  type Templated,
-} from "../../../domain/takeover/retry.ts";
+import { isKubernetesRetry } from "../../../domain/ledger/retries.ts";
+import { losesPodRetries, type Templated } from "../../../domain/takeover/retry.ts";
 
 const OWN_FIELDS = SPEC_FIELDS.filter((field) => field.kind === "own");
 

@@ -1,10 +1,9 @@
 /** What a move tells people of the retries of a CronJob. domain/takeover/retry.ts decides which it gets. */
 import type { LockedCronJobSpec } from "../../../api/types.ts";
 import { valueAt } from "../../../base/is-record.ts";
-import { KUBERNETES_RETRY } from "../../../domain/ledger/retries.ts";
+import { isKubernetesRetry, KUBERNETES_RETRY } from "../../../domain/ledger/retries.ts";
 import {
   hasSeveralPods,
-  isKubernetesRetry,
   losesPodRetries,
   retryOfMove,
   type Templated,
