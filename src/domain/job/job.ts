@@ -200,13 +200,15 @@ export function guardsRetries(job: Job): boolean {
   return !isQueued && !ignoresPods(job) && !isManagedElsewhere(job);
 }
 
+/** Whether a pod that exits with 0 has done its work, even if it was told to stop. */
+export const trustsExitCode = (job: Job): boolean =>
+  job.metadata.annotations?.[CHECK_PODS_ANNOTATION] !== "true" || isManagedElsewhere(job);
+
 function checksPods(job: Job): boolean {
-  const { annotations = {} } = job.metadata;
-  if (annotations[RUN_ID_ANNOTATION] === undefined) return false;
-  if ((job.status?.failed ?? 0) > 0) return true;
-  if (isManagedElsewhere(job)) return false;
+  if (job.metadata.annotations?.[RUN_ID_ANNOTATION] === undefined) return false;
+  if ((job.status?.failed ?? 0) > 0 || !trustsExitCode(job)) return true;
   const mayHideRepeats = restartsInPlace(job) || !countsEachPod(job);
-  return annotations[CHECK_PODS_ANNOTATION] === "true" || mayHideRepeats;
+  return mayHideRepeats && !isManagedElsewhere(job);
 }
 
 interface RestartPolicies {

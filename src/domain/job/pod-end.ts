@@ -1,7 +1,7 @@
 /** Whether the pods of a Job have done their work (docs/design/launch.md#the-pod-watch). Pure. */
-import { CHECK_PODS_ANNOTATION, POD_END_PREFIX } from "../../api/names.ts";
+import { POD_END_PREFIX } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
-import { countsEachPod, isManagedElsewhere } from "./job.ts";
+import { countsEachPod, isManagedElsewhere, trustsExitCode } from "./job.ts";
 import type { PodReport } from "./pod-report.ts";
 
 /** `Ignored` and `Fatal` pods are unfinished or unstarted, and match a rule of podFailurePolicy. Jobs store these words. */
@@ -143,9 +143,6 @@ export function doubtOfSuccess(
   const isDeleted = job === undefined || job.metadata.deletionTimestamp !== undefined;
   return isDeleted || finished >= MOST_STORED ? undefined : "Unseen";
 }
-
-const trustsExitCode = (job: Job): boolean =>
-  job.metadata.annotations?.[CHECK_PODS_ANNOTATION] !== "true" || isManagedElsewhere(job);
 
 /** Whether the pods of a complete Job may have done the work more often than it asks for. */
 function mayHaveRepeated(job: Job, reports: readonly PodReport[]): boolean {

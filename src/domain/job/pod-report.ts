@@ -118,6 +118,7 @@ export function withOtherVersion(report: PodReport, other: PodReport): PodReport
 
 /** An init container counts, because it may do the work, such as a dump that the main container only uploads. A sidecar does not. */
 function hasNeverStarted(pod: DetailedPod): boolean {
+  if (pod.status?.phase !== "Failed") return false;
   const { initContainers = [] } = pod.spec ?? {};
   const helpers = initContainers.filter((one) => one.restartPolicy === "Always" || !isOwn(one));
   const inits = (pod.status?.initContainerStatuses ?? []).filter(({ name }) =>
