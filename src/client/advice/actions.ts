@@ -1,19 +1,12 @@
-/** What a person can do about a reason. The terminal prints each action as a command, and the page shows a link or a button. */
+/** Something that a person can do. The terminal prints each action as a command, and the page shows a link or a button. */
 import { AS_PERSON } from "../../api/commands.ts";
-import { decisionsOf } from "../../api/decisions.ts";
-import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { timesFrom } from "../../domain/schedule/spec.ts";
-import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { openAt } from "../../domain/ledger/open-times.ts";
 import { outcomeAt } from "../../domain/history/outcome.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { asWritten, suspendedCronJob } from "../../domain/takeover/reference.ts";
-import { storedPauses } from "../../domain/suspend/commanded.ts";
-import { isCopy } from "../../domain/takeover/takeover.ts";
+import { suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { command, commandFor, fleetCommand } from "../text/reader.ts";
-import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { jobTime, shownJobTime } from "../time/local.ts";
 import { recentRuns } from "../facts/recent.ts";
 
@@ -26,6 +19,14 @@ export interface Cause {
   /** What the run waits for. */
   readonly on?: WaitingStatus["on"] | undefined;
   readonly lacks?: WaitingStatus["lacks"] | undefined;
+  /** The reason in the record of a run that is over. */
+  readonly endReason?: string | undefined;
+  /** The run may have done its work. */
+  readonly isInDoubt?: boolean | undefined;
+  /** The work on which the proof fails, ms. */
+  readonly unproven?: { readonly from: number; readonly to: number } | undefined;
+  /** No operator acts, and the CronJob controller starts the runs in its place. */
+  readonly fallsBack?: boolean | undefined;
 }
 
 export interface Action extends Pick<Cause, "job" | "tick"> {
@@ -42,8 +43,6 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
 }
 
 export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
-const RESUME: Action = { purpose: "resume", verb: "resume" };
-const TO_LOCKS: Action = { purpose: "see who holds it", verb: "locks" };
 
 export function commandOf(object: LockedCronJob, action: Action): string {
   const { metadata } = object;
@@ -59,78 +58,6 @@ export function commandOf(object: LockedCronJob, action: Action): string {
 export const actionsText = (object: LockedCronJob, actions: readonly Action[]): string =>
   actions.map((action) => `\nTo ${action.purpose}: ${commandOf(object, action)}`).join("");
 
-export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
-  const { metadata, spec, status } = object;
-  const { reason, job, tick, on, lacks } = cause;
-  switch (reason) {
-    case Reason.Suspended: {
-      const there = resumeCronJob(object);
-      const isOwn = asWritten(object).spec.suspend || storedPauses(status).length > 0;
-      return there.length === 0 || isOwn ? [RESUME, ...there] : there;
-    }
-    case Reason.PausedAfterFailures:
-      return [RESUME];
-    // A CronJob that waits suspended for its first day looks like a template.
-    case Reason.OnRequest: {
-      const purpose = "start its scheduled runs, if it is meant to have any";
-      return [TRIGGER, ...resumeCronJob(object).map((action) => ({ ...action, purpose }))];
-    }
-    case Reason.RunsOnce:
-    case Reason.AlreadyPast:
-      return [TRIGGER];
-    case Reason.PodsPending: {
-      const stop = { purpose: "stop the run", verb: "stop", job };
-      const its = ["-l", `${NAME_LABEL}=${metadata.name}`, "-n", metadata.namespace];
-      const see = { purpose: "see why", verb: "kubectl", words: ["describe", "jobs,pods", ...its] };
-      // The Job is known only where its pod has said why.
-      return job === undefined ? [see, stop] : [stop];
-    }
-    // The Job that such a run waits on does not exist, or is not a run.
-    case Reason.CreateRefused:
-    case Reason.ForeignJob:
-      return [];
-    case Reason.MayHaveRun:
-    case Reason.BackupIncomplete:
-      return [{ purpose: "review the restore", verb: "restored" }];
-    case Reason.MayHaveFinished: {
-      const runs = decisionsOf(status).map((one) => ({
-        job: one.job,
-        tick: Date.parse(one.scheduledTime),
-      }));
-      const triggered = jobsOfTriggers(metadata.name, [...runs, cause]);
-      return job === undefined ? [] : choicesFor(job, triggered.has(job));
-    }
-    case Reason.CronJobActive:
-      return spec.cronJobRef ? [] : besideCronJob(object);
-    case Reason.UpstreamFailed: {
-      if (on === undefined) return [];
-      // Some of the times may need a backfill, and others a retry.
-      if (spec.after?.some(({ name, require }) => name === on.name && require === "All"))
-        return toSee(on);
-      // Without a time, retry takes the newest run that did not succeed.
-      const time = on.name === timesFrom(spec) ? tick : lacks && Date.parse(lacks.time);
-      const retry = { purpose: `retry ${on.name}`, verb: "retry", name: on.name, tick: time };
-      return [retry, ...toSee(on)];
-    }
-  }
-  const isItself = on?.kind === KIND && on.name === metadata.name;
-  return [...inFleet(object, reason), ...(isItself ? [] : toSee(on))];
-}
-
-/** Without a move before, `migrate` refuses while both start runs. */
-function besideCronJob(object: LockedCronJob): Action[] {
-  if (isCopy(object)) return [{ purpose: "suspend the CronJob", verb: "migrate" }];
-  return [
-    { purpose: "stop the double runs", verb: "suspend" },
-    { purpose: "go on without the CronJob after that", verb: "migrate" },
-  ];
-}
-
-export const whileActive = (job: string): Action[] => [
-  { purpose: "read its log", verb: "logs", job },
-  { purpose: "stop the run", verb: "stop", job },
-];
-
 /** Empty unless the job's CronJob is suspended. */
 export function resumeCronJob(object: LockedCronJob): Action[] {
   const name = suspendedCronJob(object);
@@ -140,15 +67,6 @@ export function resumeCronJob(object: LockedCronJob): Action[] {
   return [
     { purpose: "resume the CronJob, unless its manifest suspends it", verb: "kubectl", words },
   ];
-}
-
-/** What has to be mended before a missed run can be repeated. Its record has the reason, but not what it waited on. */
-export function beforeRepeat(object: LockedCronJob, cause: Cause): Action[] {
-  if (cause.reason === Reason.MutexBusy)
-    return [{ ...TO_LOCKS, purpose: "see who holds its mutex" }];
-  if (cause.reason !== Reason.UpstreamFailed && cause.reason !== Reason.UpstreamPending) return [];
-  const jobs = (object.spec.after ?? []).map(({ name }) => ({ kind: KIND, name }) as const);
-  return jobs.length === 1 ? actionsFor(object, { ...cause, on: jobs[0] }) : jobs.flatMap(toSee);
 }
 
 const RETRY_UNFINISHED: Action = {
@@ -194,24 +112,3 @@ export const manualJobAt = (object: LockedCronJob, tick: number): string | undef
     openAt(listOfStatus(object.status), tick) ??
     outcomeAt({ owner: object, past: recentRuns({ object }) }, tick)
   )?.manualJob;
-
-function inFleet({ status }: LockedCronJob, reason: string): Action[] {
-  const { cluster, turn, drained } = status?.fleet ?? {};
-  const fleet = (purpose: string, ...words: string[]) => [{ purpose, verb: "fleet", words }];
-  if (reason === Reason.ClusterSilent && turn !== undefined)
-    return fleet(`go on without ${turn}, if it is lost for good`, "drain", turn, "--lost");
-  if (reason === Reason.OtherCluster && cluster !== undefined && drained === true)
-    return fleet("give this cluster runs again", "undrain", cluster);
-  const isOfFleet = reason === Reason.VotesLost || reason === Reason.UnknownCluster;
-  return isOfFleet || (reason === Reason.RunOverdue && cluster !== undefined)
-    ? fleet("see the clusters", "status")
-    : [];
-}
-
-function toSee(on: Cause["on"]): Action[] {
-  if (on?.kind === "Job") return [{ purpose: `see Job ${on.name}`, verb: "logs", job: on.name }];
-  if (on?.kind === "LockedCronJob")
-    return [{ purpose: `see ${on.name}`, verb: "status", name: on.name }];
-  const isLock = on?.kind === "Mutex" || on?.kind === "Semaphore";
-  return isLock ? [TO_LOCKS] : [];
-}

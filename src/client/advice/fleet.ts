@@ -7,7 +7,8 @@ import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { fleetCommand } from "../text/reader.ts";
-import { actionsFor, actionsText } from "./actions.ts";
+import { actionsText } from "./actions.ts";
+import { actionsFor } from "./table.ts";
 
 /** Why no run ever starts, if it has `spec.fleet` in a cluster that is in no fleet. */
 export function noFleet(object: LockedCronJob): string | undefined {

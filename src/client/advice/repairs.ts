@@ -1,7 +1,8 @@
 /** What to do about the jobs that hold up a follower. */
 import { runInDoubt } from "../../domain/status/last-runs.ts";
 import type { Blocker } from "../facts/blockers.ts";
-import { actionsFor, choicesAfterManual, manualJobAt, type Action } from "./actions.ts";
+import { choicesAfterManual, manualJobAt, type Action } from "./actions.ts";
+import { actionsFor } from "./table.ts";
 
 export const namesOf = (blockers: readonly Blocker[]): string =>
   blockers.map(({ object }) => object.metadata.name).join(" and ");

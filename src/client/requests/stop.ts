@@ -26,7 +26,7 @@ import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
 import { runNamed } from "../periods/named-run.ts";
 import { forecastsOf, forecastText } from "../forecast/forecast.ts";
-import { isInDownstream } from "../view/problem.ts";
+import { isInDownstream } from "../advice/table.ts";
 import { openBackfills } from "../facts/requests.ts";
 import { openRuns, stopNameOf, waitingTries, type OpenRun } from "../facts/runs.ts";
 import { writtenTimes } from "../facts/schedule.ts";

@@ -17,7 +17,8 @@ import { NO_WAIT } from "../../domain/status/oldest-waiting.ts";
 import { isHeldBack, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import type { Readable } from "../facts/records.ts";
 import { shownJobTime } from "../time/local.ts";
-import { TRIGGER, whileActive, type Action } from "../advice/actions.ts";
+import { TRIGGER, type Action } from "../advice/actions.ts";
+import { actionsFor } from "../advice/table.ts";
 import { activeIn, goesOnElsewhere, here, isInFleet, lastIn, standsBack } from "../advice/fleet.ts";
 import type { SeenNamed } from "../forecast/forecast.ts";
 import { isAccountedFor, periodRows, type PeriodRow } from "../periods/rows.ts";
@@ -158,7 +159,9 @@ function running(facts: JobFacts): Headline {
     const text = isEnding
       ? "is being stopped"
       : `${is}${details ? ", and its pod has a problem" : ""}`;
-    const actions = whileActive(job).filter(({ verb }) => verb !== "stop" || !isEnding);
+    const actions = actionsFor(object, { reason: "Slow", job }).filter(
+      ({ verb }) => verb !== "stop" || !isEnding,
+    );
     return {
       ...plain("Running", `${runName(object, run)} ${text}.`, actions),
       details,

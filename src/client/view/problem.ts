@@ -5,11 +5,7 @@ import { Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../api/types.ts";
 import { ago, parseTime } from "../../base/text.ts";
 import { kindOfMiss } from "../../domain/ledger/misses.ts";
-import { isRepeatable, openAt, asRanges } from "../../domain/ledger/open-times.ts";
 import { isOpenState, outcomesOf, type TimeOutcome } from "../../domain/history/outcome.ts";
-import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { namedBackfill } from "../../domain/requests/open.ts";
-import { asManual } from "../../domain/ledger/request-queue.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { checkpointRefusalOf, conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { isCountedEnd, missedAt, runInDoubt } from "../../domain/status/last-runs.ts";
@@ -18,25 +14,16 @@ import { isUnderWay } from "../../domain/takeover/move.ts";
 import { ownRuleOf } from "../../domain/takeover/rules.ts";
 import { shownTime } from "../text/reader.ts";
 import { shownJobTime } from "../time/local.ts";
-import {
-  actionsFor,
-  beforeRepeat,
-  choicesFor,
-  type Action,
-  type Cause,
-  toConfirmSpan,
-  TRIGGER,
-  whileActive,
-} from "../advice/actions.ts";
+import type { Action, Cause } from "../advice/actions.ts";
 import { disagreement, here } from "../advice/fleet.ts";
 import { unfinishedMove } from "../advice/move.ts";
-import { choicesAt, openText, openTimesActions, giveUpActions } from "../advice/open-times.ts";
+import { openText } from "../advice/open-times.ts";
+import { actionsFor } from "../advice/table.ts";
 import { NO_ANSWER, NO_REPLICA, type Presence } from "./presence.ts";
 import { ProblemReason } from "./problem-reasons.ts";
 import { recentRuns } from "../facts/recent.ts";
 import { longSuspensionText, slowRun, wasStoppedLate } from "../facts/too-long.ts";
 import { causeOfWait } from "./waiting.ts";
-import { kindOfRun, manualJobName } from "../../domain/ledger/run-kind.ts";
 import { failuresText } from "../../domain/suspend/pause.ts";
 
 export interface Problem extends Cause {
@@ -50,6 +37,11 @@ export interface Problem extends Cause {
   readonly effect?: "Unattended" | "Held";
   readonly actions: readonly Action[];
 }
+
+const advised = (object: LockedCronJob, found: Omit<Problem, "actions">): Problem => ({
+  ...found,
+  actions: actionsFor(object, found),
+});
 
 /** Why a pod of an active run cannot start. */
 export type Block = Pick<Problem, "reason" | "job" | "text">;
@@ -81,7 +73,7 @@ export const problemOf = (
 
 export function problemsOf(object: LockedCronJob, facts: Facts): Problem[] {
   const [alone, ready] = [unattended(object, facts), healthOf(object)];
-  if (alone !== undefined) return [alone];
+  if (alone !== undefined) return [advised(object, alone)];
   if (ready === undefined)
     return [
       {
@@ -120,30 +112,30 @@ export function overdueSince(object: LockedCronJob, now: number): string | undef
   return isOverdue && suspensionOf(object, now) === undefined ? next : undefined;
 }
 
-function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | undefined {
+function unattended(
+  object: LockedCronJob,
+  { now, presence }: Facts,
+): Omit<Problem, "actions"> | undefined {
   const effect = "Unattended";
   if (isUnderWay(object))
-    return { reason: ProblemReason.MoveNotFinished, effect, ...unfinishedMove(object) };
+    return { reason: ProblemReason.MoveNotFinished, effect, text: unfinishedMove(object).text };
   const since = overdueSince(object, now);
   if (since === undefined && presence !== "absent" && presence !== "unanswered") return undefined;
-  const words = ["get", "pods", "-A", "-l", "app.kubernetes.io/component=operator"];
-  const actions = [{ purpose: "see whether the operator works", verb: "kubectl", words }];
   const unseen = healthOf(object) === undefined ? ProblemReason.NotSeen : undefined;
   const scope = unseen ? ". If the operator runs, its watchNamespaces may lack this namespace" : "";
   if (since === undefined && presence === "unanswered")
-    return { reason: unseen ?? ProblemReason.Unanswered, effect, text: NO_ANSWER + scope, actions };
+    return { reason: unseen ?? ProblemReason.Unanswered, effect, text: NO_ANSWER + scope };
   // Without a replica, the status of a LockedCronJob does not have the runs of the CronJob controller.
-  const { name = "", fallback } = object.spec.cronJobRef ?? {};
+  const { fallback } = object.spec.cronJobRef ?? {};
   const rule = fallback && ownRuleOf(object, { ledger: undefined, isClusterPaused: false, now });
   const instead =
     fallback === true && rule === undefined
       ? ". With cronJobRef.fallback, the CronJob controller starts the runs, unless the template names a LOCKEDCRON_ variable"
       : "";
-  const cronJob = ["get", "cronjob", name, "-n", object.metadata.namespace];
-  if (instead !== "") actions.push({ purpose: "see those runs", verb: "kubectl", words: cronJob });
+  const fallsBack = instead !== "";
   if (since === undefined) {
     const text = `${NO_REPLICA}${instead || `, so no run starts${here(object)}`}${scope}`;
-    return { reason: unseen ?? ProblemReason.NoOperator, effect, text, actions };
+    return { reason: unseen ?? ProblemReason.NoOperator, effect, text, fallsBack };
   }
   const tick = Date.parse(since);
   const active = "an operator pod is active, but does not update this job";
@@ -151,7 +143,7 @@ function unattended(object: LockedCronJob, { now, presence }: Facts): Problem | 
   const error = message === undefined ? "" : `. Its last message: ${message}`;
   const text = `overdue since ${shownTime(tick)} (${ago(since, now)}): ${why}${error}${instead}`;
   const summary = `the job has been overdue for ${ago(since, now)}, because ${why}${instead}`;
-  return { reason: ProblemReason.Overdue, effect, tick, text, summary, message, actions };
+  return { reason: ProblemReason.Overdue, effect, tick, text, summary, message, fallsBack };
 }
 
 function lastError(object: LockedCronJob): string | undefined {
@@ -206,11 +198,7 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
     success?.status === "True" && told(success),
     told(conditionOf(object, "FallingBehind")),
     missed !== undefined && ofRun(object, ProblemReason.Missed, "a run was missed", miss),
-    open > 0 && {
-      reason: ProblemReason.OpenTimes,
-      text: openText(open),
-      actions: openTimesActions(object),
-    },
+    open > 0 && advised(object, { reason: ProblemReason.OpenTimes, text: openText(open) }),
     told(conditionOf(object, "ScheduleEditSafe")),
     slots?.status === "False" && told(slots),
     told(disagreement(object)),
@@ -219,16 +207,15 @@ function others(object: LockedCronJob, ready: Condition, now: number): Problem[]
 
 function slow(object: LockedCronJob, now: number): Problem[] {
   const { job, text } = slowRun(object, now) ?? {};
-  const actions = job === undefined ? [] : whileActive(job);
-  return text === undefined ? [] : [{ reason: ProblemReason.Slow, text, actions }];
+  if (text === undefined) return [];
+  const reason = ProblemReason.Slow;
+  return [{ reason, text, actions: actionsFor(object, { reason, job }) }];
 }
 
 function stopped(object: LockedCronJob, now: number): Problem[] {
   if (!wasStoppedLate(object, now)) return [];
   const run = lastEnd(object, "Stopped");
-  const problem = ofRun(object, ProblemReason.Stopped, "the last run was stopped", run);
-  // The next run may be doing its work.
-  return [object.status?.activeCount ? { ...problem, actions: [] } : problem];
+  return [ofRun(object, ProblemReason.Stopped, "the last run was stopped", run)];
 }
 
 /** The proof fails on these spans, although none of their times is open. */
@@ -242,7 +229,7 @@ function unproven(object: LockedCronJob): Problem[] {
     if (span === undefined) return [];
     const [from, to] = [parseTime(span.from), parseTime(span.to)];
     const text = `the work from ${shownJobTime(object, from)} to ${shownJobTime(object, to)} ${verdict}`;
-    return { reason, text, actions: [toConfirmSpan(object, from + 1000, to)] };
+    return advised(object, { reason, text, unproven: { from, to } });
   });
 }
 
@@ -271,17 +258,10 @@ function lastTimeNotDone(object: LockedCronJob): Problem[] {
     return [];
   // The condition Restored has this state until a person has reviewed it.
   if (newest.state === "MayHaveRun" || newest.manualJob !== undefined) return [];
-  const { job, tick } = newest.line;
-  const text = "the last scheduled run is not done";
-  const actions =
-    newest.state === "InDoubt"
-      ? choicesFor(job ?? "", false)
-      : [
-          ...beforeRepeat(object, newest.line),
-          { purpose: "retry it", verb: "retry", job, tick },
-          { purpose: "confirm it, if its work is done", verb: "confirm", tick },
-        ];
-  return [{ reason: ProblemReason.LastTimeNotDone, text, job, tick, actions }];
+  const { job, tick, reason: endReason } = newest.line;
+  const [reason, text] = [ProblemReason.LastTimeNotDone, "the last scheduled run is not done"];
+  const isInDoubt = newest.state === "InDoubt";
+  return [advised(object, { reason, text, job, tick, endReason, isInDoubt })];
 }
 
 /** A stop, and a miss that the spec allows, are what a person has asked for. */
@@ -296,53 +276,13 @@ export function toldBy(
 ): Problem {
   const wait = object.status?.waiting?.find((one) => one.reason === reason);
   const cause = { reason, job, ...(wait && causeOfWait(wait)) };
-  const failed = reason === Reason.PausedAfterFailures ? lastEnd(object, "Failed") : undefined;
-  // A resume alone would leave the failed run undone.
-  const repair = ofRun(object, ProblemReason.Failed, message, failed).actions;
-  return { ...cause, text: message, message, actions: [...repair, ...actionsFor(object, cause)] };
+  return advised(object, { ...cause, text: message, message });
 }
 
 const lastEnd = ({ status }: LockedCronJob, outcome: "Failed" | "Stopped"): Decided | undefined =>
   decisionsOf(status).findLast((one) => one.outcome === outcome && isCountedEnd(one));
 
-/** The Job belongs to a backfill of a whole pipeline. */
-export function isInDownstream(
-  object: LockedCronJob,
-  job: string | undefined,
-  tick: number,
-): boolean {
-  const named = namedBackfill(object);
-  const requests = [
-    ...(object.status?.requests ?? []).filter(({ downstream }) => downstream),
-    ...(named?.upstream ? [named] : []),
-  ];
-  return requests.some((one) => job === manualJobName(object.metadata.name, asManual(one), tick));
-}
-
 function ofRun(object: LockedCronJob, reason: string, text: string, run?: Decided): Problem {
-  if (run === undefined) return { reason, text, actions: [] };
-  const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
-  const hasNoTime =
-    run.reason === Reason.AlreadyPast || kindOfRun(run, object.metadata.name) === "trigger";
-  const first = beforeRepeat(object, { reason: run.reason, tick });
-  const words = isInDownstream(object, job, tick) && { words: ["--downstream"] };
-  // That repair also repeats this job.
-  if (words && first[0]?.verb === "retry")
-    return { reason, text, job, tick, actions: first.with(0, { ...first[0], ...words }) };
-  const obstacle =
-    first[0]?.name === undefined ? "that is free" : "the upstream jobs have succeeded";
-  const purpose = first.length === 0 ? "retry it" : `retry it once ${obstacle}`;
-  const again = hasNoTime ? TRIGGER : { purpose, verb: "retry", job, tick, ...words };
-  const log = reason === "Failed" ? [{ purpose: "read its log", verb: "logs", job }] : [];
-  const listed = hasNoTime ? undefined : openAt(listOfStatus(object.status), tick);
-  // A further trigger would close no open time, and those have their own advice.
-  const isDetour = hasNoTime && job !== undefined && Boolean(object.status?.openTimes?.count);
-  const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : isDetour ? [] : [again];
-  // A job that shows its open times has this advice there.
-  const list = { ranges: asRanges([{ tick }], "Missed") };
-  const giveUp = object.status?.openTimes ? [] : giveUpActions(object, list, [{ ...run, tick }]);
-  // That problem has its own choices.
-  const actions =
-    run.reason === Reason.MayHaveFinished ? log : [...log, ...first, ...repairs, ...giveUp];
-  return { reason, text, job, tick, actions };
+  const its = run && { job: run.job, tick: Date.parse(run.scheduledTime), endReason: run.reason };
+  return advised(object, { reason, text, ...its });
 }

@@ -10,7 +10,8 @@ import { triggersOf, type Trigger } from "../../domain/requests/annotations.ts";
 import { conditionOf, healthOf } from "../../domain/objects/conditions.ts";
 import { activeIn } from "../advice/fleet.ts";
 import type { Seen } from "../facts/records.ts";
-import { actionsFor, actionsText, type Cause } from "../advice/actions.ts";
+import { actionsText, type Cause } from "../advice/actions.ts";
+import { actionsFor } from "../advice/table.ts";
 
 /** The triggers whose runs have not begun, in their order. */
 export function waitingTriggers({ object, ledger }: Seen): Trigger[] {

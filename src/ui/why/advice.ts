@@ -1,6 +1,7 @@
 /** What to do about a run. */
 import { Reason } from "../../api/reasons.ts";
-import { actionsFor, manualWorkText, type Action } from "../../client/advice/actions.ts";
+import { manualWorkText, type Action } from "../../client/advice/actions.ts";
+import { actionsFor } from "../../client/advice/table.ts";
 import { todoOf } from "../../client/text/meaning.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
 import { withRepairs } from "../../client/view/held-up.ts";
