@@ -124,7 +124,7 @@ export const WELL: Rows = {
   InSync: ["The clusters of the fleet agree on this LockedCronJob."],
   "JobFinished SawCompletedJob": ["The Job has ended, and none of its pods is running."],
   UnknownWork: [
-    "A manual run has ended that had another command, other arguments or other variables, or lacked its date. It [changes no alert](special-cases.md#what-a-manual-run-counts-for).",
+    "A manual run has started or ended that had another command, other arguments or other variables, or lacked its date. It [changes no alert](special-cases.md#what-a-manual-run-counts-for).",
   ],
   JobCopied: [
     "A person or a tool has created the Job of a run again. The copy counts as a further Job of that run.",

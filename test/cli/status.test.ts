@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import type { LockedCronJobStatus, Pod } from "../../src/api/types.ts";
 import { describe as text } from "../../src/cli/commands/status.ts";
-import { markOf } from "../../src/domain/takeover/move.ts";
+import { markOf } from "../../src/domain/objects/move-mark.ts";
 import { blocksOf, type Found } from "../../src/domain/job/pods.ts";
 import { problemOf } from "../../src/client/view/problem.ts";
 import { aJob, aLockedCronJob, at, HOUR, MINUTE, NOON } from "../../tools/samples/objects.ts";

@@ -2,7 +2,7 @@
 import { describe, expect, inject, test } from "vitest";
 import { parseAllDocuments } from "yaml";
 import { HOLD_ANNOTATION } from "../../src/api/names.ts";
-import { markOf } from "../../src/domain/takeover/move.ts";
+import { markOf } from "../../src/domain/objects/move-mark.ts";
 import { undefinedIfGone } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { call } from "../../tools/lab/call.ts";

@@ -7,7 +7,7 @@ import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { UNTRACKED } from "../../src/controller/caches/untracked.ts";
 import { conditionOf } from "../../src/domain/objects/conditions.ts";
-import { markOf } from "../../src/domain/takeover/move.ts";
+import { markOf } from "../../src/domain/objects/move-mark.ts";
 import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { WAITING, FAR_MONTH } from "../../tools/lab/minutes.ts";

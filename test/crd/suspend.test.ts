@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import type { CronJob } from "../../src/api/cron-job.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
-import { markOf } from "../../src/domain/takeover/move.ts";
+import { markOf } from "../../src/domain/objects/move-mark.ts";
 import { jobs } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { until } from "../../tools/until.ts";

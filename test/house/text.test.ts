@@ -2,7 +2,7 @@ import { readFileSync } from "node:fs";
 import path from "node:path";
 import { describe, expect, it } from "vitest";
 import { ConditionType, EventReason, Reason } from "../../src/api/reasons.ts";
-import { ProblemReason } from "../../src/client/view/problem-reasons.ts";
+import { ProblemReason } from "../../src/api/problem-reasons.ts";
 import { JOB_FAILURES } from "../../tools/docs/other-reasons.ts";
 import { machineViolations, paceViolations, reasonViolations } from "../../tools/house/text.ts";
 import { committedFiles } from "./files.ts";

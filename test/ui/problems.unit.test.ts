@@ -13,7 +13,7 @@ import { stateOf } from "../../src/client/view/state.ts";
 import { waitCause } from "../../src/client/view/wait-text.ts";
 import { headlineOf } from "../../src/client/view/headline.ts";
 import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
-import { markOf } from "../../src/domain/takeover/move.ts";
+import { markOf } from "../../src/domain/objects/move-mark.ts";
 import { rowOf } from "../../src/ui/grid/rows.ts";
 import { STATES } from "../../src/ui/runs/run.ts";
 import { adviceFor } from "../../src/ui/why/advice.ts";

@@ -1,7 +1,7 @@
 /** The words of docs/reference/reasons.md that the operator never writes, so that src/api/reason-texts.ts lacks them. */
 import type { Rows } from "../../src/api/trouble-texts.ts";
 
-/** What src/client/view/problem.ts derives from a status. */
+/** What src/domain/status/problems/ derives from a status. */
 export const PROBLEMS: Rows = {
   Failed: [
     "The last run failed.",
@@ -11,12 +11,16 @@ export const PROBLEMS: Rows = {
     "A run got no Job.",
     "`lockedcron status NAME` gives the reason, and the command that starts the run.",
   ],
+  Lost: [
+    "The Job of a run was deleted without `lockedcron stop`, for example by a deploy that replaced its CronJob.",
+    "Check what the run has done, and [retry it](../on-call.md#lockedcronjobmissed).",
+  ],
   OpenTimes: [
     "Some scheduled runs are not done, whatever the result of later runs is.",
     "[Retry, confirm or skip them](../periods.md).",
   ],
   LastTimeNotDone: [
-    "The newest scheduled run is not done, although a manual run with an older date or without its period, or the retry of an older run, has succeeded since. No alert fires for it.",
+    "The newest scheduled run is not done, although a manual run with an older date or without its period, or the retry of an older run, has succeeded since.",
     "Retry the scheduled run, or confirm it if its work is done.",
   ],
   Repeated: [
@@ -32,7 +36,7 @@ export const PROBLEMS: Rows = {
     "Read its log, and [stop it](../on-call.md#a-run-hangs) if it makes no progress.",
   ],
   Stopped: [
-    "A run was stopped when it was slow, or after 15 minutes, and no run has succeeded or failed since.",
+    "A run was stopped when it was slow, and no run has succeeded or failed since.",
     "Fix the cause, and run `lockedcron retry NAME`.",
   ],
   LongSuspension: [

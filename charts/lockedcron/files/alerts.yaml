@@ -93,49 +93,45 @@ groups:
           summary: The cluster {{ $labels.fleet_cluster }} of the fleet has sent no heartbeat for {{ humanizeDuration $value }}.
           description: The other clusters start its next runs. If it has an active run of a LockedCronJob, the next run waits.
           runbook: docs/on-call.md#lockedcronfleetclustersilent
+  # The operator decides which alert of a LockedCronJob has to fire, and has one gauge for each. Its value is since when the problem exists.
   # One replica reports on each LockedCronJob. When another one takes over, `keep_firing_for` covers the gap.
+  # `for` covers the moment after a start of the operator, in which it has not caught up.
   # The labels lockedcron.io/severity and lockedcron.io/receiver of a LockedCronJob become labels of its alerts.
-  # An alert about an active run reads ALERTS, so that it goes on when the Job of that run is deleted.
   - name: lockedcronjobs
     rules:
       - alert: LockedCronJobFailed
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_consecutive_failures) > 0 < 3
-            unless on (job_namespace, lockedcronjob) lockedcron_job_paused_after_failures
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_failed_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The last run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} failed."
           description: >-
             {{ with printf "lockedcron_job_last_failure_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ with first . -}}
-            Cause: {{ .Labels.cause }}. Log: `lockedcron logs {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }} --run {{ .Labels.run }}`
-            {{- end }}{{ else }}See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.{{ end }}
+            Cause: {{ .Labels.cause }}. {{ end }}{{ end }}See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.
           runbook: docs/on-call.md#lockedcronjobfailed
       - alert: LockedCronJobFailing
         expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (
-            lockedcron_job_consecutive_failures >= 3 or lockedcron_job_paused_after_failures
-          )
+          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_consecutive_failures)
+            and on (job_namespace, lockedcronjob) lockedcron_job_alert_failing_timestamp_seconds
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keeps failing, or is paused because it failed. Failed runs in a row: {{ $value }}."
           description: >-
             {{ with printf "lockedcron_job_last_failure_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ with first . -}}
-            Cause: {{ .Labels.cause }}. Log: `lockedcron logs {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }} --run {{ .Labels.run }}`
-            {{- end }}{{ else }}See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.{{ end }}
+            Cause: {{ .Labels.cause }}. {{ end }}{{ end }}See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.
           runbook: docs/on-call.md#lockedcronjobfailing
       - alert: LockedCronJobMayHaveFinished
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_may_have_finished_info)
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_may_have_finished_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} is in doubt: its Job failed, but may have done its work. Check its results."
+          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} is in doubt: it may have done its work. Check its results."
           description: >-
             `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}` says why, and names the commands that confirm or retry the run.
           runbook: docs/on-call.md#lockedcronjobmayhavefinished
       - alert: LockedCronJobLate
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30)
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_late_timestamp_seconds)
         for: 30s
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
@@ -143,106 +139,110 @@ groups:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have started {{ humanizeDuration $value }} ago. The condition Ready has the last error: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjoblate
       - alert: LockedCronJobMissed
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_missed_timestamp_seconds)
-            unless on (job_namespace, lockedcronjob) timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30
-        for: 10m
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_missed_timestamp_seconds)
+        for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run, or the Job of a run was deleted. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobmissed
       - alert: LockedCronJobSlow
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (time() - lockedcron_job_active_timestamp_seconds > 300 + 2 * lockedcron_job_usual_seconds)
-            or (
-              max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_last_run_stopped)
-                and on (job_namespace, lockedcronjob) ALERTS{alertname="LockedCronJobSlow", alertstate="firing"}
-            )
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_slow_timestamp_seconds)
+        for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}has not ended after {{ humanizeDuration $value }}. It may hang, or wait for a mutex.{{ else }}took too long and was stopped. No run has succeeded since.{{ end }}"
+          summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} began {{ humanizeDuration $value }} ago, and has not succeeded. It may hang, wait for a mutex, or have been stopped."
           runbook: docs/on-call.md#lockedcronjobslow
       - alert: LockedCronJobFallingBehind
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_falling_behind_timestamp_seconds) < time() - 900
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_falling_behind_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The runs of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep needing more time than its schedule leaves them, so they start late or are missed. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobfallingbehind
       - alert: LockedCronJobSuccessOverdue
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_success_overdue_timestamp_seconds)
-            unless on (job_namespace, lockedcronjob) lockedcron_job_consecutive_failures > 0
-            unless on (job_namespace, lockedcronjob) lockedcron_job_missed_deadline_timestamp_seconds
-        for: 5m
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_success_overdue_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "Runs of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep coming due, and none succeeds. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobsuccessoverdue
       - alert: LockedCronJobDeadlineMissed
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_missed_deadline_timestamp_seconds)
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_deadline_missed_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have succeeded {{ humanizeDuration $value }} ago, as its successDeadlineSeconds says."
           runbook: docs/on-call.md#lockedcronjobdeadlinemissed
       - alert: LockedCronJobNeverSucceeded
-        expr: |
-          time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_never_succeeded_timestamp_seconds) > 86400
-            unless on (job_namespace, lockedcronjob) lockedcron_job_consecutive_failures > 0
-        for: 5m
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_never_succeeded_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has never succeeded. Its first run was due {{ humanizeDuration $value }} ago."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has never succeeded, although runs were due. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobneversucceeded
       - alert: LockedCronJobNotReady
-        expr: |
-          time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_not_ready_timestamp_seconds) > 600
-            unless on (job_namespace, lockedcronjob) timestamp(lockedcron_job_next_run_timestamp_seconds) - lockedcron_job_next_run_timestamp_seconds > 30
-            or (
-              max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_last_run_stopped)
-                and on (job_namespace, lockedcronjob) ALERTS{alertname="LockedCronJobNotReady", alertstate="firing"}
-            )
-        for: 5m
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_not_ready_timestamp_seconds)
+        for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} {{ if gt $value 1.0 }}cannot start or finish its runs{{ else }}could not start, and its last run was stopped{{ end }}. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} cannot start or finish its runs as it should. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
           runbook: docs/on-call.md#lockedcronjobnotready
       - alert: LockedCronJobFleetOutOfSync
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_fleet_out_of_sync_timestamp_seconds) > 3600
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_fleet_out_of_sync_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The clusters of the fleet have not agreed on {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} for {{ humanizeDuration $value }}. The condition FleetInSync says why: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjobfleetoutofsync
       - alert: LockedCronJobSuspended
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_suspended_timestamp_seconds) > 7 * 86400
+        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_suspended_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: info, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has been suspended for {{ humanizeDuration $value }}."
           runbook: docs/on-call.md#lockedcronjobsuspended
       - alert: LockedCronJobOpenTimes
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_open_times) > 0
+        expr: |
+          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_open_times)
+            and on (job_namespace, lockedcronjob) lockedcron_job_alert_open_times_timestamp_seconds
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has not done {{ $value }} of its scheduled runs. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobopentimes
+      - alert: LockedCronJobRepeated
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_repeated_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has done the same work twice, although nobody had asked for that. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobrepeated
+      - alert: LockedCronJobUnknownSpan
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_unknown_span_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "No record shows that {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has done the work of a range once. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobunknownspan
       - alert: LockedCronJobNeedsReview
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_unreviewed_restore_timestamp_seconds)
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_needs_review_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was restored, and runs are in doubt or its backup had a problem. See `lockedcron restored {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobneedsreview
+      - alert: LockedCronJobScheduleEdited
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_schedule_edited_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "info" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "After an edit of its schedule, {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} gives a date two runs or none. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobscheduleedited
       - alert: LockedCronJobCalendarRunsOut
-        expr: min by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_calendar_end_timestamp_seconds) - time() < 30 * 86400
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_calendar_runs_out_timestamp_seconds)
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:

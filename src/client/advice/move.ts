@@ -1,7 +1,7 @@
 /** What to say of a LockedCronJob whose move from or to a CronJob is under way. */
 import { TAKEOVER_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { markIn } from "../../domain/takeover/move.ts";
+import { markIn } from "../../domain/objects/move-mark.ts";
 import { actionsText, type Action } from "./actions.ts";
 
 export function unfinishedMove(object: LockedCronJob): { text: string; actions: Action[] } {

@@ -9,7 +9,7 @@ import { conditionOf } from "../../domain/objects/conditions.ts";
 import { hasStarted } from "../../domain/ledger/lines.ts";
 import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { MAX_QUEUED, parseTrigger, queuedTriggers } from "../../domain/requests/annotations.ts";
-import { isUnderWay } from "../../domain/takeover/move.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { activeLimit, isUnlimited } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { runsAtWork, attemptOf } from "../../domain/ledger/retries.ts";

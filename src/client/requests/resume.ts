@@ -6,7 +6,7 @@ import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { Refusal, type PartialChange } from "../../domain/requests/change.ts";
 import { failuresText, isPaused, whyPaused } from "../../domain/suspend/pause.ts";
 import type { JobPause } from "../../domain/suspend/suspension.ts";
-import { isUnderWay } from "../../domain/takeover/move.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { isHeldBack, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { actionsText, resumeCronJob } from "../advice/actions.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack } from "../advice/fleet.ts";

@@ -7,7 +7,7 @@ import { MAX_PAUSES } from "../../domain/suspend/commanded.ts";
 import { MAX_NOTE, shownNote } from "../../domain/suspend/note.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import type { JobPause } from "../../domain/suspend/suspension.ts";
-import { isUnderWay } from "../../domain/takeover/move.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { withoutUs } from "../advice/fleet.ts";
 import { underWay } from "../advice/move.ts";
 import { ownPauses } from "../facts/pauses.ts";

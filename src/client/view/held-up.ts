@@ -6,7 +6,7 @@ import { repairActions } from "../advice/repairs.ts";
 import { blockersOf, firstTimesOf, waitingTimes, type Blocker } from "../facts/blockers.ts";
 import type { SeenNamed } from "../facts/coming-times.ts";
 import type { Seen } from "../facts/records.ts";
-import { ProblemReason } from "./problem-reasons.ts";
+import { ProblemReason } from "../../api/problem-reasons.ts";
 
 export interface PipelineFacts extends Seen {
   readonly now: number;

@@ -8,7 +8,7 @@ import { activeRuns } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
-import { overdueSince } from "./problem.ts";
+import { overdueSince } from "../../domain/status/problems/held.ts";
 import { isRun } from "../facts/runs.ts";
 
 /** A scheduled run that has its Job. */

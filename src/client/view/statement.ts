@@ -24,7 +24,7 @@ import { openText } from "../advice/open-times.ts";
 import { lackText } from "../advice/repairs.ts";
 import { blockersFor, withRepairs } from "./held-up.ts";
 import type { Problem } from "./problem.ts";
-import { ProblemReason } from "./problem-reasons.ts";
+import { ProblemReason } from "../../api/problem-reasons.ts";
 import { recentRuns, startedRuns } from "../facts/recent.ts";
 import { endSentence, runName } from "./run-text.ts";
 import { writtenTimes } from "../facts/schedule.ts";

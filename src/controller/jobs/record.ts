@@ -18,6 +18,7 @@ import {
   type StepInput,
   type StepResult,
 } from "../context/step.ts";
+import { countsForHealth } from "../../domain/ledger/health.ts";
 import { commit, entryOf, writeLedger } from "../ledger/cas.ts";
 
 /** Records that the run has its Job. The same write settles each attempt whose POST cannot arrive any more. */
@@ -33,8 +34,10 @@ export const recordJob: Step<"recordStarted", Writes | "attempts"> = async (
   const over = attemptsToSettle(run, context.attempts.fateOf);
   const by = n > 1 ? ` by attempt ${n}` : "";
   const schedules = names.length > 0 ? ` (schedule ${names.join(", ")})` : "";
+  const { owner, ledger } = input;
+  const isCounted = !owner || countsForHealth({ owner, ledger, schedule: undefined }, run.manual);
   const entry = entryOf(context, run.tick, "Launched", {
-    reason: n > 1 ? Reason.TakeOver : run.why,
+    reason: isCounted ? (n > 1 ? Reason.TakeOver : run.why) : Reason.UnknownWork,
     message: `created Job ${run.jobName}${by}${schedules}`,
   });
   entry.replica = made?.by.split("/")[0] ?? context.replica;

@@ -13,7 +13,7 @@ import { hasReason, isUnknown } from "../../kube/errors.ts";
 import type { Basics, Needs, PeriodSource, Writes } from "../context/context.ts";
 import { decideAgain, type StepInput, type StepResult, againIn } from "../context/step.ts";
 import type { LedgerRecord } from "../ports/interfaces.ts";
-import { isRestarted } from "../../domain/ledger/retries.ts";
+import { retryAfter } from "../../domain/ledger/retries.ts";
 import { kindOfRun } from "../../domain/ledger/run-kind.ts";
 import { withStopper } from "./persons.ts";
 import { isBatch, BATCH } from "../../domain/ledger/results.ts";
@@ -109,10 +109,10 @@ export function reportPast(
   before: { past?: Ledger["past"] },
   { ledger: after, results: runs }: Booked,
 ): void {
-  const told = runs.filter(
-    (run) => !isResolution(run) && !isRestarted(after, splitKey(key).name, run),
-  );
-  for (const run of told) context.observe.past({ key, owner, run });
+  for (const run of runs.filter((one) => !isResolution(one))) {
+    const retry = retryAfter(after, splitKey(key).name, run);
+    if (retry?.isRestart !== true) context.observe.past({ key, owner, run, isRetried: !!retry });
+  }
   // Repairs follow outages, in which several batches in a row may be lost.
   const isRepair = runs.some(
     (run) =>

@@ -256,8 +256,13 @@ export interface Observer {
   missed(o: { key: string; reason: string; count: number }): void;
   /** A run has its Job. Called once for each run. */
   started(o: { owner: LockedCronJob | undefined; run: Omit<PastRun, "outcome"> }): void;
-  /** A run is over, or was missed. */
-  past(o: { key: string; owner: LockedCronJob | undefined; run: PastRun }): void;
+  /** A run is over, or was missed. With `isRetried`, an automatic retry follows its Job. */
+  past(o: {
+    key: string;
+    owner: LockedCronJob | undefined;
+    run: PastRun;
+    isRetried?: boolean;
+  }): void;
   /** A run has all its mutexes, or has given up for a reason. */
   mutexWait(o: { key: string; outcome: "taken" | "gaveUp"; ms: number; reason?: Reason }): void;
   /** A run waits for a mutex. */

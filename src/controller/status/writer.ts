@@ -17,6 +17,7 @@ import { jobOf, type JobView } from "../../domain/job/job.ts";
 import { mutexesOf } from "../../domain/ledger/lock-terms.ts";
 import type { RunFacts } from "../../domain/status/overdue.ts";
 import { nextLossAt } from "../../domain/status/lost-node.ts";
+import { nextHoldAt } from "../../domain/status/rename-wait.ts";
 import { firstWaitAt } from "../../domain/status/waiting.ts";
 import { buildStatus, type ExtendedFacts, type AddedFacts } from "../../domain/wiring/status.ts";
 import { checkSuccess } from "../../domain/status/success.ts";
@@ -191,7 +192,8 @@ function changesAt(facts: ExtendedFacts): number {
   const calendarsAt = calendarHealth(facts.schedule, facts.now)?.changesAt ?? Infinity;
   const successAt = checkSuccess(facts).changesAt;
   const pausesAt = nextPauseChange(facts.owner, facts.now, facts.ledger);
-  return Math.min(successAt, firstWaitAt(facts), calendarsAt, nextLossAt(facts), pausesAt);
+  const troubleAt = Math.min(nextLossAt(facts), nextHoldAt(facts));
+  return Math.min(successAt, firstWaitAt(facts), calendarsAt, troubleAt, pausesAt);
 }
 
 /** From when this rank writes the patch. The first replica has its time from when the news is due, however often the others look. */

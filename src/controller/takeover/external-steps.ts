@@ -1,12 +1,13 @@
 /** The effects for Jobs that people and tools create from a taken-over CronJob. Only `stopExternal` changes such a Job. */
 import { FROM_CRON_JOB } from "../../api/cron-job.ts";
 import { splitKey } from "../../api/names.ts";
-import { EventReason } from "../../api/reasons.ts";
+import { EventReason, Reason } from "../../api/reasons.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { withExternalJob } from "../../domain/ledger/external-jobs.ts";
 import type { ExternalJob } from "../../domain/formats/run.ts";
+import { countsForHealth } from "../../domain/ledger/health.ts";
 import { withEntry } from "../../domain/ledger/ledger.ts";
 import { withExternalEnd } from "../../domain/takeover/external-record.ts";
 import { requestedIn } from "../../domain/takeover/job-changes.ts";
@@ -29,7 +30,9 @@ export async function addExternal(
   const { spec } = (await context.withTemplate?.(owner)) ?? owner;
   const requested = requestedIn(whole?.metadata.uid === uid ? whole : undefined, spec);
   const added = withExternalJob(input.ledger, { name, uid, tick, ...present({ requested }) });
-  const entry = { ...entryOf(context, tick, "Launched", step), job: name, replica: FROM_CRON_JOB };
+  const isCounted = countsForHealth({ owner, ledger: added, schedule: undefined }, { requested });
+  const why = isCounted ? step : { ...step, reason: Reason.UnknownWork };
+  const entry = { ...entryOf(context, tick, "Launched", why), job: name, replica: FROM_CRON_JOB };
   return commit(context, input, outcome === undefined ? withEntry(added, entry) : added, "added");
 }
 

@@ -13,7 +13,7 @@ import {
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { controlledBy } from "../../domain/takeover/jobs.ts";
 import { ALERT_LABELS, decideLabel, type LabelStep } from "../../domain/takeover/label.ts";
-import { markOf } from "../../domain/takeover/move.ts";
+import { markOf } from "../../domain/objects/move-mark.ts";
 import {
   hasReason,
   undefinedIfGone,

@@ -16,13 +16,14 @@ interface Decision {
 /** The job's spec is not known here. So the entry is judged by an empty spec, which tolerates the least. */
 const mayBeLost = (entry: Decision): boolean =>
   entry.reason === Reason.MayHaveFinished ||
+  entry.reason === Reason.JobGone ||
   (entry.decision === "Missed" && kindOfMiss(entry, {}) === "lost");
 
 /**
  * The entries without the oldest one that need not stay. If all have to stay, the oldest goes. Two kinds stay:
  *
  * - The newest lost run of each reason, until LOST_RUN_MS are over or its time has started. A job that runs each minute adds ten
- *   entries in five minutes. So its lost run of 12:00 would be gone at 12:05, before the alert fires at 12:10.
+ *   entries in five minutes. So its lost run of 12:00 would be gone at 12:05, and its alert with it.
  * - The launch of the oldest active run. With Allow, nothing else shows that a run hangs while later ones succeed.
  */
 export function withoutOldest<T extends Decision>(

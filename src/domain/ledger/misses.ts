@@ -16,7 +16,7 @@ interface Miss {
  */
 export type MissKind = "wanted" | "tolerated" | "lost";
 
-/** A lost run is a problem for at least so long, ms. The alert LockedCronJobMissed needs ten minutes. */
+/** A lost run is a problem for at least so long, ms. */
 export const LOST_RUN_MS = 3_600_000;
 
 const toleratedIf = (isAsked: boolean): MissKind => (isAsked ? "tolerated" : "lost");

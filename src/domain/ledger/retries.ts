@@ -142,9 +142,12 @@ function tryAfter({ metadata }: LockedCronJob, run: Run, at: number): Retry {
   return { id, tick, at, ...present({ previous }), ...(restarts > 0 && { restarts }) };
 }
 
-/** Whether a restart follows this Job, so that its end is no failure. @param name of the LockedCronJob */
-export const isRestarted = ({ retries = [] }: Ledger, name: string, { job }: RunRecord): boolean =>
-  retries.some((retry) => retry.isRestart === true && jobBeforeTry(name, retry) === job);
+/** The automatic retry or the restart that follows this Job. @param name of the LockedCronJob */
+export const retryAfter = (
+  { retries = [] }: Ledger,
+  name: string,
+  { job }: RunRecord,
+): Retry | undefined => retries.find((retry) => jobBeforeTry(name, retry) === job);
 
 /** Adds a try. The list stays in the order in which the tries may start. */
 export const withRetry = (ledger: Ledger, retry: Retry): Ledger => ({

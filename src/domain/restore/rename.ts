@@ -10,6 +10,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { Mark } from "../formats/mark.ts";
 import type { JobView } from "../job/job.ts";
 import { formerNameOf } from "../objects/formerly.ts";
+import { isSuspendedForGood } from "../suspend/suspension.ts";
 import { isLater } from "./mark.ts";
 import { LONGEST_GAP_MS } from "./succession.ts";
 
@@ -31,6 +32,10 @@ export interface RenameWait {
   message: string;
   /** A Ledger of this name is left without its job and without runs, as after `kubectl delete --cascade=orphan`. */
   leftOver?: string;
+  /** Since when the old job starts no runs either, ms; 0 if that is not known. Absent while it does. */
+  idleSince?: number;
+  /** When the old job's Job has started for which this one waits, ms. */
+  busySince?: number;
 }
 
 const createdAt = ({ metadata }: LockedCronJob): number => parseTime(metadata.creationTimestamp);
@@ -131,7 +136,7 @@ function continuedElsewhere(
   return { ok: isRecent, reason: Reason.ContinuedElsewhere, message };
 }
 
-function formerJobLasts(owner: LockedCronJob, names: Names): RenameWait | undefined {
+function formerJobLasts(owner: LockedCronJob, names: Names, now: number): RenameWait | undefined {
   const waits = (what: string): RenameWait => ({
     ok: true,
     reason: Reason.AwaitsFormerJob,
@@ -139,19 +144,29 @@ function formerJobLasts(owner: LockedCronJob, names: Names): RenameWait | undefi
   });
   const formerly = formerNameOf(owner);
   const old = formerly === undefined ? undefined : names.job(formerly);
-  if (old !== undefined && comesFirst(names, old, owner))
-    return waits(`LockedCronJob ${formerly} is deleted`);
+  if (old !== undefined && comesFirst(names, old, owner)) {
+    const { deletionTimestamp } = old.metadata;
+    const isIdle = deletionTimestamp !== undefined || isSuspendedForGood(old, now);
+    return {
+      ...waits(`LockedCronJob ${formerly} is ${deletionTimestamp ? "gone" : "deleted"}`),
+      ...(isIdle && { idleSince: parseTime(deletionTimestamp) }),
+    };
+  }
   for (const name of new Set([formerly, predecessorOf(owner, names)?.name])) {
     if (name === undefined || name === owner.metadata.name) continue;
     const job = names
       .jobs(name)
       .find(({ outcome, placeholder }) => (outcome ?? placeholder) === undefined);
-    if (job !== undefined) return waits(`Job ${job.name} of the deleted ${name} has ended`);
+    if (job !== undefined) {
+      const wait = waits(`Job ${job.name} of the deleted ${name} has ended`);
+      return { ...wait, idleSince: 0, busySince: job.startedAt };
+    }
     // ORDER: while that Ledger exists, a replica with an old copy of its job can still claim 02:00 in it.
     const ledger = names.ledger(name);
     if (ledger !== undefined)
       return {
         ...waits(`the Ledger of the deleted ${name} is gone`),
+        idleSince: 0,
         ...(ledger.runs.length === 0 && { leftOver: name }),
       };
   }
@@ -166,7 +181,9 @@ export function renameWaitOf(
 ): RenameWait | undefined {
   if (hasHadLedger(owner)) return undefined;
   return (
-    mistakeOf(owner, names) ?? continuedElsewhere(owner, names, now) ?? formerJobLasts(owner, names)
+    mistakeOf(owner, names) ??
+    continuedElsewhere(owner, names, now) ??
+    formerJobLasts(owner, names, now)
   );
 }
 

@@ -16,6 +16,7 @@ import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
 import { asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { nodeLost } from "./lost-node.ts";
+import { heldByRename } from "./rename-wait.ts";
 import { resumedAt } from "./last-runs.ts";
 import { awaitedRun, requestOverdueAt, OVERDUE_MS, type Setback } from "./overdue.ts";
 import { isPaused, isStopped, pausedText } from "../suspend/pause.ts";
@@ -109,7 +110,7 @@ export function conditions(
     template,
     hopeless,
     facts.upstream?.ok === false ? facts.upstream : undefined,
-    facts.renameWait,
+    heldByRename(facts) ?? facts.renameWait,
     ...added.blocks,
     waiting(facts, lock, runs),
     nodeLost(facts, runs),

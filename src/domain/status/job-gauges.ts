@@ -29,6 +29,8 @@ import { suspensionOf } from "../suspend/suspension.ts";
 import { isPaused, isStopped } from "../suspend/pause.ts";
 import { needsReview, restoreStatus } from "../restore/review.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
+import { findProblems } from "./problems/find.ts";
+import { JOB_ALERTS, type Finding } from "./problems/problem.ts";
 
 export type JobFacts = RunFacts;
 
@@ -71,7 +73,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "may_have_finished_info",
-    help: "1 after a failed run that is in doubt, and so gets no automatic retry: until a person confirms or repeats it, or an hour has passed and a run has succeeded.",
+    help: "1 after a failed run that is in doubt, and so gets no automatic retry: until a person confirms or repeats it, or a run has succeeded. A job that alerts at once keeps it for at least an hour.",
     of: ({ owner, now }) => (runInDoubt(owner, now) === undefined ? undefined : 1),
   },
   {
@@ -170,7 +172,22 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     of: ({ owner, schedule, ledger, now }) =>
       isStopped(owner, ledger, now) ? undefined : seconds(firstToEnd(schedule, now)?.endsAt),
   },
+  ...JOB_ALERTS.map((alert): JobGauge => ({
+    name: `alert_${alert.replaceAll(/\B[A-Z]/g, "_$&").toLowerCase()}_timestamp_seconds`,
+    help: `Since when the problem of \`LockedCronJob${alert}\` exists. Only while that alert has to fire.`,
+    of: (job) => seconds(problemsOf(job).find((found) => found.alert === alert)?.since),
+  })),
 ];
+
+/** A scrape asks for each alert of a job in turn. */
+const problems = new WeakMap<JobFacts, readonly Finding[]>();
+
+const problemsOf = (job: JobFacts): readonly Finding[] =>
+  problems.getOrInsertComputed(job, () => {
+    const next = nextOrOverdue(job) ?? Infinity;
+    const dueSince = next + OVERDUE_MS < job.now ? next : undefined;
+    return findProblems(job.owner, { now: job.now, dueSince });
+  });
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {
   if ((facts.ledger?.consecutiveFailures ?? 0) === 0) return undefined;

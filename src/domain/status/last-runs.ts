@@ -1,5 +1,6 @@
 /** How the last runs ended and how long they took, for the status, the metrics, the reports and the command line. */
-import { decisionsOf } from "../../api/decisions.ts";
+import { decisionsOf, type Decided } from "../../api/decisions.ts";
+import { SEVERITY_LABEL } from "../../api/names.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { DecisionRecord } from "../../api/status.ts";
 import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
@@ -8,6 +9,8 @@ import { kindOfMiss, LOST_RUN_MS } from "../ledger/misses.ts";
 import { countsForHealth } from "../ledger/health.ts";
 import { endOf } from "../ledger/lines.ts";
 import { type PastRun, resultsIn } from "../formats/past-run.ts";
+import { needsEachTime } from "../ledger/open-times.ts";
+import { isCreatedByOthers, providerOf } from "../job/provider.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
@@ -91,13 +94,22 @@ export function usualRunSecondsOf(facts: Facts): number | undefined {
   const durations = countedRunsOf(facts).flatMap(({ outcome, seconds }) =>
     outcome === "Succeeded" ? (seconds ?? []) : [],
   );
-  return durations.length === 0 ? facts.owner.status?.usualRunSeconds : Math.max(...durations);
+  if (durations.length > 0) return Math.max(...durations);
+  return facts.owner.status?.usualRunSeconds ?? usualBeforeTakeover(facts.owner);
+}
+
+/** By the scheduled Jobs that a CronJob has left. */
+function usualBeforeTakeover(owner: LockedCronJob): number | undefined {
+  const durations = (providerOf(owner)?.jobs ?? [])
+    .filter((job) => job.outcome === "Complete" && !isCreatedByOthers(job))
+    .map(({ startedAt, finishedAt = startedAt }) => Math.round((finishedAt - startedAt) / 1000));
+  return durations.length === 0 ? undefined : Math.max(0, ...durations);
 }
 
 /** The usual time of a job without a successful run. */
 export const DEFAULT_RUN_SECONDS = 1800;
 
-/** A run that takes longer is not within its usual time, ms. The alert LockedCronJobSlow has the same numbers. */
+/** A run that takes longer is not within its usual time, ms. */
 export const slowAfterMs = (usualSeconds = DEFAULT_RUN_SECONDS): number =>
   (300 + 2 * usualSeconds) * 1000;
 
@@ -150,19 +162,38 @@ const hasStartedAgain = (entry: DecisionRecord, all: readonly DecisionRecord[]):
         (later.scheduledTime === entry.scheduledTime || entry.reason === Reason.AlreadyPast),
     );
 
-/** The newest failed run that may have done its work. Unless a person decides, it is a problem for as long as a lost run, and until a run succeeds. */
-export function runInDoubt(owner: LockedCronJob, now: number): DecisionRecord | undefined {
-  const { status, metadata } = owner;
+/** Whether each trouble of the job needs a person, even if the next run succeeds. */
+export const alertsAtOnce = (owner: LockedCronJob): boolean =>
+  owner.metadata.labels?.[SEVERITY_LABEL] !== undefined ||
+  owner.spec.successDeadlineSeconds !== undefined ||
+  needsEachTime(owner);
+
+/** Whether nothing has made up for this end of a run: no later start of it, and no success. A job that alerts at once also keeps it for LOST_RUN_MS. */
+export function isUnrepaired(
+  owner: LockedCronJob,
+  entry: DecisionRecord,
+  all: readonly DecisionRecord[],
+  now: number,
+): boolean {
+  const at = Date.parse(entry.time);
+  const isRecent = alertsAtOnce(owner) && at > now - LOST_RUN_MS;
+  return (
+    (isRecent || at > parseTime(owner.status?.lastSuccessfulTime)) &&
+    !all.some(({ job }) => job === triggeredJob(owner.metadata.name, entry.job ?? "")) &&
+    !hasStartedAgain(entry, all)
+  );
+}
+
+/** The newest failed run that may have done its work, while no person has decided, and nothing has made up for it. */
+export function runInDoubt(owner: LockedCronJob, now: number): Decided | undefined {
+  const { status } = owner;
   if (status?.decisions?.some(({ reason }) => reason === Reason.MayHaveFinished) !== true)
     return undefined;
-  const since = Math.min(now - LOST_RUN_MS, parseTime(status.lastSuccessfulTime));
   return decisionsOf(status).findLast(
     (entry, _, all) =>
       entry.reason === Reason.MayHaveFinished &&
-      Date.parse(entry.time) > since &&
       !confirmedJobs(owner).includes(entry.job ?? "") &&
-      !all.some(({ job }) => job === triggeredJob(metadata.name, entry.job ?? "")) &&
-      !hasStartedAgain(entry, all),
+      isUnrepaired(owner, entry, all, now),
   );
 }
 

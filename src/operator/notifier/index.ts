@@ -58,11 +58,12 @@ export function createNotifier(o: NotifierOptions): Notifier {
     owner: LockedCronJob | undefined,
     what: Notice["what"],
     run: Notice["run"],
+    isRetried = false,
   ): void {
     if (owner === undefined) return;
     const notice = { owner: withoutSpec(owner), at: systemClock.now(), what, run };
     if (cloudEvents) cloudEvents.add(keyFor(notice), notice);
-    if (owner.spec.heartbeat !== true || !hasHeartbeat(owner, notice)) return;
+    if (owner.spec.heartbeat !== true || isRetried || !hasHeartbeat(owner, notice)) return;
     if (heartbeats && !lacksToken(heartbeatUrl, owner.metadata)) {
       if (what !== "Started" || hearsStarts(heartbeatUrl)) heartbeats.add(keyFor(notice), notice);
     } else if (what === "Started") {
@@ -76,7 +77,8 @@ export function createNotifier(o: NotifierOptions): Notifier {
 
   return {
     started: ({ owner, run }) => enqueue(owner, "Started", run),
-    past: ({ owner, run: { outcome, ...run } }) => enqueue(owner, outcome, run),
+    past: ({ owner, run: { outcome, ...run }, isRetried }) =>
+      enqueue(owner, outcome, run, isRetried),
     async stop(timeoutMs) {
       const boxes = [heartbeats, cloudEvents].filter((box) => typeof box === "object");
       const left = await Promise.all(boxes.map((box) => box.stop(timeoutMs)));

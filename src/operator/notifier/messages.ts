@@ -5,7 +5,9 @@ import { Reason } from "../../api/reasons.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { fillIn } from "../../config/receivers.ts";
 import { countsForHealth } from "../../domain/ledger/health.ts";
+import { kindOfMiss } from "../../domain/ledger/misses.ts";
 import { resumedAt } from "../../domain/status/last-runs.ts";
+import { needsPersonAt } from "../../domain/status/problems/patience.ts";
 import type { Outcome, PastRun } from "../../domain/formats/past-run.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Letter } from "./post.ts";
@@ -29,15 +31,18 @@ const UNWANTED: readonly string[] = [
   Reason.Superseded,
   Reason.Suspended,
   Reason.ScheduleChanged,
+  Reason.StopRequested,
 ];
 
 export function hasHeartbeat(
   owner: LockedCronJob,
-  { what, run }: Pick<Notice, "what" | "run">,
+  { what, run, at }: Pick<Notice, "what" | "run" | "at">,
 ): boolean {
   if (!countsForHealth({ owner, ledger: undefined, schedule: undefined }, run)) return false;
   if (what === "Missed" && run.tick <= resumedAt(owner)) return false;
-  return what !== "Skipped" && !UNWANTED.includes(run.reason);
+  if (what === "Skipped" || UNWANTED.includes(run.reason)) return false;
+  if (what === "Missed" && kindOfMiss(run, owner.spec) === "wanted") return false;
+  return Object.hasOwn(STATES, what) || needsPersonAt(owner, at);
 }
 
 const STATES: { readonly [what in Notice["what"]]?: Ping["state"] } = {

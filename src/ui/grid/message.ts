@@ -1,7 +1,7 @@
 /** Which statements of a job its row has room for. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { Statement } from "../../client/view/headline.ts";
-import { ProblemReason } from "../../client/view/problem-reasons.ts";
+import { ProblemReason } from "../../api/problem-reasons.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import type { Row } from "./rows.ts";
 

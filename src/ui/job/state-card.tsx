@@ -7,7 +7,7 @@ import { duration, parseTime } from "../../base/text.ts";
 import { whyPartlyDone } from "../../client/periods/partly-done.ts";
 import type { Action } from "../../client/advice/actions.ts";
 import { UNPROVEN, unprovenRows } from "../../client/view/headline.ts";
-import { ProblemReason } from "../../client/view/problem-reasons.ts";
+import { ProblemReason } from "../../api/problem-reasons.ts";
 import { skipsText } from "../../client/view/wait-text.ts";
 import { endOf, isResolution } from "../../domain/ledger/lines.ts";
 import { needsEachTime } from "../../domain/ledger/open-times.ts";

@@ -2,7 +2,7 @@
 import type { Condition, Lease, LockedCronJob } from "../../api/types.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { isClockWrong } from "../../domain/replicas/clock.ts";
-import { overdueSince } from "../../client/view/problem.ts";
+import { overdueSince } from "../../domain/status/problems/held.ts";
 import {
   healthIn,
   isFence,

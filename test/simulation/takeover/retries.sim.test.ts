@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { TAKEOVER_LABEL } from "../../../src/api/names.ts";
 import { conditionOf } from "../../../src/domain/objects/conditions.ts";
-import { markOf } from "../../../src/domain/takeover/move.ts";
+import { markOf } from "../../../src/domain/objects/move-mark.ts";
 import { withSite, type Site } from "./site.ts";
 
 const RETRY = { limit: 6, delaySeconds: 10 };

@@ -5,7 +5,7 @@ import { commandFor } from "../../../client/text/reader.ts";
 import { spanAndWhy } from "../../../client/view/pauses.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { pausesOf } from "../../../domain/suspend/suspension.ts";
-import { isUnderWay } from "../../../domain/takeover/move.ts";
+import { isUnderWay } from "../../../domain/objects/move-mark.ts";
 import type { Loss } from "../convert/fields.ts";
 
 export function lostOpenTimes(locked: LockedCronJob): Loss[] {

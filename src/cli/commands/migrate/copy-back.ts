@@ -4,13 +4,8 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { isSuspendedForGood, suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/advice/fleet.ts";
-import {
-  doneUntilOf,
-  isMovedBack,
-  isUnderWay,
-  markIn,
-  markOf,
-} from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isMovedBack } from "../../../domain/takeover/move.ts";
+import { isUnderWay, markIn, markOf } from "../../../domain/objects/move-mark.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lostVariables } from "../convert/fields.ts";
 import { lostOpenTimes, lostTimes } from "./consent.ts";

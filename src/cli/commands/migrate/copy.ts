@@ -4,13 +4,8 @@ import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
-import {
-  doneUntilOf,
-  isMovedBack,
-  isUnderWay,
-  markIn,
-  markOf,
-} from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isMovedBack } from "../../../domain/takeover/move.ts";
+import { isUnderWay, markIn, markOf } from "../../../domain/objects/move-mark.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";

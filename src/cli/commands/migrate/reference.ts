@@ -7,7 +7,7 @@ import { ConditionType, Reason } from "../../../api/reasons.ts";
 import { present } from "../../../base/present.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../../domain/suspend/suspension.ts";
-import { isUnderWay, markOf } from "../../../domain/takeover/move.ts";
+import { isUnderWay, markOf } from "../../../domain/objects/move-mark.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
 import { retryOfMove } from "../../../domain/takeover/retry.ts";
 import { cronJobRefTo, overridesPolicy } from "../../../domain/takeover/rules.ts";

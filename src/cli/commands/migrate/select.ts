@@ -2,7 +2,7 @@
 import { isOfOperator } from "../../../api/cron-job.ts";
 import { keyOf, type Key } from "../../../api/names.ts";
 import type { LockedCronJob, ObjectMeta } from "../../../api/types.ts";
-import { markIn } from "../../../domain/takeover/move.ts";
+import { markIn } from "../../../domain/objects/move-mark.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeClient, Selection } from "../../../kube/index.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";

@@ -1,4 +1,4 @@
-/** The problems that a client finds itself. All others have the reason that the operator or Kubernetes reports. */
+/** The problems that no condition names. All others have the reason that the operator or Kubernetes reports. */
 export const ProblemReason = {
   NotSeen: "NotSeen",
   MoveNotFinished: "MoveNotFinished",
@@ -7,6 +7,7 @@ export const ProblemReason = {
   Overdue: "Overdue",
   Failed: "Failed",
   Missed: "Missed",
+  Lost: "Lost",
   Stopped: "Stopped",
   OpenTimes: "OpenTimes",
   LastTimeNotDone: "LastTimeNotDone",

@@ -1,0 +1,67 @@
+/** One cause shows as several problems. This file leaves the alert to the most exact of them. Pure. */
+import { ProblemReason } from "../../../api/problem-reasons.ts";
+import { Reason } from "../../../api/reasons.ts";
+import type { LockedCronJob } from "../../../api/types.ts";
+import { parseTime } from "../../../base/text.ts";
+import { kindOfMiss } from "../../ledger/misses.ts";
+import { openAt } from "../../ledger/open-times.ts";
+import { listOfStatus } from "../../requests/open-times-status.ts";
+import type { Candidate, JobAlert } from "./problem.ts";
+
+const WITHOUT_SUCCESS: readonly JobAlert[] = ["SuccessOverdue", "NeverSucceeded"];
+const BEHIND: readonly JobAlert[] = ["FallingBehind", "Missed", ...WITHOUT_SUCCESS];
+
+/** The alerts that each cause would raise besides its own. A missed deadline is never among them. */
+const SYMPTOMS: { readonly [cause in JobAlert]?: readonly JobAlert[] } = {
+  Late: ["NotReady", "Slow", ...BEHIND],
+  NotReady: ["Slow", ...BEHIND],
+  Slow: BEHIND,
+  Failed: WITHOUT_SUCCESS,
+  Failing: WITHOUT_SUCCESS,
+  MayHaveFinished: WITHOUT_SUCCESS,
+  Missed: WITHOUT_SUCCESS,
+  FallingBehind: WITHOUT_SUCCESS,
+  DeadlineMissed: ["Slow"],
+};
+
+function explains(object: LockedCronJob, cause: Candidate, symptom: Candidate): boolean {
+  const { alert, run } = symptom;
+  if (cause.alert === undefined || alert === undefined || cause === symptom) return false;
+  // A refused checkpoint or a dispute about slots holds up no run.
+  if (cause.alert === "NotReady" && cause.isHolding !== true) return false;
+  // The last failure is the run in doubt, and no other run has failed.
+  if (cause.reason === Reason.MayHaveFinished && alert === "Failed")
+    return cause.run?.job === run?.job && object.status?.consecutiveFailures === 1;
+  if (cause.reason === ProblemReason.Failed && symptom.reason === Reason.PodsPending)
+    return cause.run?.reason === Reason.NeverStarted;
+  if (symptom.reason === ProblemReason.Missed && run !== undefined) {
+    if (cause.reason === ProblemReason.Failed) return run.reason === Reason.RetryCancelled;
+    if (cause.alert === "FallingBehind") return kindOfMiss(run, object.spec) !== "lost";
+  }
+  // Tonight's Job that has vanished is news, also after a slow run.
+  if (symptom.reason === ProblemReason.Lost) return false;
+  return SYMPTOMS[cause.alert]?.includes(alert) === true;
+}
+
+/** Whether other alerts tell of each open run. Saturday's open run keeps its alert when Sunday has succeeded and Monday fails. */
+function areOpenRunsTold({ status }: LockedCronJob, causes: readonly Candidate[]): boolean {
+  const { count = 0, oldest } = status?.openTimes ?? {};
+  const ofRuns = causes.filter(({ mayPass, isHolding }) => mayPass ?? isHolding);
+  if (ofRuns.length > 0 && parseTime(oldest) >= parseTime(status?.lastSuccessfulTime)) return true;
+  const list = listOfStatus(status);
+  const ticks = new Set(ofRuns.flatMap(({ run }) => (run ? parseTime(run.scheduledTime) : [])));
+  const inReview = causes.some(({ alert }) => alert === "NeedsReview")
+    ? (status?.restore?.mayHaveRun ?? []).reduce((sum, range) => sum + range.count, 0)
+    : 0;
+  return count <= inReview + [...ticks].filter((tick) => openAt(list, tick)).length;
+}
+
+/** @param found with `alert` only where it is due */
+export function withOneAlert(object: LockedCronJob, found: readonly Candidate[]): Candidate[] {
+  const causes = found.filter(({ alert }) => alert !== undefined);
+  const isTold = (one: Candidate): boolean =>
+    one.reason === ProblemReason.OpenTimes
+      ? areOpenRunsTold(object, causes)
+      : causes.some((cause) => explains(object, cause, one));
+  return found.map((one) => (isTold(one) ? { ...one, alert: undefined } : one));
+}
