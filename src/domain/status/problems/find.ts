@@ -34,8 +34,8 @@ export interface Knowledge {
 /** The most important one first. */
 export function findProblems(object: LockedCronJob, knowledge: Knowledge): Finding[] {
   const due = candidatesOf(object, knowledge).map((found) => {
-    const { alertsAt = -Infinity, mayPass, since } = found;
-    const at = Math.max(alertsAt, mayPass === true ? quietUntil(object, since) : -Infinity);
+    const { alertsAt = -Infinity, mayPass } = found;
+    const at = Math.max(alertsAt, mayPass === true ? quietUntil(object, found) : -Infinity);
     return at <= knowledge.now ? found : { ...found, alert: undefined };
   });
   return withOneAlert(object, due);

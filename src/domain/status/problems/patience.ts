@@ -7,7 +7,7 @@ import { kindOfMiss } from "../../ledger/misses.ts";
 import { statusSince } from "../../objects/conditions.ts";
 import { alertsAtOnce, isCountedEnd } from "../last-runs.ts";
 import { oldestWaiting } from "../oldest-waiting.ts";
-import { HOUR_MS, MINUTE_MS } from "./problem.ts";
+import { HOUR_MS, MINUTE_MS, type Finding } from "./problem.ts";
 
 const PATIENCE_MS = 30 * MINUTE_MS;
 /** The trouble of such a job is not critical for so long, and no run makes the patience last longer. */
@@ -49,19 +49,15 @@ function patientUntil(object: LockedCronJob, since: number, starts: readonly num
   return Math.min(Math.max(end, lastEnd), since + MILD_MS);
 }
 
-/** As `patientUntil`, with the runs that the status knows: the next one, and those that are active or wait. */
-export function quietUntil(object: LockedCronJob, since: number): number {
+/** As `patientUntil`, with the runs that the status knows. A run that is stuck, as on a lost node, gives no hope. A late one does. */
+export function quietUntil(object: LockedCronJob, { since, alert, isHolding }: Finding): number {
   const { status } = object;
-  const launches = (status?.active ?? []).map(({ name }) =>
+  const launches = (isHolding === true ? [] : (status?.active ?? [])).map(({ name }) =>
     parseTime(decisionsOf(status).findLast(({ job }) => job === name)?.time),
   );
-  const starts = [nextTimesOf(object)[0], oldestWaiting(object)?.since, ...launches];
-  const from = Math.min(since, troubledSince(object));
-  return patientUntil(
-    object,
-    from,
-    starts.filter((start) => start !== undefined),
-  );
+  const due = alert === "Late" ? since : oldestWaiting(object)?.since;
+  const starts = [nextTimesOf(object)[0], due, ...launches].filter((one) => one !== undefined);
+  return patientUntil(object, Math.min(since, troubledSince(object)), starts);
 }
 
 /** Whether a run that has just gone wrong needs a person. The status does not show its end yet, and may not show its start. */
