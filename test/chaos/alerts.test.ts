@@ -9,7 +9,6 @@ import { json } from "node:stream/consumers";
 import { expect, test } from "vitest";
 import { stringify } from "yaml";
 import { RECEIVER_LABEL, SEVERITY_LABEL, TRIGGER_ANNOTATION } from "../../src/api/names.ts";
-import { triggeredJob } from "../../src/domain/ledger/run-kind.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { ensureProgram } from "../../tools/cluster/packages.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
@@ -42,6 +41,14 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
   const key = { namespace, name: "broken" };
   await client.patch(resources.lockedCronJobs, key, { type: "merge", body: { metadata } });
 
+  // Without a written severity, a late run gets half an hour.
+  const body = { metadata: { labels: { [SEVERITY_LABEL]: "warning" } } };
+  await client.patch(
+    resources.lockedCronJobs,
+    { namespace, name: "refused" },
+    { type: "merge", body },
+  );
+
   const failed = await alerts.of("LockedCronJobFailed");
   expect(failed).toMatchObject([
     { namespace, lockedcronjob: "broken", severity: "critical", to: "billing,pager" },
@@ -51,11 +58,10 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
     { namespace, lockedcronjob: "refused", severity: "warning", to: "default" },
   ]);
   await until("the team has a message", () => alerts.messages.length > 0);
-  const run = triggeredJob("broken", "once");
   expect(alerts.messages).toMatchObject([
     {
       title: `Firing: LockedCronJobFailed for ${namespace}/broken`,
-      text: `The last run of ${namespace}/broken failed.\nCause: DeadlineExceeded. Log: \`lockedcron logs broken -n ${namespace} --run ${run}\``,
+      text: `The last run of ${namespace}/broken failed.\nCause: DeadlineExceeded. See \`lockedcron status broken -n ${namespace}\`.`,
     },
   ]);
   await replica.kill();

@@ -59,8 +59,9 @@ function replica(config: { heartbeatUrl?: string; cloudEventsUrl?: string }) {
     said,
     stop: notifier.stop,
     started: (of = owner) => notifier.started({ owner: of, run: { ...run, reason: "Due" } }),
-    past: (fields: Partial<PastRun>, of = owner) =>
+    past: (fields: Partial<PastRun>, of = owner, isRetried = false) =>
       notifier.past({
+        isRetried,
         key: "team/report",
         owner: of,
         run: { outcome: "Succeeded", reason: "", ...run, ...fields },
@@ -105,6 +106,34 @@ it("a LockedCronJob with a heartbeat pings for the start, the success, the failu
       "Job report-1: Failed, BackoffLimitExceeded, exit code 137, OOMKilled",
     ],
     [`${base}/fail?create=1`, "3 runs up to 2026-01-01T12:00:00Z were missed: TooLate"],
+  ]);
+});
+
+it("the heartbeat tells of a failure only if a person must act, and the CloudEvents tell of each", async () => {
+  const [pings, events] = [await receiver(), await receiver()];
+  const { past } = replica({ heartbeatUrl: `${pings.url}/{name}`, cloudEventsUrl: events.url });
+  const inMinutes = (minutes: number) => new Date(Date.now() + minutes * 60_000).toISOString();
+  const cleanup = (status = {}): LockedCronJob => ({
+    ...owner,
+    status: { ...owner.status, nextScheduleTimes: [inMinutes(5), inMinutes(10)], ...status },
+  });
+  const decisions = [
+    {
+      time: inMinutes(-26),
+      scheduledTime: inMinutes(-26),
+      decision: "Finished",
+      outcome: "Failed",
+    },
+  ];
+  past({ outcome: "Failed", job: "is-retried" }, owner, true);
+  past({ outcome: "Stopped", reason: "StopRequested", job: "is-stopped" });
+  past({ outcome: "Failed", job: "next-run-soon" }, cleanup());
+  past({ outcome: "Failed", job: "fails-for-long" }, cleanup({ decisions }));
+  past({ outcome: "Stopped", reason: "JobGone", job: "has-vanished" });
+  await until("all is sent", () => events.got.length >= 5 && pings.got.length >= 2);
+  expect(pings.got.map((ping) => [ping.url.split("?")[0], ping.body])).toEqual([
+    ["/report/fail", "Job fails-for-long: Failed"],
+    ["/report/fail", "Job has-vanished: Stopped, JobGone"],
   ]);
 });
 

@@ -53,9 +53,8 @@ function candidatesOf(object: LockedCronJob, { now, dueSince }: Knowledge): Cand
   const all = [
     ...first,
     ...ofRuns,
-    ...(ofRuns.some(({ mayPass }) => mayPass)
-      ? []
-      : [lastTimeNotDone(object), stoppedLate(object, now)]),
+    ofRuns.some(({ mayPass }) => mayPass) ? undefined : lastTimeNotDone(object),
+    stoppedLate(object, now),
     ...unproven(object),
     ...reminders(object, now),
   ].filter((found) => found !== undefined);

@@ -38,8 +38,9 @@ function explains(object: LockedCronJob, cause: Candidate, symptom: Candidate): 
     if (cause.reason === ProblemReason.Failed) return run.reason === Reason.RetryCancelled;
     if (cause.alert === "FallingBehind") return kindOfMiss(run, object.spec) !== "lost";
   }
-  // Tonight's Job that has vanished is news, also after a slow run.
-  if (symptom.reason === ProblemReason.Lost) return false;
+  // A Job that has vanished is news, unless it had the alert of a slow run.
+  if (symptom.reason === ProblemReason.Lost)
+    return cause.reason === ProblemReason.Stopped && cause.run?.job === run?.job;
   return SYMPTOMS[cause.alert]?.includes(alert) === true;
 }
 
