@@ -34,10 +34,12 @@ function facts(ledger: Partial<Ledger> = {}, status: LockedCronJobStatus = {}): 
   };
 }
 
-/** The gauges of the only job, in ms if they are times. */
+/** The gauges of the only job, in ms if they are times. Those of the alerts need a whole status, as in test/simulation/alerts/. */
 async function gauges(job: JobFacts): Promise<Record<string, number>> {
   const text = await jobMetricsText([job], 1);
-  const found = text.matchAll(/^lockedcron_job_(\w+?)(_timestamp_seconds)?\{.*\} (\S+)$/gm);
+  const found = text.matchAll(
+    /^lockedcron_job_(?!alert_)(\w+?)(_timestamp_seconds)?\{.*\} (\S+)$/gm,
+  );
   return Object.fromEntries(
     [...found].map(([, name = "", isTime, value]) => [name, Number(value) * (isTime ? 1000 : 1)]),
   );

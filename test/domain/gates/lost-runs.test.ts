@@ -60,12 +60,20 @@ describe("while later runs succeed", () => {
     expect(problemAfter(1, [miss(reason)], spec)).toBeUndefined();
   });
 
-  it("a run that may have finished is a problem for an hour, or until it starts again", () => {
-    const doubt = entryAt(NOON, { decision: "Finished", reason: "MayHaveFinished" });
-    expect(problemAfter(59, [doubt])).toBe("MayHaveFinished");
-    expect(problemAfter(60, [doubt])).toBeUndefined();
-    expect(problemAfter(1, [doubt, entryAt(NOON)])).toBeUndefined();
-  });
+  it.each([
+    ["MayHaveFinished", "Failed", "MayHaveFinished"],
+    ["JobGone", "Stopped", "Lost"],
+  ] as const)(
+    "with a deadline, %s is a problem for an hour, or until the run starts again",
+    (reason, outcome, problem) => {
+      const end = entryAt(NOON, { decision: "Finished", reason, outcome });
+      const spec = { successDeadlineSeconds: 7200 };
+      expect(problemAfter(59, [end], spec)).toBe(problem);
+      expect(problemAfter(60, [end], spec)).toBeUndefined();
+      expect(problemAfter(1, [end, entryAt(NOON)], spec)).toBeUndefined();
+      expect(problemAfter(1, [end])).toBeUndefined();
+    },
+  );
 
   it("a miss that the spec asks for hides no lost run", () => {
     expect(problemAfter(30, [miss("UpstreamFailed"), miss("QueueFull")], { queueLimit: 1 })).toBe(
