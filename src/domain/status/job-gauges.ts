@@ -48,7 +48,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   {
     name: "next_run_timestamp_seconds",
     help: "When the next run is due. If this is in the past, the run is late. Absent while the job or the cluster is suspended, and while a run waits for an earlier one or for a job in `after`. Also absent while another cluster of the fleet owns the job.",
-    of: (job) => seconds(nextOrOverdue(job)),
+    of: (job) => seconds(judged(job).next),
   },
   {
     name: "last_success_timestamp_seconds",
@@ -175,19 +175,25 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   ...JOB_ALERTS.map((alert): JobGauge => ({
     name: `alert_${alert.replaceAll(/\B[A-Z]/g, "_$&").toLowerCase()}_timestamp_seconds`,
     help: `Since when the problem of \`LockedCronJob${alert}\` exists. Only while that alert has to fire.`,
-    of: (job) => seconds(problemsOf(job).find((found) => found.alert === alert)?.since),
+    of: (job) => seconds(judged(job).problems.find((found) => found.alert === alert)?.since),
   })),
 ];
 
-/** A scrape asks for each alert of a job in turn. */
-const problems = new WeakMap<JobFacts, readonly Finding[]>();
+interface Judged {
+  next: number | undefined;
+  problems: readonly Finding[];
+}
 
-const problemsOf = (job: JobFacts): readonly Finding[] =>
-  problems.getOrInsertComputed(job, () => {
-    const next = nextOrOverdue(job) ?? Infinity;
-    const dueSince = next + OVERDUE_MS < job.now ? next : undefined;
-    return findProblems(job.owner, { now: job.now, dueSince });
-  });
+/** A scrape asks for all gauges of one job in turn, and most of them need this. */
+const judgements = new WeakMap<JobFacts, Judged>();
+
+const judged = (job: JobFacts): Judged => judgements.getOrInsertComputed(job, judge);
+
+function judge(job: JobFacts): Judged {
+  const next = nextOrOverdue(job);
+  const dueSince = next !== undefined && next + OVERDUE_MS < job.now ? next : undefined;
+  return { next, problems: findProblems(job.owner, { now: job.now, dueSince }) };
+}
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {
   if ((facts.ledger?.consecutiveFailures ?? 0) === 0) return undefined;

@@ -100,7 +100,10 @@ export function lastTimeNotDone(object: LockedCronJob): Candidate | undefined {
   const { lastResult, lastScheduleTime, openTimes, active, waiting } = object.status ?? {};
   const isBusy = Boolean(active?.length || waiting?.length);
   if (lastResult !== "Succeeded" || openTimes?.since !== undefined || isBusy) return undefined;
-  const past = isManual(object.spec) ? [] : runsInStatus(object);
+  const isUsual = ({ decision, outcome }: Decided): boolean =>
+    decision === "Launched" || outcome === "Succeeded";
+  if (isManual(object.spec) || decisionsOf(object.status).every(isUsual)) return undefined;
+  const past = runsInStatus(object);
   if (past.every(({ outcome }) => outcome === "Succeeded")) return undefined;
   const times = outcomesOf({ owner: object, past });
   const newest = times.get(Math.max(parseTime(lastScheduleTime), ...times.keys()));
