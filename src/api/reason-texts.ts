@@ -149,7 +149,7 @@ export const WELL: Rows = {
   ],
   "NotSuspended Scheduled": ["Runs start as scheduled."],
   OnRequest: [
-    "Only manual runs start: the schedule is `@manual`, or the CronJob of `cronJobRef` is only a template for them.",
+    "Only manual runs start: the schedule is `@manual` or names 30 or 31 February, or the CronJob of `cronJobRef` is only a template for them.",
   ],
   OtherCluster: [
     "Another cluster of the fleet goes first, or this cluster acquires or releases ownership of the job.",
@@ -176,6 +176,9 @@ export const WELL: Rows = {
   "TakeOver TakenOver": ["Another replica did not create the Job in time. This replica does it."],
   TemplateTaken: ["The API server accepts the Job."],
   Triggered: ["You asked for this run."],
+  UpstreamRetired: [
+    "No further run comes, because the job inherits its schedule from one whose `notAfter` has ended it.",
+  ],
 };
 
 /** Only the operator's message has the cause of this reason, so a view shows that message at once. */

@@ -169,6 +169,7 @@ export const Reason = {
   SlotsDiffer: "SlotsDiffer",
   OnRequest: "OnRequest",
   RunsOnce: "RunsOnce",
+  UpstreamRetired: "UpstreamRetired",
 
   // Fleets.
   OtherCluster: "OtherCluster",

@@ -109,6 +109,7 @@ const TITLES: Readonly<Record<string, string>> = {
   [ProblemReason.UnknownSpan]: "In doubt",
   [ProblemReason.LastTimeNotDone]: "Scheduled run not done",
   [Reason.NeverFires]: "No further runs",
+  [Reason.UpstreamRetired]: "No further runs",
 };
 
 /** `CronJobNotFound` becomes `CronJob not found`. */

@@ -14,7 +14,7 @@ import { conditionOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
+import { asIdiom, asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { nodeLost } from "./lost-node.ts";
 import { heldByRename } from "./rename-wait.ts";
 import { resumedAt } from "./last-runs.ts";
@@ -340,6 +340,12 @@ function standsStill(facts: StatusFacts): Verdict | undefined {
     : no(Reason.RunOverdue, `${run} is due, and ${where}${error}`);
 }
 
+const WITHOUT_NEXT_RUN: readonly string[] = [
+  Reason.OnRequest,
+  Reason.RunsOnce,
+  Reason.UpstreamRetired,
+];
+
 /** What the condition Ready says when nothing is wrong. */
 function asScheduled(
   facts: WaitFacts,
@@ -360,12 +366,13 @@ function asScheduled(
   }
   const behind = leftToOthers(facts) ?? behindActive(facts, runs, waits);
   if (behind !== undefined) return behind;
-  if (schedule.reason === Reason.OnRequest || schedule.reason === Reason.RunsOnce) return schedule;
+  if (WITHOUT_NEXT_RUN.includes(schedule.reason)) return schedule;
   if (schedule.reason !== Reason.NeverFires)
     return yes(Reason.Scheduled, "runs start as scheduled");
   return facts.schedule.ok && lacksOrigin(owner, facts.schedule.schedule)
     ? schedule
-    : yes(Reason.NeverFires, "never runs: the schedule has no run in the next five years");
+    : (asIdiom(facts) ??
+        yes(Reason.NeverFires, "never runs: the schedule has no run in the next five years"));
 }
 
 /** A time is due, and does not start here. */

@@ -1,9 +1,10 @@
-/** What the conditions say of `@manual`, of a CronJob that is only a template, and of `@at` after its time. People want no next run there. Pure. */
+/** What the conditions say of `@manual`, of a CronJob that is only a template, of `@at` after its time, and of a retired pipeline. People want no next run there. Pure. */
 import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../schedule/spec.ts";
-import { upstreamNames } from "../after/graph.ts";
+import { originOf, upstreamNames } from "../after/graph.ts";
+import { jobsBeforeByName } from "../after/upstream.ts";
 import { providerOf } from "../job/provider.ts";
 import { hasScheduledRuns } from "../ledger/scheduled-runs.ts";
 import type { Schedule } from "../schedule/index.ts";
@@ -30,15 +31,40 @@ export function asTemplate({ owner, ledger }: RunFacts, schedule: Schedule): Ver
   );
 }
 
+const END_OF_FEBRUARY = /\s3[01]\s+(0?2|feb)\s/i;
+
+/** The copy of such a CronJob keeps its 30 February. Nobody writes that date by mistake, unlike 31 April. */
+export function asIdiom({ owner, ledger, schedule }: RunFacts): Verdict | undefined {
+  if (!schedule.ok || !END_OF_FEBRUARY.test(owner.spec.schedule ?? "")) return undefined;
+  if (hasScheduledRuns({ owner, ledger, schedule: schedule.schedule })) return undefined;
+  return yes(
+    Reason.OnRequest,
+    `runs only on request, because its schedule never comes: ${commandFor(owner.metadata, "trigger")}`,
+  );
+}
+
+/** undefined unless the job has its times from one with spec.notAfter, through all steps. */
+function retiredWithOrigin({ upstream }: RunFacts, first: string): Verdict | undefined {
+  const jobs = jobsBeforeByName(upstream);
+  const origin = originOf(first, (name) => jobs.get(name)?.owner.spec);
+  if (jobs.get(origin)?.owner.spec.notAfter === undefined) return undefined;
+  return yes(
+    Reason.UpstreamRetired,
+    `no further run comes: it inherits its schedule from ${origin}, which notAfter has retired`,
+  );
+}
+
 /** undefined for any other schedule. */
-export function withoutNextTime(
-  { owner, ledger }: RunFacts,
-  schedule: Schedule,
-): Verdict | undefined {
+export function withoutNextTime(facts: RunFacts, schedule: Schedule): Verdict | undefined {
+  const { owner, ledger } = facts;
   const { listed } = schedule;
   const first = timesFrom(owner.spec);
   if (listed === undefined) {
-    if (first === undefined || !lacksOrigin(owner, schedule)) return undefined;
+    if (first === undefined) return undefined;
+    if (!lacksOrigin(owner, schedule)) {
+      const hasEnded = schedule.origin?.next(schedule.origin.unmovedAt(facts.now)) === null;
+      return hasEnded ? retiredWithOrigin(facts, first) : undefined;
+    }
     const see = commandFor({ ...owner.metadata, name: first }, "status");
     return yes(
       Reason.NeverFires,

@@ -106,6 +106,16 @@ describe("a CronJob is no template", () => {
 });
 
 it.each([
+  ["0 0 31 2 *", undefined, "on request"],
+  ["0 2 31 4 *", "NeverFires", "never"],
+])("a LockedCronJob with %s has the problem %s", (schedule, problem, next) =>
+  withBackup("a LockedCronJob", { own: { schedule } }, async (w) => {
+    expect(await listedProblem(w)).toBe(problem);
+    expect(await w.ask("list")).toContain(` ${next} `);
+  }),
+);
+
+it.each([
   ["@manual", { schedule: "@manual" }, false],
   ["30 February", NEVER, false],
   ["a schedule that has ended", { notAfter: "2027-01-01T00:00:00Z" }, true],

@@ -221,8 +221,11 @@ function nextOf({ item, next }: Listed, now: number): string {
   if (suspensionOf(item, now) !== undefined) return "suspended";
   if (isPaused(item.spec, item.status)) return "paused";
   if (awaitsBooks(item)) return "waiting";
-  if (conditionOf(item, "Ready")?.reason === Reason.NeverFires) return "never";
-  if (conditionOf(item, "ScheduleValid")?.reason === Reason.OnRequest) return "on request";
+  const [ready, schedule] = ["Ready", "ScheduleValid"].map(
+    (type) => conditionOf(item, type)?.reason,
+  );
+  if (ready === Reason.NeverFires || ready === Reason.UpstreamRetired) return "never";
+  if (ready === Reason.OnRequest || schedule === Reason.OnRequest) return "on request";
   if (standsBack(item) !== undefined) return "not here";
   if (next === undefined) return "-";
   if (next.at === undefined) return "blocked";

@@ -13,6 +13,7 @@ import {
   healthOf,
   statusSince,
 } from "../../objects/conditions.ts";
+import { isRetired } from "../../objects/retired.ts";
 import { isStopped } from "../../suspend/pause.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
 import { holding, NOT_READY_MS, notReady, toldBy, unattended, unfinishedMove } from "./held.ts";
@@ -79,7 +80,7 @@ function others(object: LockedCronJob, health: Condition, now: number): (Candida
   const isDeadlineMissed = success?.reason === Reason.SuccessDeadlineMissed;
   const behind = alerting(of(ConditionType.FallingBehind), "FallingBehind", NOT_READY_MS);
   // After spec.notAfter, people want no runs.
-  const neverFires = health.reason === Reason.NeverFires && object.spec.notAfter === undefined;
+  const neverFires = health.reason === Reason.NeverFires && !isRetired(object);
   const isInFleet = object.spec.fleet !== undefined && health.reason !== Reason.NoFleet;
   return [
     alerting(of(ConditionType.Restored), "NeedsReview"),
