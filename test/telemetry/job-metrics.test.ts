@@ -110,7 +110,20 @@ it.each<[string, JobFacts, Record<string, number | undefined>]>([
       lastTick: NOON - HOUR,
       past: { count: 3, lines: [line("Succeeded", 9), line("Succeeded", 7), line("Failed", 99)] },
     }),
-    { next_run: undefined, active: NOON, usual_seconds: 9 },
+    { next_run: undefined, active: NOON, usual_seconds: 9, last_duration_seconds: 99 },
+  ],
+  [
+    "a run was missed after the last one that had a Job",
+    facts({
+      past: {
+        count: 2,
+        lines: [
+          line("Succeeded", 0),
+          lineOf({ tick: NOON, outcome: "Missed", reason: "JobAlreadyActive", replica: "a" }),
+        ],
+      },
+    }),
+    { last_duration_seconds: 0 },
   ],
   [
     "the Job of an active run is deleted, and its pod is left",

@@ -99,6 +99,11 @@ export const JOB_GAUGES: readonly JobGauge[] = [
       activeSince(job) === undefined ? undefined : (usualRunSecondsOf(job) ?? DEFAULT_RUN_SECONDS),
   },
   {
+    name: "last_duration_seconds",
+    help: "How long the Job of the last finished run took, whatever its result. A manual run of unknown work does not count. Absent if none of the last ten runs had a Job.",
+    of: (job) => countedRunsOf(job).findLast((run) => run.seconds !== undefined)?.seconds,
+  },
+  {
     name: "oldest_waiting_timestamp_seconds",
     help: "The scheduled time of the oldest scheduled run that waits, so `time()` minus this is its age. Absent while the job is suspended, or another cluster of the fleet owns it.",
     of: ({ owner }) => seconds(oldestWaiting(owner)?.since),
