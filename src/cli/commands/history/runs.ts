@@ -101,7 +101,7 @@ export function beginningText(
   return `The records begin at ${jobTime(object, begin)}. ${isCut ? "Earlier runs are forgotten" : "Nothing is known of earlier runs"}.\n`;
 }
 
-const dayOf = (line: string): number => Date.parse(line.split(",", 1)[0] ?? "");
+export const dayOf = (line: string): number => Date.parse(line.split(",", 1)[0] ?? "");
 
 /** The line of a manual run has one more cell. Programs rely on the number of columns. */
 function cellsOf(head: readonly string[], line: string): (string | number)[] {

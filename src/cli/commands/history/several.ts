@@ -1,5 +1,5 @@
 /** `lockedcron history` for several jobs. */
-import { requireRecords, readKept } from "../../../client/cluster/records.ts";
+import { requireRecords, readKept, readRuns } from "../../../client/cluster/records.ts";
 import { findTogether } from "../../../client/cluster/together.ts";
 import type { Seen } from "../../../client/facts/records.ts";
 import { isAccountedFor } from "../../../client/periods/rows.ts";
@@ -25,6 +25,7 @@ import { proofOfDeleted, readDeleted } from "./deleted.ts";
 import { periodsTable } from "./periods.ts";
 import { listingOf } from "./runs.ts";
 import { historySpan } from "./span.ts";
+import { spanText, summaryOf, summarySpan, summaryTable } from "./summary.ts";
 
 type Kept = HistoryContents & Seen;
 
@@ -37,6 +38,8 @@ async function readEach<Result>(
 ): Promise<{ results: Result[]; count: number }> {
   const jobs = await select(cluster, call);
   const findOne = findTogether(jobs.flatMap(({ object }) => object ?? []));
+  // Days are in UTC, so they need no schedule, which would cost a request for each takeover.
+  const read = call.switches.has("days") ? readRuns : readKept;
   let done = 0;
   const error = (text: string): void => (io.progress?.(""), io.error(text));
   const results = await forEachJob(
@@ -45,7 +48,7 @@ async function readEach<Result>(
     { command: "history", jobs },
     async (job, own) => {
       const kept = await readSelected(cluster, job).then(
-        (object) => readKept(cluster.client, withReference(object), historyIn, findOne),
+        (object) => read(cluster.client, withReference(object), historyIn, findOne),
         (missing: unknown) => readDeleted({ ...cluster, ...job }, missing),
       );
       io.progress?.(`Read ${++done} of ${jobs.length} jobs`);
@@ -57,8 +60,18 @@ async function readEach<Result>(
   return { results: results.filter((one) => one !== undefined), count: jobs.length };
 }
 
-export const showSeveral = (cluster: Cluster, call: Call, io: Io): Promise<ExitCode> =>
-  (call.switches.has("periods") ? showProofs : showListings)(cluster, call, io);
+export function showSeveral(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
+  if (call.switches.has("periods")) return showProofs(cluster, call, io);
+  const isSummary = call.switches.has("days") && call.values.output === undefined;
+  return (isSummary ? showSummary : showListings)(cluster, call, io);
+}
+
+async function showSummary(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
+  const days = summarySpan(call, io.now());
+  const { results, count } = await readEach(cluster, call, io, (kept) => summaryOf(kept, days));
+  if (results.length > 0) await io.out(summaryTable(results, call) + spanText(days));
+  return results.length < count ? 1 : 0;
+}
 
 async function showListings(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const { output } = call.values;
