@@ -27,6 +27,9 @@ export const TRY_LABEL = `${GROUP}/try`;
 /** On a LockedCronJob, set by people: labels of its alerts. */
 export const SEVERITY_LABEL = `${GROUP}/severity`;
 export const RECEIVER_LABEL = `${GROUP}/receiver`;
+/** On a History, set by the operator: what the deletion of its job leaves undone, as JSON, and a label by which such Histories are listed. */
+export const REMAINS_ANNOTATION = `${GROUP}/remains`;
+export const REMAINS_LABEL = `${GROUP}/remains`;
 /** On the Leases of replicas. */
 export const COMPONENT_LABEL = `${GROUP}/component`;
 export const REPLICA_COMPONENT = "replica";

@@ -15,4 +15,5 @@ export const ProblemReason = {
   UnknownSpan: "UnknownSpan",
   Slow: "Slow",
   LongSuspension: "LongSuspension",
+  Deleted: "Deleted",
 } as const;

@@ -39,6 +39,10 @@ export const PROBLEMS: Rows = {
     "A run was stopped when it was slow, and no run has succeeded or failed since.",
     "Fix the cause, and run `lockedcron retry NAME`.",
   ],
+  Deleted: [
+    "The job was [deleted with a deadline or with open runs](../daily-use.md#delete-a-job).",
+    "Deploy it again, or [delete its History](../on-call.md#lockedcronjobdeleted).",
+  ],
   LongSuspension: [
     "The job has been suspended for a week.",
     "[Resume or delete it](../on-call.md#lockedcronjobsuspended).",

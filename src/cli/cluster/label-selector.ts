@@ -1,4 +1,4 @@
-/** What keeps a label selector of Kubernetes from matching an object. */
+/** Whether a label selector of Kubernetes matches an object, and what keeps it from that. */
 
 export type Labels = Readonly<Record<string, string>>;
 
@@ -20,6 +20,21 @@ export function changesToMatch(selector: LabelSelector, labels: Labels = {}): st
     .map(([key, value]): Requirement => ({ key, operator: "In", values: [value] }))
     .concat(matchExpressions)
     .flatMap((requirement) => changeFor(requirement, labels) ?? []);
+}
+
+const TERM = /(!?)\s*([\w./-]+)\s*(?:(==?|!=|[<>])\s*([\w.-]*)|(in|notin)\s*\(([^)]*)\))?/g;
+
+/** For labels that the API server no longer has. @param text a `--selector` that it has accepted */
+export function matchesSelector(text: string, labels: Labels): boolean {
+  return text.matchAll(TERM).every(([, not, key = "", sign, value = "", word, set]) => {
+    const own = Object.hasOwn(labels, key) ? labels[key] : undefined;
+    if (sign === ">") return Number(own || NaN) > Number(value);
+    if (sign === "<") return Number(own || NaN) < Number(value);
+    if ((sign ?? word) === undefined) return (own === undefined) === (not === "!");
+    const values = set?.split(",").map((one) => one.trim()) ?? [value];
+    const isListed = own !== undefined && values.includes(own);
+    return sign === "!=" || word === "notin" ? !isListed : isListed;
+  });
 }
 
 function changeFor(

@@ -53,18 +53,26 @@ export interface Selected {
   object?: LockedCronJob;
 }
 
-/** @throws if nothing matches */
-export async function select(cluster: Cluster, call: Call): Promise<Selected[]> {
+/**
+ * @param more finds deleted jobs that belong to a selection too
+ * @throws if nothing matches
+ */
+export async function select(
+  cluster: Cluster,
+  call: Call,
+  more?: (living: readonly LockedCronJob[]) => Promise<Selected[]>,
+): Promise<Selected[]> {
   const { namespace } = cluster;
   if (call.operands.length > 0)
     return [...new Set(call.operands)].map((name) => ({ namespace, name }));
   const objects = await listSelected(cluster, call);
-  if (objects.length > 0)
-    return objects.map((object) => ({
-      namespace: object.metadata.namespace,
-      name: object.metadata.name,
-      object,
-    }));
+  const living = objects.map((object): Selected => ({
+    namespace: object.metadata.namespace,
+    name: object.metadata.name,
+    object,
+  }));
+  const all = living.concat((await more?.(objects)) ?? []);
+  if (all.length > 0) return all;
   const which = call.values.selector === undefined ? "" : ` with ${call.values.selector}`;
   const place = call.switches.has("all-namespaces") ? "" : ` in namespace ${namespace}`;
   throw new Error(`No LockedCronJobs found${which}${place}.`);

@@ -30,6 +30,7 @@ import {
 } from "../../domain/job/job.ts";
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
+import { labelFacts } from "../../domain/objects/labels.ts";
 import { deployFacts } from "../../domain/requests/deploys.ts";
 import { queuedNames } from "../../domain/requests/annotations.ts";
 import { requestNames } from "../../domain/requests/queued-request.ts";
@@ -66,7 +67,12 @@ export function keptOfLockedCronJob(
   const own = keptMetadata(rest.metadata);
   const annotations = { ...own.annotations, ...keptQueue(rest.metadata, maxQueue) };
   const metadata = { ...own, annotations, ...requestManagers({ ...rest.metadata, annotations }) };
-  const kept = { ...rest, ...deployFacts({ ...rest, spec }), metadata };
+  const kept = {
+    ...rest,
+    ...deployFacts({ ...rest, spec }),
+    ...labelFacts(rest.metadata),
+    metadata,
+  };
   const keptSpec = isSame ? known.spec : packed(withImplied(spec));
   return withReplaced({ ...kept, spec: keptSpec, ...sizeFacts(rest.metadata, keptSpec) }, known);
 }

@@ -2,6 +2,7 @@
 import type { Key } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
 import type { LockBackend } from "../../domain/status/conditions.ts";
+import type { DeletedJob } from "../../domain/status/deleted.ts";
 import type { JobFacts } from "../../domain/status/job-gauges.ts";
 import type { Suspension } from "../../domain/suspend/suspension.ts";
 import type { KubeClient } from "../../kube/index.ts";
@@ -107,6 +108,8 @@ export interface Controller {
   standstill(): string | undefined;
   /** The LockedCronJobs for which this replica ranks first, so that one replica reports on each. */
   facts(): Iterable<JobFacts>;
+  /** Likewise, the jobs whose deletion is a problem. */
+  deletedJobs(): DeletedJob[];
   /** A hash of the spec of each LockedCronJob in the fleet; undefined when another replica reports them. */
   fleetSpecs(): ReadonlyMap<Key, string> | undefined;
 }

@@ -27,9 +27,7 @@ import { startHistorySweep, type SweepOptions } from "./sweep.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { BATCH } from "../../domain/ledger/results.ts";
 
-type HistoryOptions = LogKeeperOptions &
-  SweepOptions &
-  Pick<SharedOptions, "correctedClock" | "keepFailedLogs">;
+type HistoryOptions = LogKeeperOptions & SweepOptions & Pick<SharedOptions, "keepFailedLogs">;
 
 /** Further runs of the same moment come with it, ms. */
 const DELAY_MS = 1_000;

@@ -1,16 +1,22 @@
 /**
  * A History owns itself as well, so the garbage collector leaves it when its LockedCronJob is deleted. One that is created again
- * continues it. This sweep deletes it when none has come for an hour. Each replica sweeps: one list in an hour is cheap.
+ * continues it. This sweep deletes it when none has come for an hour, unless the job has left something undone (remains.ts). Each
+ * replica sweeps: one list in an hour is cheap.
  */
 import { scopesOf, GROUP, keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { ObjectMeta } from "../../api/types.ts";
+import { remainsIn } from "../../domain/formats/remains.ts";
+import { keepsHistory } from "../../domain/status/deleted.ts";
 import { isOwnedBy } from "../../kube/history.ts";
 import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { isAllowed } from "../../kube/auth/rights.ts";
 import type { Owners } from "../ports/interfaces.ts";
 import type { SharedOptions } from "../context/options.ts";
 
-export type SweepOptions = Pick<SharedOptions, "client" | "timers" | "watchNamespaces"> & {
+export type SweepOptions = Pick<
+  SharedOptions,
+  "client" | "timers" | "correctedClock" | "watchNamespaces"
+> & {
   hooks: Pick<SharedOptions["hooks"], "historyFailed">;
 };
 
@@ -56,6 +62,7 @@ export function startHistorySweep(
       if (owner !== undefined && !(ownsItself && isOwnedBy(metadata, owner))) adopt(key);
       // Without that reference it comes from a backup, and its LockedCronJob may follow.
       if (owner !== undefined || !ownsItself) continue;
+      if (keepsHistory(remainsIn(metadata), o.correctedClock.now())) continue;
       suspects.set(key, metadata.resourceVersion);
       if (before.get(key) === metadata.resourceVersion) await remove(o, owners, key, metadata);
     }
@@ -86,7 +93,7 @@ export function startHistorySweep(
   };
 }
 
-async function maySweep({ client }: SweepOptions, namespace: string): Promise<boolean> {
+export async function maySweep({ client }: SweepOptions, namespace: string): Promise<boolean> {
   const what = { namespace, group: GROUP, resource: resources.histories.plural };
   const verbs = ["list", "delete"].map((verb) => isAllowed(client, { ...what, verb }));
   return (await Promise.all(verbs)).every(Boolean);

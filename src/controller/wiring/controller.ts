@@ -72,6 +72,7 @@ export function createController(o: ControllerOptions): Controller {
     stats: () => current.stats(),
     setGauges: () => current.setGauges(),
     facts: () => current.facts(),
+    deletedJobs: () => current.deletedJobs(),
     fleetSpecs: () => current.fleetSpecs(),
   };
 }

@@ -2,6 +2,8 @@
 import { tellIfTooLate, tellOfDeletion } from "../ledger/last-words.ts";
 import type { Key } from "../../api/names.ts";
 import { batchMs } from "../../domain/replicas/election.ts";
+import { isOnWayBack } from "../../domain/takeover/move.ts";
+import { createRemainsKeeper, type RemainsKeeper } from "../history/remains.ts";
 import type { Metrics } from "../../telemetry/index.ts";
 import { createDeploys } from "../status/deploys.ts";
 import { attachFleet, fleetSpecs } from "../fleet/index.ts";
@@ -36,7 +38,7 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     (key) => caches.relations.timesFor(key),
     jobState,
   );
-  const changed = (key: Key): void => scheduler.changed(key);
+  const changed = (key: Key): void => [scheduler, remains].forEach((part) => part.changed(key));
   const caches: Caches = createCaches(
     options,
     own,
@@ -84,20 +86,25 @@ function createParts(options: SharedOptions, own: InstanceOptions, phase: () => 
     keys: () => [...watches.owners.keys()].filter(watches.knows),
   });
   const deploys = createDeploys(options, context, scheduler.busy);
-  const progress = watchProgress(
-    options.localClock,
-    members,
-    watches,
-    queue,
-    () => phase() === "waiting",
-  );
+  const remains: RemainsKeeper = remainsKeeperOf(options, caches, scheduler);
+  const isWaiting = (): boolean => phase() === "waiting";
+  const progress = watchProgress(options.localClock, members, watches, queue, isWaiting);
   const beat = (): void =>
     [sweeper, earlyMarks, priorities, status, progress, caches.takeovers].forEach((part) =>
       part.beat(),
     );
   const facts = () => jobFacts(context, caches, schedules, status.hasPods, extensions);
   const rollout = createRollout(options, caches);
-  return { caches, scheduler, watchdog, status, deploys, progress, rollout, beat, changed, facts };
+  const reports = { status, deploys, remains };
+  return { caches, scheduler, watchdog, ...reports, progress, rollout, beat, changed, facts };
+}
+
+function remainsKeeperOf(
+  options: SharedOptions,
+  { watches: { owners, knows }, names, members }: Caches,
+  { busy }: Scheduler,
+): RemainsKeeper {
+  return createRemainsKeeper(options, { owners, knows, names, members, busy, isOnWayBack });
 }
 
 /** A replica writes a checkpoint when it sees the deletion of a ledger. Before it runs, the sweep of checkpoints does so later. */
@@ -127,6 +134,7 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
     caches.takeovers.start();
     mutexSweep.start();
     markSweep.start();
+    parts.remains.start();
   }
 
   return {
@@ -174,6 +182,7 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
     stats: () => statsOf(parts),
     setGauges: () => setGauges(options.metrics, parts),
     facts: parts.facts,
+    deletedJobs: parts.remains.deletedJobs,
     fleetSpecs: () =>
       phase === "running" ? fleetSpecs(options, members, watches.owners) : undefined,
   };
@@ -191,13 +200,13 @@ interface Ending {
  * the reports still have the Lease, the renewal of locks and the watches.
  */
 function teardown(
-  { caches, scheduler, status, deploys, watchdog, rollout }: Parts,
+  { caches, scheduler, status, deploys, remains, watchdog, rollout }: Parts,
   stopPulse: () => Promise<void>,
   { leftMs, endLaunches, mayResign }: Ending,
 ): (() => unknown)[] {
   const dispose = (...all: AsyncDisposable[]) =>
     Promise.all(all.map((part) => part[Symbol.asyncDispose]()));
-  const reports = [status, deploys, scheduler.context.history];
+  const reports = [status, deploys, remains, scheduler.context.history];
   return [
     rollout.stop,
     caches.calendars.close,

@@ -257,6 +257,7 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     release,
     /** What a scrape of this replica computes its gauges from. */
     factsOf: (slot: number) => slots[slot]!.controller.facts(),
+    deletedJobsOf: (slot: number) => slots[slot]!.controller.deletedJobs(),
     crash(crash: Crash): void {
       if (crash.point === undefined) return hit(slots[crash.slot ?? lastWriter]!, crash);
       armed.add(crash);

@@ -9,7 +9,7 @@ import { flagsNote } from "../../../client/text/reader.ts";
 import { requireRecords } from "../../../client/cluster/records.ts";
 import { historyOf } from "../../cluster/records.ts";
 import { isSingle, NAMES, SELECTION, selectionProblems } from "../../cluster/selection.ts";
-import { readDeleted, showDeleted } from "./deleted.ts";
+import { isDeleted, readDeleted, showDeleted } from "./deleted.ts";
 import { beginningText, showRuns } from "./runs.ts";
 import { showSeveral } from "./several.ts";
 import { showPeriods } from "./periods.ts";
@@ -30,7 +30,7 @@ With --periods, it shows what has become of the period of each scheduled run, ho
 
 With several names, --selector or --all-namespaces, --periods prints one line for each job and the rows that fail, and --check has one exit code. CSV and JSON have all rows, with the further fields namespace and lockedCronJob.
 
-It reads a deleted job for as long as its History exists, which is at least an hour. It then lists only the runs that have a record, in UTC, and --check fails.
+It reads a deleted job for as long as its History exists, which is at least an hour. It then lists only the runs that have a record, and --check fails. If the job had neither a deadline nor open runs, its zone is forgotten, and times are in UTC. With --selector or --all-namespaces, --periods includes each deleted job that has open runs in the range.
 
 In a fleet, each cluster lists only its own Jobs. If the job needs every run, --periods also shows what the other clusters have done, as ranges.
 
@@ -99,7 +99,7 @@ async function showOne(named: Named, call: Call, io: Io): Promise<ExitCode> {
   if (kept.problem !== undefined)
     io.error(`Older runs are not listed. ${kept.problem}\n${flagsNote([kept.problem])}`);
   const chosen = historySpan(kept.object, call, io.now());
-  if ("isDeleted" in kept) return showDeleted(kept, chosen, call, io);
+  if (isDeleted(kept)) return showDeleted(kept, chosen, call, io);
   const code = call.switches.has("periods")
     ? await showPeriods(await requireRecords(reading, ""), chosen, call, io)
     : await showRuns(kept, chosen, call, io);

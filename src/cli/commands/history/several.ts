@@ -21,7 +21,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { forEachJob } from "../../cluster/each.ts";
 import { readSelected, select } from "../../cluster/selection.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
-import { proofOfDeleted, readDeleted } from "./deleted.ts";
+import { deletedWithOpenRuns, isDeleted, proofOfDeleted, readDeleted } from "./deleted.ts";
 import { periodsTable } from "./periods.ts";
 import { listingOf } from "./runs.ts";
 import { historySpan } from "./span.ts";
@@ -36,7 +36,9 @@ async function readEach<Result>(
   io: Io,
   resultOf: (kept: Kept) => Result | Promise<Result>,
 ): Promise<{ results: Result[]; count: number }> {
-  const jobs = await select(cluster, call);
+  const jobs = await select(cluster, call, async (living) =>
+    call.switches.has("periods") ? deletedWithOpenRuns(cluster, call, living, io.now()) : [],
+  );
   const findOne = findTogether(jobs.flatMap(({ object }) => object ?? []));
   // Days are in UTC, so they need no schedule, which would cost a request for each takeover.
   const read = call.switches.has("days") ? readRuns : readKept;
@@ -119,7 +121,7 @@ async function showProofs(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
   const [{ output, from, to }, now] = [call.values, io.now()];
   const { results: proofs, count } = await readEach(cluster, call, io, async (kept) => {
     const span = historySpan(kept.object, call, now);
-    if ("isDeleted" in kept) return proofOfDeleted(kept, span);
+    if (isDeleted(kept)) return proofOfDeleted(kept, span);
     return proofOf(await requireRecords(Promise.resolve(kept), ""), span, now);
   });
   const failing = proofs.filter(({ passes }) => !passes);

@@ -1,6 +1,7 @@
 /** `lockedcron list`: every LockedCronJob with what it does now and next. */
 import { awaitsBooks } from "../../../domain/restore/renamed.ts";
 import { GROUP, keyOf, KIND } from "../../../api/names.ts";
+import { ProblemReason } from "../../../api/problem-reasons.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { conditionOf } from "../../../domain/objects/conditions.ts";
@@ -21,6 +22,8 @@ import { type Call, type CommandSpec, type ExitCode, type Io } from "../../frame
 import { listSelected } from "../../cluster/selection.ts";
 import { clusterPauseOf, ownPauses } from "../../../client/facts/pauses.ts";
 import { spanAndWhy } from "../../../client/view/pauses.ts";
+import type { Left } from "../../cluster/deleted.ts";
+import { deletedProblems, deletedText } from "./deleted.ts";
 import { keptForRow } from "./kept.ts";
 import { objectList, printedOf } from "./object-list.ts";
 import { uncoveredText } from "./uncovered.ts";
@@ -33,7 +36,7 @@ import { objectKey } from "../../../kube/resources.ts";
 
 export const list: CommandSpec = {
   example: "lockedcron list --all-namespaces",
-  details: `Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong. A note below the table names the CronJobs that are not taken over.
+  details: `Shows what is active, when the next run starts, and whether something is wrong. PROBLEM names what is wrong. A note below the table names the CronJobs that are not taken over. With --problems, the table also has each job that was deleted with a deadline or with open runs, for a day.
 
 With -o wide, it also shows the whole schedule, the concurrency policy, the last success and the images. With json, yaml or name, it prints what kubectl get prints.`,
   flags: [
@@ -87,12 +90,17 @@ async function showList(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const shown = listed
     .filter(({ problem }) => !switches.has("problems") || problem !== undefined)
     .toSorted(soonestFirst);
+  const deleted = switches.has("problems")
+    ? await deletedProblems(cluster, call, items, io.now())
+    : [];
+  const rows = [...shown, ...deleted.map(rowOfDeleted)];
   if (output === "json" || output === "yaml") {
     const objects = shown.flatMap(({ item }) => printed.get(objectKey(item)) ?? []);
     for (const text of objectList(objects, output)) if (!(await io.out(text))) break;
   } else if (output === "name") await io.out(shown.map(nameOf).join(""));
-  else if (shown.length > 0) await io.out(rowsOf(shown, call, io.now()));
+  else if (rows.length > 0) await io.out(rowsOf(rows, call, io.now()));
   else io.error(whyNone(call, namespace, items.length));
+  for (const one of deleted) io.error(deletedText(one, io.now()));
   const alone = listed.filter(({ presence }) => isMissing(presence));
   const [first] = alone;
   if (first !== undefined) {
@@ -133,6 +141,13 @@ interface Listed {
   problem: string | undefined;
 }
 
+const rowOfDeleted = ({ object }: Left): Listed => ({
+  item: object,
+  next: undefined,
+  blockers: [],
+  problem: ProblemReason.Deleted,
+});
+
 function whyNone(
   { switches, values: { selector } }: Call,
   namespace: string,
@@ -161,7 +176,11 @@ function rowsOf(listed: readonly Listed[], { switches, values }: Call, now: numb
   const columns: [head: string, isShown: boolean, cellOf: (one: Listed) => string][] = [
     ["NAMESPACE", switches.has("all-namespaces"), ({ item }) => item.metadata.namespace],
     ["NAME", true, ({ item }) => item.metadata.name],
-    ["SCHEDULE", true, ({ item }) => (isWide ? scheduleText(item) : short(scheduleText(item)))],
+    [
+      "SCHEDULE",
+      true,
+      ({ item }) => (isWide ? scheduleText(item) : short(scheduleText(item))) || "-",
+    ],
     ["TIMEZONE", isWide || hasZones, ({ item }) => zoneOf(item)],
     ["ACTIVE", true, ({ item }) => String(item.status?.activeCount ?? 0)],
     ["LAST", true, ({ item }) => ago(lastDueTime(item), now)],
