@@ -27,7 +27,7 @@ import { createNotifier, type Notifier } from "./operator/notifier/index.ts";
 import { lockObserver } from "./operator/redis-lock.ts";
 import { createObserver, createPauseReport, eventsAtLevel } from "./operator/run-reports.ts";
 import { createTroubles, type Troubles } from "./operator/troubles.ts";
-import { jobMetricsText } from "./telemetry/index.ts";
+import { deletedJobsText, jobMetricsText } from "./telemetry/index.ts";
 
 export interface OperatorOptions extends Telemetry {
   config: Config;
@@ -95,7 +95,7 @@ export function createOperator(o: OperatorOptions): Operator {
     const running = controllerOf(o, { ...parts, events, troubles, notifier });
     controller = running;
     // Also with --job-metrics 0: the alert on restores needs one of them.
-    metrics.addJobs(() => jobMetricsText(running.facts(), config.jobMetrics));
+    metrics.addJobs(() => jobsText(running, config.jobMetrics));
     gauges = setInterval(() => {
       clock.beat();
       reportPause(running.stats().pause);
@@ -215,3 +215,6 @@ function createEvents({ config, log }: OperatorOptions, client: KubeClient): Eve
     onDropped: (reason, message) => log.warn("event not written", { reason, dropped: message }),
   });
 }
+
+const jobsText = async (controller: Controller, max: number): Promise<string> =>
+  (await jobMetricsText(controller.facts(), max)) + deletedJobsText(controller.deletedJobs(), max);

@@ -4,7 +4,8 @@
  */
 import { setImmediate } from "node:timers/promises";
 import { RECEIVER_LABEL, SEVERITY_LABEL } from "../api/names.ts";
-import type { LockedCronJob } from "../api/types.ts";
+import type { ObjectMeta } from "../api/types.ts";
+import type { DeletedJob } from "../domain/status/deleted.ts";
 import { JOB_GAUGES, type JobFacts } from "../domain/status/job-gauges.ts";
 
 /** After so many ms the event loop gets a turn, because runs have to start on time. */
@@ -12,6 +13,10 @@ const TURN_MS = 1;
 const LEFT_OUT = {
   name: "lockedcron_jobs_left_out",
   help: "LockedCronJobs without the metrics of each job, because there are more than `--job-metrics`.",
+};
+const DELETED = {
+  name: "lockedcron_job_alert_deleted_timestamp_seconds",
+  help: "Since when the deletion of a job with a deadline or with open runs is a problem. It is one for a day, or until the job exists again or its History is deleted.",
 };
 const RESTORE = {
   name: "lockedcron_restore_timestamp_seconds",
@@ -46,6 +51,15 @@ export async function jobMetricsText(jobs: Iterable<JobFacts>, max: number): Pro
   ].join("");
 }
 
+/** @param max as for `jobMetricsText` */
+export function deletedJobsText(jobs: readonly DeletedJob[], max: number): string {
+  const samples = jobs.slice(0, max).map(({ namespace, name, remains: { labels }, since }) => {
+    const all = labelsOf({ metadata: { namespace, name, labels } });
+    return `${DELETED.name}{${all}} ${since / 1000}\n`;
+  });
+  return family(DELETED.name, DELETED.help, samples.join(""));
+}
+
 const family = (name: string, help: string, samples = ""): string =>
   samples === "" ? "" : `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${samples}`;
 
@@ -56,7 +70,11 @@ const single = ({ name, help }: typeof LEFT_OUT, value: number): string =>
  * `namespace` is a label of the scraped pod, and Prometheus would rename ours. The API server allows neither quotes nor line
  * breaks in these values.
  */
-function labelsOf({ metadata: { namespace, name, labels = {} } }: LockedCronJob): string {
+function labelsOf({
+  metadata: { namespace, name, labels = {} },
+}: {
+  metadata: Pick<ObjectMeta, "namespace" | "name" | "labels">;
+}): string {
   const of = (label: string, value = ""): string => (value === "" ? "" : `,${label}="${value}"`);
   const severity = of("severity", labels[SEVERITY_LABEL]);
   const receiver = of("receiver", labels[RECEIVER_LABEL]);
@@ -72,6 +90,7 @@ const moreLabels = (labels: Record<string, string>): string =>
 /** Rows of docs/reference/metrics.md. */
 export const jobMetricRows = [
   ...JOB_GAUGES.map(({ name, help }) => ({ name: `lockedcron_job_${name}`, help })),
+  DELETED,
   LEFT_OUT,
   RESTORE,
 ];

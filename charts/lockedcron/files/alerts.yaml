@@ -248,6 +248,13 @@ groups:
         annotations:
           summary: "A calendar of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} ends within 30 days, or has ended. Later runs start on holidays too. The condition CalendarsHealthy names it: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjobcalendarrunsout
+      - alert: LockedCronJobDeleted
+        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_deleted_timestamp_seconds)
+        keep_firing_for: 2m
+        labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
+        annotations:
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was deleted, and had a deadline or open runs. See `lockedcron list --problems -n {{ $labels.job_namespace }}`."
+          runbook: docs/on-call.md#lockedcronjobdeleted
       - alert: LockedCronJobsLeftOut
         expr: sum by (namespace, operator) (label_replace(lockedcron_jobs_left_out, "operator", "$1", "pod", "(.+)-[^-]+-[^-]{5}")) > 0
         for: 15m
