@@ -356,7 +356,7 @@ describe("the History", () => {
       await w.wait(90);
       expect(await w.run("history other old --periods --check")).toMatchObject({
         code: 1,
-        out: expect.stringMatching(/old: It is deleted.*12:01:00Z .* Failed.*passes for 1 of 2/s),
+        out: expect.stringMatching(/old: It was deleted.*12:01:00Z .* Failed.*passes for 1 of 2/s),
       });
     }));
 
