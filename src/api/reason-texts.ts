@@ -56,6 +56,10 @@ export const LATE: Rows = {
     "It was more than a minute late, and `catchUp.policy` is `None`.",
     "To start late runs, set `catchUp.policy: Latest`.",
   ],
+  PausedTooLong: [
+    "Its `startingDeadlineSeconds` passed during a pause that had an end, or that was resumed within an hour.",
+    "Retry the run if its work is needed. To let runs start after a pause, raise `startingDeadlineSeconds`.",
+  ],
   QueueFull: [
     "More runs waited than `queueLimit` allows. The oldest do not start.",
     "Run less often, or raise `queueLimit`.",

@@ -211,6 +211,7 @@ export const Reason = {
 
   // Why a run was missed.
   TooLate: "TooLate",
+  PausedTooLong: "PausedTooLong",
   AlreadyPast: "AlreadyPast",
   Superseded: "Superseded",
   NotCaughtUp: "NotCaughtUp",

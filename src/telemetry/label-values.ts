@@ -32,6 +32,7 @@ export const MISS_REASONS: readonly Reason[] = [
   Reason.Superseded,
   Reason.Suspended,
   Reason.TooLate,
+  Reason.PausedTooLong,
   Reason.UpstreamFailed,
   Reason.UpstreamPending,
   Reason.UpstreamSkipped,

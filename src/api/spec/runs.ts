@@ -149,7 +149,8 @@ export const RUN_FIELDS = {
     schema: integer({
       description:
         "A run must have succeeded so many seconds after its scheduled time. Otherwise the condition SuccessOverdue is True, " +
-        "until that run, a later one or a manual run of its work succeeds. It stops no run. A trigger and a suspended job have no deadline.",
+        "until that run, a later one or a manual run of its work succeeds. It stops no run. A pause that delays the start of a run moves its deadline. " +
+        "A trigger has no deadline, and neither has a job while it is suspended without an end.",
       minimum: 1,
       absent: "no deadline",
     }),

@@ -28,3 +28,16 @@ export async function readSurroundings(
   }
   return { ledger: await ledgerOf(job), named: (name) => before.get(name) };
 }
+
+/** Lists the jobs of each namespace once. */
+export function namespaceReader(
+  client: KubeClient,
+): (namespace: string) => Promise<LockedCronJob[]> {
+  const lists = new Map<string, Promise<LockedCronJob[]>>();
+  const read = (namespace: string): Promise<LockedCronJob[]> =>
+    client.list(resources.lockedCronJobs, { namespace }).then(
+      ({ items }) => items.map((item) => withReference(item)),
+      () => [],
+    );
+  return (namespace) => lists.getOrInsertComputed(namespace, read);
+}

@@ -28,7 +28,7 @@ import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import { mayLag, startsOfJobs, withStarts } from "../../client/view/starts.ts";
 import { stateOf, offered } from "../../client/view/state.ts";
 import type { JobFacts } from "../../client/view/statement.ts";
-import { suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
+import { isSuspendedForGood, suspensionOf, untilAndWhy } from "../../domain/suspend/suspension.ts";
 import { ago, parseTime, rfc3339 } from "../../base/text.ts";
 import {
   activeIn,
@@ -290,7 +290,9 @@ function factRows(facts: JobFacts, presence: Presence): string[][] {
     ["Last failure:", timeAndAge(object, told.lastFailureTime, now)],
     [
       "Success deadline:",
-      told.successDeadline && timeAndAge(object, told.successDeadline.time, now),
+      isSuspendedForGood(object, now)
+        ? undefined
+        : told.successDeadline && timeAndAge(object, told.successDeadline.time, now),
     ],
     ["Restored:", told.restore && timeAndAge(object, told.restore.time, now)],
     ["Failures in a row:", String(told.consecutiveFailures ?? 0)],

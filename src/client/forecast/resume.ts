@@ -4,7 +4,7 @@ import { duration } from "../../base/text.ts";
 import { backlogRuleOf, catchUpOf } from "../../domain/gates/lateness.ts";
 import { MAX_COUNTED, rangeOf } from "../../domain/ledger/backlog.ts";
 import { isOfSchedule } from "../../domain/ledger/retries.ts";
-import type { JobPause } from "../../domain/suspend/suspension.ts";
+import { suspensionOf, type JobPause } from "../../domain/suspend/suspension.ts";
 import { shownJobTime } from "../time/local.ts";
 import { delayText, forecastsIn, type Forecast } from "./forecast.ts";
 import type { KnownJob } from "./job.ts";
@@ -13,7 +13,12 @@ import { startsAll } from "./prospect.ts";
 /** @param job as if it was suspended already */
 export function suspensionSentences(job: KnownJob): string[] {
   if (job.resumed.needsPerson) return openEndSentences(job);
-  return [heldSentence(job, job.from, job.resumed.at), ...startSentences(job, "on resume")];
+  const { from, resumed } = job;
+  return [
+    heldSentence(job, from, resumed.at),
+    ...missedSentences(job, from, resumed.at),
+    ...startSentences(job, "on resume"),
+  ];
 }
 
 /** For a pause that begins later. The runs before it decide what starts at its end, so only the rule is known. */
@@ -21,8 +26,26 @@ export function plannedSentences(job: KnownJob, { from, until }: JobPause): stri
   const rule = `On resume, ${missedRule(job.object.spec)}.`;
   const before = job.schedule.lastDue(job.from, from - 1) ?? job.from;
   if (until === Infinity) return [rule];
-  const isEmpty = job.schedule.lastDue(before, until - 1) === null;
-  return [heldSentence(job, before, until), ...(isEmpty ? [] : [rule])];
+  const last = job.schedule.lastDue(before, until - 1);
+  const end = suspensionOf(job.object, from, job.ledger)?.until ?? until;
+  const missed = missedSentences(job, before, end);
+  const isSaid = last === null || (missed.length > 0 && isTooLate(job, last, end));
+  return [heldSentence(job, before, until), ...missed, ...(isSaid ? [] : [rule])];
+}
+
+export const isTooLate = ({ object, schedule }: KnownJob, tick: number, at: number): boolean =>
+  schedule.dueAt(tick) + 1000 * (object.spec.startingDeadlineSeconds ?? Infinity) < at;
+
+/** Of the times after `from`: those that startingDeadlineSeconds drops at `end`, and whose work no later run does at once. */
+function missedSentences(job: KnownJob, from: number, end: number): string[] {
+  const { object, schedule } = job;
+  const { startingDeadlineSeconds: seconds, onResume } = object.spec;
+  if (seconds === undefined || onResume === "FromNow" || end === Infinity) return [];
+  const missed = rangeOf(schedule, from, schedule.lastDue(from, end - 1000 * seconds - 1) ?? from);
+  if (!missed || (!startsAll(job) && schedule.lastDue(missed.last, end) !== null)) return [];
+  return [
+    `${runsText(object, missed)} will be missed, because startingDeadlineSeconds (${seconds}) pass before the resume.`,
+  ];
 }
 
 /** Of the times after `from` that are due before `end`. */

@@ -11,6 +11,7 @@ import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { withoutUs } from "../advice/fleet.ts";
 import { underWay } from "../advice/move.ts";
 import { ownPauses } from "../facts/pauses.ts";
+import { deadlineSentences } from "../forecast/deadlines.ts";
 import type { Surroundings } from "../forecast/forecast.ts";
 import { plannedSentences, suspensionSentences } from "../forecast/resume.ts";
 import { commandFor } from "../text/reader.ts";
@@ -34,6 +35,7 @@ const wholeSecond = (ms: number): number => Math.floor(ms / 1000) * 1000;
 /**
  * Adds a pause beside those that the job has. One with the same note, and set in the same way, is the same pause: so a repeated command
  * changes nothing, and a later end replaces the earlier one.
+ * @param neighbors the jobs of its namespace, for the deadlines of those that wait for it
  * @throws Refusal
  */
 export function suspended(
@@ -41,6 +43,7 @@ export function suspended(
   wanted: WantedPause,
   now: number,
   around: Surroundings = {},
+  neighbors: readonly LockedCronJob[] = [],
 ): Change {
   const { name } = object.metadata;
   // The CronJob continues in a moment, whatever this reference says.
@@ -78,7 +81,7 @@ export function suspended(
   });
   const annotations = pauseAnnotation({ id: wanted.id, begins, ends });
   return {
-    text: suspendedText(changed(object, annotations), pause, now, around),
+    text: suspendedText(changed(object, annotations), pause, now, around, neighbors),
     body: { annotations },
   };
 }
@@ -89,6 +92,7 @@ function suspendedText(
   pause: JobPause,
   now: number,
   around: Surroundings,
+  neighbors: readonly LockedCronJob[],
 ): string {
   const isPlanned = pause.from > now;
   const { activeCount = 0, waiting = [] } = object.status ?? {};
@@ -104,5 +108,6 @@ function suspendedText(
     withoutUs(object),
   );
   const sentences = job && (isPlanned ? plannedSentences(job, pause) : suspensionSentences(job));
-  return [first, ...(sentences ?? [])].join("\n");
+  const deadlines = job ? deadlineSentences(job, pause, neighbors) : [];
+  return [first, ...(sentences ?? []), ...deadlines].join("\n");
 }

@@ -120,7 +120,7 @@ export function createUpstreams(
 }
 
 /**
- * What the jobs further down need of a job: its times, its place in the graph, the open times whose repair they advise, and the
+ * What the jobs further down need of a job: its times, its place in the graph, its pauses, the open times whose repair they advise, and the
  * requests that they may wait for. `jobWithComingRequest` reads the same facts of a request, and its wait has no timer.
  *
  * A request without `--downstream` counts too: a job that inherits its times accepts no backfill while an earlier job has still to
@@ -139,6 +139,7 @@ function shapeOf(
     asked?.map(({ id, downstream }) => [id, downstream]),
     requestsIn(ledger).map(({ id }) => id),
     ledger?.adoptsAfter,
+    ledger?.pauses,
   ]);
 }
 

@@ -17,7 +17,7 @@ interface Known extends Pick<Context, "jobs" | "ledgers" | "clusterPause"> {
 
 /** What the metrics say of the LockedCronJobs for which this replica ranks first. `--job-metrics` takes the first ones. */
 export function* jobFacts(
-  context: Pick<Context, "correctedClock" | "names">,
+  context: Pick<Context, "correctedClock" | "names" | "relations">,
   { watches, jobs, ledgers, members, clusterPause }: Known,
   schedules: ScheduleCache,
   hasPods: (key: Key) => boolean,
@@ -36,6 +36,7 @@ export function* jobFacts(
       jobs: known,
       hasPods: hasPods(key),
       clusterPause: clusterPause(),
+      upstream: context.relations?.upstreamOf(key),
       now: context.correctedClock.now(),
     };
     yield { ...here, ...extensions?.factsOf(key, here) };

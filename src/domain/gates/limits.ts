@@ -1,6 +1,7 @@
 /** Gates that skip a run because it is too late, whatever it has waited for. */
-import { Reason } from "../../api/reasons.ts";
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import { backlogOf, hasTime, hasAllTimes } from "../ledger/backlog.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { unitOf } from "../schedule/units.ts";
 import { isUnlimited } from "../ledger/ledger.ts";
 import { isStopped } from "../suspend/pause.ts";
@@ -36,9 +37,29 @@ export function deadline(run: Candidate, input: GateInput): Answer {
     return { is: "skip", reason: Reason.NotCaughtUp, message, since: onTime };
   }
   const seconds = owner.spec.startingDeadlineSeconds ?? 0;
-  const message = `startingDeadlineSeconds (${seconds}) had passed${and}`;
+  const isByPause = isDroppedByPause(run, last, input);
+  const reason = isByPause ? Reason.PausedTooLong : Reason.TooLate;
+  const message = `startingDeadlineSeconds (${seconds}) had passed${isByPause ? " during a pause" : and}`;
   const expired = due?.schedule.lastDue(due.from, now - seconds * 1000 - 1) ?? due?.latest;
-  return { is: "skip", reason: Reason.TooLate, message, since: last, tick: expired ?? tick };
+  return { is: "skip", reason, message, since: last, tick: expired ?? tick };
+}
+
+/** A deploy ends its pause within this time, ms. */
+const DEPLOY_MS = 3_600_000;
+
+/**
+ * Whether a pause has cost a run that it was only meant to delay. That is a pause with an end, or a deploy's from 01:59 to 02:05.
+ * Whoever suspends a job without an end, and resumes it after a week, has not wanted its runs.
+ * @param last when the run could have started at the latest
+ */
+function isDroppedByPause({ tick, due }: Candidate, last: number, input: GateInput): boolean {
+  const { owner, ledger, now } = input;
+  // The status may not tell of the resume yet.
+  const told = conditionOf(owner, ConditionType.Suspended);
+  if (told?.status !== "True" && !(Date.parse(told?.lastTransitionTime ?? "") > last)) return false;
+  if (ledger.suspendedUntil !== undefined) return ledger.suspendedUntil > last;
+  const isOnlyOne = due === undefined || due.schedule.next(due.from) === due.latest;
+  return isOnlyOne && ledger.lastLaunched !== undefined && now < dueAtOf(input, tick) + DEPLOY_MS;
 }
 
 /** Every run is to start, but only so many wait. The oldest ones are missed. */

@@ -46,6 +46,7 @@ export function kindOfMiss({ reason, job }: Miss, spec: LockedCronJobSpec): Miss
     case Reason.Superseded:
       return toleratedIf(job === undefined);
     case Reason.TooLate:
+    case Reason.PausedTooLong:
     case Reason.NotCaughtUp:
       return toleratedIf(hasLaterRuns(spec));
     case Reason.QueueFull:

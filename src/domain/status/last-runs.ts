@@ -145,8 +145,9 @@ export function missedAt(owner: LockedCronJob, now: number): number | undefined 
     if (kind === "lost" && now < at + LOST_RUN_MS) return true;
     // A later run is in another cluster.
     if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return false;
+    const outlastsResume = kind === "lost" || entry.reason === Reason.PausedTooLong;
     const isExpected =
-      resumedAt(owner) < (kind === "lost" ? Infinity : owner.status?.movedTimes ? at : tick);
+      resumedAt(owner) < (outlastsResume ? Infinity : owner.status?.movedTimes ? at : tick);
     return isExpected && tick > parseTime(lastScheduleTime) && at > parseTime(lastSuccessfulTime);
   });
   return missed && Date.parse(missed.time);

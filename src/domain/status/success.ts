@@ -2,7 +2,8 @@
  * The condition SuccessOverdue: scheduled times keep passing and no run succeeds, or a scheduled time has not succeeded within
  * spec.successDeadlineSeconds. The rule looks only at successes, so it needs no list of causes. Pure.
  *
- * The ledger keeps only ten runs. The stored status is the memory of this rule: since when the times count, and what is overdue.
+ * The ledger keeps only ten runs. The stored status is the memory of this rule: since when the times count, what is overdue, and
+ * where a pause has moved the deadline.
  */
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition, LockedCronJobStatus } from "../../api/types.ts";
@@ -29,6 +30,9 @@ import {
 } from "./last-runs.ts";
 import { isCountedActive, startOfActive } from "./active-start.ts";
 import { OVERDUE_MS, type RunFacts } from "./overdue.ts";
+import { endedPause, pausedStart, upstreamPausedUntil } from "./paused-start.ts";
+import { jobsBefore } from "../after/upstream.ts";
+import { lastStartOf } from "../gates/lateness.ts";
 import { isOfTrigger, jobsOfTriggers } from "../ledger/retries.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
 
@@ -55,7 +59,9 @@ interface KnownFacts extends Omit<RunFacts, "schedule"> {
 export function checkSuccess(facts: RunFacts): SuccessCheck {
   const { owner, ledger, schedule, now } = facts;
   const exemption = exemptionOf(facts);
-  if (exemption !== undefined) return exemption;
+  if (exemption !== undefined && !keepsDeadline(exemption, facts)) return exemption;
+  // A pause without an end puts the deadline aside. A deploy's pause is one, so the deadline has to outlast it.
+  if (exemption?.changesAt === Infinity) return { ...exemption, deadline: storedDeadline(facts) };
   // After an edit, only the next version of the ledger says from when the new schedule counts.
   const isKnown = schedule.ok && ledger?.schedule === specText(owner.spec);
   const known = isKnown ? { ...facts, ledger, schedule: schedule.schedule } : undefined;
@@ -67,6 +73,8 @@ export function checkSuccess(facts: RunFacts): SuccessCheck {
     const reason = Reason.SuccessDeadlineMissed;
     return { status: "True", reason, message, changesAt: Infinity, deadline };
   }
+  if (exemption !== undefined)
+    return { ...exemption, changesAt: Math.min(exemption.changesAt, deadlineAt), deadline };
   const overdueAt = known === undefined ? Infinity : successOverdueAt(known);
   if (overdueAt > now && !staysOverdue(facts)) {
     const message = "no success is overdue";
@@ -97,7 +105,8 @@ function exemptionOf({
   });
   const suspension = suspensionOf(owner, now, ledger);
   if (suspension !== undefined) {
-    return exempt(Reason.Suspended, "the job is suspended", suspension.until);
+    const until = clusterPause?.until === Infinity ? Infinity : suspension.until;
+    return exempt(Reason.Suspended, "the job is suspended", until);
   }
   if (clusterPause !== undefined) {
     return exempt(Reason.ClusterPaused, "the cluster is paused", clusterPause.until);
@@ -109,6 +118,10 @@ function exemptionOf({
   }
   return undefined;
 }
+
+/** In a fleet, other clusters go on during a pause, and watch the deadline. */
+const keepsDeadline = ({ reason }: SuccessCheck, { sharing }: RunFacts): boolean =>
+  sharing === undefined && (reason === Reason.Suspended || reason === Reason.ClusterPaused);
 
 /** When a suspension or a pause of the cluster has ended last, ms. The first status and a recovery look the same. */
 export function exemptUntil(facts: RunFacts): number | undefined {
@@ -143,7 +156,7 @@ function staysOverdue(facts: RunFacts): boolean {
 /** From when a success is overdue, ms. For a healthy job this is only when to look again, which needs one scheduled time. */
 function successOverdueAt(facts: KnownFacts): number {
   const { schedule } = facts;
-  const since = Math.max(lastSuccessOf(facts), expectedSince(facts));
+  const since = Math.max(lastSuccessOf(facts), expectedSince(facts), upstreamPausedUntil(facts));
   // An edit of a calendar may move a time to the future that has succeeded.
   const done = Math.max(
     schedule.isMoved ? newestSucceededTime(facts) : 0,
@@ -188,13 +201,48 @@ function nextDeadline(facts: KnownFacts): SuccessCheck["deadline"] {
   const allowedMs = successDeadlineSeconds * 1000;
   const tick = oldestWithoutSuccess(facts, allowedMs);
   if (tick === null) return undefined;
-  return { scheduledTime: rfc3339(tick), time: rfc3339(facts.schedule.movedAt(tick) + allowedMs) };
+  const start = Math.max(pausedStart(facts, tick), storedStart(facts, tick, allowedMs));
+  return { scheduledTime: rfc3339(tick), time: rfc3339(start + allowedMs) };
+}
+
+/**
+ * Where a pause that is over has moved the start, ms. That also holds for the later runs which have waited in it. If a pause until
+ * Friday is ended on Tuesday, the start is on Tuesday.
+ */
+function storedStart(facts: KnownFacts, tick: number, allowedMs: number): number {
+  const { metadata, status } = facts.owner;
+  const { scheduledTime, time } = status?.successDeadline ?? {};
+  if (parseTime(scheduledTime) > tick) return 0;
+  const start = Math.min(parseTime(time) - allowedMs, facts.now);
+  if (status?.observedGeneration === metadata.generation) return start;
+  // After an edit from five hours to one, the stored deadline looks like one that a pause has moved by four.
+  const told = conditionOf(facts.owner, ConditionType.SuccessOverdue);
+  const pausedUntil = told?.status === "Unknown" ? facts.now : parseTime(told?.lastTransitionTime);
+  const upstream = jobsBefore(facts.upstream).map(({ owner }) => resumedAt(owner));
+  return Math.min(start, Math.max(pausedUntil, ...upstream));
+}
+
+/**
+ * A job is resumed after a month. The deadline that passed meanwhile is of no use, and the runs that came due in the pause take its
+ * place, unless it is too late for them. undefined: no pause has just ended, or the stored deadline still counts.
+ */
+function firstAfterPause(facts: KnownFacts, succeeded: number): number | null | undefined {
+  const { owner, ledger, schedule, now } = facts;
+  const pause = endedPause(facts);
+  if (pause === undefined || parseTime(owner.status?.successDeadline?.time) > now) return undefined;
+  const from = Math.max(schedule.unmovedAt(pause.from), succeeded, ledger.anchor);
+  const latest = schedule.lastDue(inRhythm(ledger, schedule, from), now);
+  if (latest === null) return undefined;
+  const lastStart = lastStartOf({ owner, schedule: { ok: true, schedule } }, { tick: latest });
+  return timeAfter(lastStart < pause.until ? latest : from, facts);
 }
 
 function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | null {
   const { owner, ledger, schedule, now } = facts;
   const stored = parseTime(owner.status?.successDeadline?.scheduledTime);
   const succeeded = newestSucceededTime(facts);
+  const resumed = firstAfterPause(facts, succeeded);
+  if (resumed !== undefined) return resumed;
   // The stored time was not due yet, so no earlier one was open. An edit may have changed it.
   if (stored > succeeded && schedule.movedAt(stored) > now)
     return timeAfter(Math.max(schedule.unmovedAt(now), succeeded), facts);
@@ -214,7 +262,7 @@ function oldestWithoutSuccess(facts: KnownFacts, allowedMs: number): number | nu
 }
 
 /**
- * The newest scheduled time whose run has succeeded or that a person has closed, ms. A success without a line in this ledger, such as one in another cluster,
+ * The newest scheduled time whose run has succeeded or that a person has closed, also by onResume FromNow, ms. A success without a line in this ledger, such as one in another cluster,
  * has no known scheduled time. That success counts for each time before its end.
  */
 function newestSucceededTime(facts: KnownFacts): number {
@@ -226,7 +274,8 @@ function newestSucceededTime(facts: KnownFacts): number {
     .filter(
       (run) =>
         isDone({ state: stateOfLine(withConfirmation(owner, run)) }) ||
-        isSkippedByPerson(run.reason),
+        isSkippedByPerson(run.reason) ||
+        run.reason === Reason.Suspended,
     );
   const complete = ledger.runs.filter(
     ({ jobUID, manual }) =>

@@ -37,9 +37,15 @@ export function Suspend({ objects: opened, isBulk = false }: Props) {
   const [until, setUntil] = useState("");
   const [note, setNote] = useNote(`Suspend ${nameOf(objects)}`);
   const texts = { from: from || undefined, until: until || undefined };
+  const namespaces = Map.groupBy(
+    jobs.found.value.objects.values(),
+    (job) => job.metadata.namespace,
+  );
   const changeOf = (object: LockedCronJob, at = now.peek()) => {
     const window = readWindow(texts, clockOf(object, at), FIELDS);
-    return suspended(object, { ...window, note, isBulk, id }, at, surroundingsIn(cluster, object));
+    const wanted = { ...window, note, isBulk, id };
+    const neighbors = namespaces.get(object.metadata.namespace);
+    return suspended(object, wanted, at, surroundingsIn(cluster, object), neighbors);
   };
   const mistake = refusalOf(() => {
     const clocks = objects.map((object) => clockOf(object, now.peek()));

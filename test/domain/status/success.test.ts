@@ -285,16 +285,40 @@ describe("successDeadlineSeconds", () => {
   });
 
   it.each([
-    [3, LATE],
-    [5, FINE],
-  ])("after a suspension that ends %d hours after the time, gives %s", (hours, reason) => {
+    [3, [FINE, LATE]],
+    [5, [LATE, LATE]],
+    [25, [FINE, FINE]],
+  ])("after a suspension that ends %d hours after the start, gives %s", (hours, reasons) => {
     const job = daily();
     job.start(NOON);
     job.owner.spec.suspend = true;
     job.reasonAt(hour(1));
     job.owner.spec.suspend = false;
-    job.world.ledger.anchor = hour(hours);
-    expect([job.reasonAt(hour(hours)), job.reasonAt(hour(6))]).toEqual([FINE, reason]);
+    expect([job.reasonAt(hour(hours)), job.reasonAt(hour(hours + 3))]).toEqual(reasons);
+  });
+
+  it.each<[string, (job: History, until: number | undefined) => void]>([
+    ["spec.suspendUntil", (job, until) => (job.owner.spec.suspendUntil = at(until ?? hour(5)))],
+    ["the cluster", (job, until) => (job.world.more = until ? { clusterPause: { until } } : {})],
+  ])("counts from the end of a pause of %s in which the run comes due", (_, pause) => {
+    const job = daily();
+    pause(job, hour(5));
+    job.reasonAt(hour(-0.2));
+    expect(job.owner.status?.successDeadline?.time).toBe(at(hour(9)));
+    expect(job.reasonAt(hour(4.5))).not.toBe(LATE);
+    pause(job, undefined);
+    job.world.ledger.suspendedUntil = hour(5);
+    job.start(NOON, hour(5) + 2_000);
+    expect([job.reasonAt(hour(9) - 1), job.reasonAt(hour(9))]).toEqual([FINE, LATE]);
+  });
+
+  it("takes a shorter deadline at once", () => {
+    const job = daily();
+    job.start(NOON);
+    job.owner.spec.successDeadlineSeconds = 3_600;
+    job.owner.metadata.generation = 7;
+    expect(job.reasonAt(hour(2))).toBe(LATE);
+    expect(job.owner.status?.successDeadline?.time).toBe(at(hour(1)));
   });
 
   it("is met by a success in another cluster", () => {

@@ -16,7 +16,7 @@ import type { Cluster } from "../../cluster/cluster.ts";
 import { forEachJob } from "../../cluster/each.ts";
 import { warnIfUnheard } from "../../cluster/presence.ts";
 import { readSelected, select } from "../../cluster/selection.ts";
-import { readSurroundings } from "../../cluster/surroundings.ts";
+import { namespaceReader, readSurroundings } from "../../cluster/surroundings.ts";
 import { writeAsked } from "../../cluster/write.ts";
 import { quote, type Call, type ExitCode, type Io } from "../../framework/command.ts";
 import { awaitQuiet } from "./wait.ts";
@@ -54,11 +54,14 @@ export async function suspendJobs(cluster: Cluster, call: Call, io: Io): Promise
     values,
     jobs.map(({ object }) => clockOf(object, now)),
   );
+  const jobsIn = namespaceReader(cluster.client);
   const results = await forEachJob(cluster, io, { ...chosen, jobs }, async (job, own) => {
     const object = await readCurrent(cluster.client, job.object, now);
     const window = readWindow(values, clockOf(object, now));
     const wanted = { ...window, note: values.note, isBulk, id: randomUUID() };
-    const change = suspended(object, wanted, now, await readSurroundings(cluster.client, object));
+    const around = await readSurroundings(cluster.client, object);
+    const neighbors = window.until === Infinity ? [] : await jobsIn(object.metadata.namespace);
+    const change = suspended(object, wanted, now, around, neighbors);
     await write(cluster, call, own, { ...change, object });
     return { object, window, text: change.text, isNew: change.body !== undefined };
   });
