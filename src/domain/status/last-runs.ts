@@ -7,7 +7,7 @@ import type { LockedCronJob, LockedCronJobStatus } from "../../api/types.ts";
 import { confirmedJobs, withConfirmation } from "../history/doubt.ts";
 import { kindOfMiss, LOST_RUN_MS } from "../ledger/misses.ts";
 import { countsForHealth } from "../ledger/health.ts";
-import { endOf } from "../ledger/lines.ts";
+import { endOf, hasStarted, isResolution } from "../ledger/lines.ts";
 import { type PastRun, resultsIn } from "../formats/past-run.ts";
 import { needsEachTime } from "../ledger/open-times.ts";
 import { isCreatedByOthers, providerOf } from "../job/provider.ts";
@@ -47,17 +47,27 @@ export function lastSuccessOf(facts: Facts): number {
       job.ownerUid === owner.metadata.uid && job.manual?.kind !== "trigger" && provesSuccess(job),
   );
   const told = parseTime(owner.status?.lastSuccessfulTime);
-  const confirmed = resultsIn(ledger?.past)
+  const past = resultsIn(ledger?.past);
+  const confirmed = past
     .filter(
       (run) => stateOfLine(withConfirmation(owner, run)) === "Confirmed" && isCounted(facts, run),
     )
-    .map(endOf);
+    .map((run) => endOfConfirmed(run, past));
   return Math.max(
     ledger?.lastSuccess ?? 0,
     told,
     ...confirmed,
     ...its.map((job) => job.finishedAt ?? 0),
   );
+}
+
+/** The line of a confirmation has the moment of the person's word. The work is as old as the run, or as its time if no Job is known. */
+function endOfConfirmed(line: PastRun, past: readonly PastRun[]): number {
+  if (!isResolution(line)) return endOf(line);
+  const run = past.findLast(
+    (one) => one.tick === line.tick && hasStarted(one) && !isResolution(one),
+  );
+  return Math.min(endOf(line), run === undefined ? line.tick : endOf(run));
 }
 
 /** Whether an instant is after a time of the status, which has whole seconds. */
@@ -71,7 +81,7 @@ export const isCountedEnd = ({
 }: Pick<DecisionRecord, "outcome" | "reason">): boolean =>
   outcome !== undefined && reason !== Reason.UnknownWork;
 
-/** How the newest run that had a Job has ended. */
+/** How the newest run that had a Job has ended. A failure that a person has confirmed is a success. */
 export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
   const stored = owner.status ?? {};
   if (ledger === undefined) return stored.lastResult;
@@ -86,7 +96,12 @@ export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["las
     isNewerThan(lastFailure, stored.lastFailureTime);
   if (stored.lastResult === "Stopped" && !hasNewResult) return "Stopped";
   if (endedAt === 0) return undefined;
-  return consecutiveFailures > 0 || lastFailure > lastSuccess ? "Failed" : "Succeeded";
+  // A confirmation leaves the ledger's last success alone, and its entry is pushed out like that of a stop.
+  const isConfirmed = hasNewResult
+    ? newest?.reason === Reason.Confirmed
+    : stored.lastResult === "Succeeded";
+  const hasFailed = consecutiveFailures > 0 || (lastFailure > lastSuccess && !isConfirmed);
+  return hasFailed ? "Failed" : "Succeeded";
 }
 
 /** The longest of the last successful runs. Ten skipped times push all of them out of the ledger, so the status keeps it. */
