@@ -216,7 +216,7 @@ function openTimesField(): Field {
         ends,
       ),
       unknownSpan: object(
-        "The oldest range that is in doubt, because no record tells how often it was done, until it is confirmed.",
+        "The oldest range that is in doubt, because no record tells how often it was done, until it is confirmed. The range before the oldest record does not count.",
         ends,
       ),
     },

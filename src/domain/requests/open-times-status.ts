@@ -13,6 +13,7 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { countOf, lastOf, openAt, withoutSpan } from "../ledger/open-times.ts";
 import type { OpenRange, SharedTimes } from "../formats/open-times.ts";
 import { voidSkips } from "../periods/open-times/skips.ts";
+import { unknownSinceRecords } from "../periods/old-doubt.ts";
 import { openOrAtWork } from "../periods/coverage.ts";
 
 /** The status has only the newest ranges, because each change of the status carries them all. */
@@ -57,7 +58,7 @@ function oldestUnaskedRepetition(again: readonly RepeatedSpan[]): TimeSpan | und
   return oldest && merged(again).find((span) => contains(span, oldest));
 }
 
-/** The oldest span that the proof shows as unknown. An open time and an active run have their own advice. */
+/** The oldest of these unknown spans. An open time and an active run have their own advice. */
 function oldestUnknownSpan(ledger: Ledger, unknown: readonly TimeSpan[]): TimeSpan | undefined {
   const others = openOrAtWork(ledger);
   return unknown.flatMap((span) => without(span, others))[0];
@@ -97,7 +98,7 @@ export function openTimesStatus(ledger: Ledger): OpenTimesStatus | undefined {
       count: unknown.count,
     },
     repeated: shownSpan(done?.again && oldestUnaskedRepetition(done.again)),
-    unknownSpan: shownSpan(done?.unknown && oldestUnknownSpan(ledger, done.unknown)),
+    unknownSpan: shownSpan(done?.unknown && oldestUnknownSpan(ledger, unknownSinceRecords(done))),
   });
 }
 
