@@ -2815,7 +2815,7 @@ spec:
            name: {description: The name of the CronJob., type: string, maxLength: 52, pattern: "^[a-z0-9]([-a-z0-9.]*[a-z0-9])?$"}
            fallback: {description: "Lets the CronJob controller start the runs while the operator is down, unless that would break a rule such as a mutex, or the template names a LOCKEDCRON_ variable. Default: false.", type: boolean}
          successfulJobsHistoryLimit: {description: "How many successful Jobs to keep. Older ones are deleted, and their pods and logs with them. Default: 3.", type: integer, format: int32, minimum: 0}
-         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Unless it is 0, the first and the last nine Jobs of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused. Default: 1.", type: integer, format: int32, minimum: 0}
+         failedJobsHistoryLimit: {description: "How many failed Jobs to keep. Older ones are deleted, and their pods and logs with them. Unless it is 0, the first and the last nine Jobs of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused. Failed Jobs are also deleted when an automatic retry of their run succeeds, and at most an hour after a retry or a backfill of a person has. Default: 1.", type: integer, format: int32, minimum: 0}
          heartbeat: {description: "Set it to true to report each run to the monitoring service that your administrator has chosen. It hears when a run starts, succeeds, fails or is missed. It can also alert you when it hears nothing. Default: false.", type: boolean}
          lock:
           description: How a run excludes other runs. A change applies from the next run on.
@@ -3106,7 +3106,7 @@ spec:
              from: {description: Where it begins., type: string, format: date-time}
              to: {description: Where it ends., type: string, format: date-time}
            unknownSpan:
-            description: The oldest range that is in doubt, because no record tells how often it was done, until it is confirmed.
+            description: The oldest range that is in doubt, because no record tells how often it was done, until it is confirmed. The range before the oldest record does not count.
             type: object
             required: [from, to]
             properties:

@@ -83,7 +83,7 @@ export const JOB_FIELDS = {
   failedJobsHistoryLimit: jobsToKeep(
     "failed",
     IMPLIED.failedJobsHistoryLimit,
-    " Unless it is 0, the first and the last nine Jobs of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused.",
+    " Unless it is 0, the first and the last nine Jobs of the newest failed run stay too. They count against quotas, so they are deleted when a new Job is refused. Failed Jobs are also deleted when an automatic retry of their run succeeds, and at most an hour after a retry or a backfill of a person has.",
   ),
 
   heartbeat: ownField({

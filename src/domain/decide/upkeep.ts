@@ -3,13 +3,14 @@
  * They come when there is nothing else to do, and mostly the first replica in rank takes them.
  */
 import { Reason } from "../../api/reasons.ts";
+import { repairedAt } from "../history/repaired-jobs.ts";
 import { keptJobs, triesOf } from "../history/tries.ts";
 import { mustStay } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { migration } from "./migrate.ts";
 import { lookAtPods } from "./rescue.ts";
 import { isGone, ledgerOf, type DecisionInput, type Snapshot } from "./types.ts";
-import { hasWaited, lookSoon } from "./timing.ts";
+import { hasWaited, isTime, lookSoon } from "./timing.ts";
 import type { Decision } from "./steps.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { JobView } from "../job/job.ts";
@@ -32,11 +33,18 @@ function migrateLater(input: DecisionInput): Decision | undefined {
   return step && hasWaited(input, "migration", MIGRATION_DELAY_MS) ? step : undefined;
 }
 
-function pruneHistory(input: Snapshot): Decision | undefined {
-  if (input.owner === undefined || input.ledger.state !== "present") return undefined;
-  const jobs = beyondHistory(input.owner, input.ledger.ledger, input.jobs);
+function pruneHistory(input: DecisionInput): Decision | undefined {
+  const { owner } = input;
+  if (owner === undefined || input.ledger.state !== "present") return undefined;
+  const { ledger } = input.ledger;
+  const repaired = historyOf(owner, ledger, input.jobs, "Failed").filter((job) =>
+    isTime(input, repairedAt(owner.metadata.name, ledger, job)),
+  );
+  // The failed Job of a run that is still open stays, if that of a repaired one makes room.
+  const others = input.jobs.filter((job) => !repaired.includes(job));
+  const jobs = [...repaired, ...beyondHistory(owner, ledger, others)];
   if (jobs.length === 0) return undefined;
-  const message = `${jobs.length} finished Jobs are beyond the history limits`;
+  const message = `${jobs.length} finished Jobs are beyond the history limits, or their run has succeeded since`;
   return { do: "prune", jobs, reason: Reason.JobFinished, message };
 }
 
@@ -49,27 +57,32 @@ function releaseLedger(input: Snapshot): Decision | undefined {
   return { do: "releaseLedger", reason: Reason.FinalizerPending, message };
 }
 
-/**
- * The finished Jobs beyond the history limits; the first to start comes first. A Job that still has a run in the ledger, or the
- * launch finalizer, is not history yet.
- */
+/** The finished Jobs with this outcome. A Job that still has a run in the ledger, or the launch finalizer, is not history yet. */
+const historyOf = (
+  owner: LockedCronJob,
+  { runs }: Ledger,
+  jobs: readonly JobView[],
+  outcome: JobView["outcome"],
+): JobView[] =>
+  jobs.filter(
+    (job) =>
+      job.outcome === outcome &&
+      job.ownerUid === owner.metadata.uid &&
+      !job.deleting &&
+      !job.hasLaunchFinalizer &&
+      !runs.some(({ jobName }) => jobName === job.name),
+  );
+
+/** The finished Jobs beyond the history limits; the first to start comes first. */
 export function beyondHistory(
   owner: LockedCronJob,
   ledger: Ledger,
   jobs: readonly JobView[],
 ): JobView[] {
-  const open = new Set(ledger.runs.map((run) => run.jobName));
   // Earlier tries stay for their logs, but must not use up a quota of Jobs that a run needs.
   const isRefused = ledger.runs.some(({ refusal }) => refusal !== undefined);
   const beyondLimit = (outcome: JobView["outcome"], limit: number): JobView[] => {
-    const finished = jobs.filter(
-      (j) =>
-        j.outcome === outcome &&
-        j.ownerUid === owner.metadata.uid &&
-        !j.deleting &&
-        !j.hasLaunchFinalizer &&
-        !open.has(j.name),
-    );
+    const finished = historyOf(owner, ledger, jobs, outcome);
     if (finished.length <= limit) return [];
     const all = finished
       .toSorted((a, b) => a.startedAt - b.startedAt || a.name.localeCompare(b.name))
