@@ -57,7 +57,7 @@ export const LATE: Rows = {
     "To start late runs, set `catchUp.policy: Latest`.",
   ],
   PausedTooLong: [
-    "Its `startingDeadlineSeconds` passed during a pause that had an end, or that was resumed within an hour.",
+    "Its `startingDeadlineSeconds` passed during a pause.",
     "Retry the run if its work is needed. To let runs start after a pause, raise `startingDeadlineSeconds`.",
   ],
   QueueFull: [

@@ -75,7 +75,8 @@ describe.concurrent("--wait has the result of the run", () => {
       const step = () => command(`trigger ${user} --wait --id=build`, user);
       const [first] = await Promise.all([step(), failOnce(user)]);
       expect([first, await step()]).toMatchObject([BY_SECOND_TRY, BY_SECOND_TRY]);
-      expect(await jobsOf(user)).toHaveLength(2);
+      const { out } = await command(`history ${user} -o json`);
+      expect(JSON.parse(out)).toHaveLength(2);
     },
   );
 

@@ -155,7 +155,10 @@ describe.each(recordings())("what $release has stored", (stored) => {
         template: undefined,
         ledgerTrouble: undefined,
       });
-      expect(again).toMatchObject({ ...facts, ...(facts.lock && { lock: held }) });
+      // Releases up to 0.5.0 take the moment of a confirmation for the last success.
+      const isConfirmed = ["open-times", "confirmed-span"].includes(name);
+      const success = isConfirmed && { lastSuccessfulTime: expect.any(String) as string };
+      expect(again).toMatchObject({ ...facts, ...success, ...(facts.lock && { lock: held }) });
     },
   );
 

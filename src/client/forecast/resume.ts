@@ -13,12 +13,7 @@ import { startsAll } from "./prospect.ts";
 /** @param job as if it was suspended already */
 export function suspensionSentences(job: KnownJob): string[] {
   if (job.resumed.needsPerson) return openEndSentences(job);
-  const { from, resumed } = job;
-  return [
-    heldSentence(job, from, resumed.at),
-    ...missedSentences(job, from, resumed.at),
-    ...startSentences(job, "on resume"),
-  ];
+  return [heldSentence(job, job.from, job.resumed.at), ...startSentences(job, "on resume")];
 }
 
 /** For a pause that begins later. The runs before it decide what starts at its end, so only the rule is known. */

@@ -77,7 +77,7 @@ describe("a suspended Job", () => {
 
   it.each([
     ["no run waits", NOON + MINUTE, "JobSuspended", {}],
-    ["it has only manual runs", NOON + MINUTE, "NeverFires", { schedule: "0 0 31 2 *" }],
+    ["it has only manual runs", NOON + MINUTE, "OnRequest", { schedule: "0 0 31 2 *" }],
     ["a run waits behind it", NOON + HOUR + MINUTE, "JobAlreadyActive", {}],
   ])("is named in Ready, which stays true, when %s", (_, now, reason, spec) => {
     const ledger = aLedger({ lastTick: NOON, runs: [unlimited] });

@@ -16,6 +16,7 @@ function isAskedFor(job: Model, entry: Entry): boolean {
     case "Superseded":
       return rules.catchUp !== "All" && !isManual(entry);
     case "TooLate":
+    case "PausedTooLong":
     case "NotCaughtUp":
       return hasDeadline && rules.times !== "at";
     case "QueueFull":

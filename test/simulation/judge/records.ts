@@ -77,6 +77,8 @@ function isTrue(m: Model, due: Due, { at, reason }: Entry): boolean {
   switch (reason) {
     case "TooLate":
       return at > time + deadlineSeconds * 1000;
+    case "PausedTooLong":
+      return at > time + deadlineSeconds * 1000 && liesInPause(m, { time, at });
     case "NotCaughtUp":
       return catchUp === "None" && at > time + 60_000;
     case "Superseded":

@@ -15,7 +15,10 @@ it("the runs that are older than the records of an upgrade fail the proof, and a
     });
     await w.until("12:17:30");
     expect(JSON.parse(w.ledgerText("backup")).openTimes.done.unknown).toHaveLength(1);
-    expect(await w.run("history backup --periods --check")).toMatchObject({ code: 1 });
+    const proof = await w.run(
+      "history backup --periods --check --from 2027-01-14T12:01:00Z --to 2027-01-14T12:17:00Z",
+    );
+    expect(proof).toMatchObject({ code: 1 });
     expect(w.get("backup").status!.openTimes).not.toHaveProperty("unknownSpan");
     expect(await listedProblem(w)).toBeUndefined();
   }));

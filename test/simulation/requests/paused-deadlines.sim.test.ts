@@ -140,21 +140,21 @@ describe("a run whose startingDeadlineSeconds pass during a pause", () => {
   const dump = (schedule: string) => ({
     dump: { schedule, concurrencyPolicy: "Forbid", startingDeadlineSeconds: 30 },
   });
-  const MISSED = "The run of 2027-01-14T12:02:00Z will be missed";
 
-  it.each(["--from 12:01 --until 12:03", "--until 12:03"])(
-    "is named by suspend %s, and is missed until it is retried",
-    (window) =>
-      withJobs(dump("2 * * * *"), async (w) => {
-        expect(await w.ask(`suspend dump ${window}`)).toContain(MISSED);
-        await w.until("12:04:00");
-        expect(problems(w, "dump")).toEqual(["Missed"]);
-        expect(gaugeOf(w, "dump", "missed_timestamp_seconds")).toBeDefined();
-        expect(await w.ask("history dump")).toContain("PausedTooLong");
-        await askAt(w, "12:04:10", "retry dump --run 12:02 --yes");
-        await w.wait();
-        expect([w.times("dump"), problems(w, "dump")]).toEqual([["12:02"], []]);
-      }),
+  it.each([
+    ["--from 12:01 --until 12:03", "The run of 2027-01-14T12:02:00Z will be missed"],
+    ["--until 12:03", "12:02:00Z falls into the suspension.\nNo missed run starts"],
+  ])("is named by suspend %s, and is missed until it is retried", (window, said) =>
+    withJobs(dump("2 * * * *"), async (w) => {
+      expect(await w.ask(`suspend dump ${window}`)).toContain(said);
+      await w.until("12:04:00");
+      expect(problems(w, "dump")).toEqual(["Missed"]);
+      expect(gaugeOf(w, "dump", "missed_timestamp_seconds")).toBeDefined();
+      expect(await w.ask("history dump")).toContain("PausedTooLong");
+      await askAt(w, "12:04:10", "retry dump --run 12:02 --yes");
+      await w.wait();
+      expect([w.times("dump"), problems(w, "dump")]).toEqual([["12:02"], []]);
+    }),
   );
 
   it("is not named if a later run starts on resume", () =>
