@@ -118,6 +118,7 @@ function runOf(scene: Scene, name: string, job: string) {
   return {
     scene,
     name,
+    jobName: job,
     kubectl,
     edit: (spec: object) =>
       kubectl("patch", "lockedcronjob", name, "--type=merge", "-p", JSON.stringify({ spec })),
@@ -262,6 +263,24 @@ async function disrupt(run: Run, ending: Ending, disruption: Disruption): Promis
   scene.replicas.push(await scene.start("successor"));
 }
 
+/** The success of a retry deletes the failed Job and its pods. */
+async function reportBeforePruning(run: Run): Promise<string> {
+  const { scene, name, jobName } = run;
+  const [pods, job] = [run.pods(), await run.job()];
+  if (job !== undefined) return reportOf(job, pods);
+  const deleted = await until("the deletion is seen", () => scene.deletedJob(jobName));
+  const deletedAt = Number(deleted.metadata.resourceVersion);
+  const retriedAt = scene.runs(name)[1]?.begunAt ?? Infinity;
+  if (deletedAt < retriedAt) return reportOf(undefined, run.pods());
+  const before = scene
+    .pods(name)
+    .filter((pod) => pod.job === jobName)
+    .map(({ versions }) =>
+      versions.findLast((pod) => Number(pod.metadata.resourceVersion) < deletedAt)!,
+    );
+  return reportOf(deleted, before as Pod[]);
+}
+
 async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> {
   const run = runOf(scene, name, (await scene.beginOnce(manifestOf(name, ending))).run.jobName);
   if (ending.disruption !== undefined) await disrupt(run, ending, ending.disruption);
@@ -287,7 +306,7 @@ async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> 
     expect((await shown("history")).match(/MayHaveFinished/g)).toHaveLength(1);
   }
   return {
-    kubernetes: reportOf(await run.job(), run.pods()),
+    kubernetes: await reportBeforePruning(run),
     finished: await run.count("finished"),
     jobs: new Set(scene.pods(name).map(({ job }) => job)).size,
     isInDoubt,

@@ -1,4 +1,5 @@
 /** What has been seen of a namespace: every version of its pods, Jobs, ledgers and fences, from now on. */
+import type { Job } from "../../src/api/types.ts";
 import { NAME_LABEL } from "../../src/api/names.ts";
 import type { KubeObject } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
@@ -27,6 +28,8 @@ export interface SeenPod {
   job: string;
   /** As last seen. */
   object: Pod;
+  /** Oldest first. */
+  versions: Pod[];
   /** resourceVersion at which it was first seen to run; at which it was terminal or gone. */
   ranAt?: number;
   goneAt?: number;
@@ -49,6 +52,8 @@ export interface Seen extends AsyncDisposable {
   runs(name: string): SeenRun[];
   /** When a Job was seen to be terminal or gone, wall clock ms. */
   jobOver(job: string): number | undefined;
+  /** The last version of a Job that is gone, with the resourceVersion of its deletion. */
+  deletedJob(job: string): Job | undefined;
   /** Whom the fence of each mutex names now. */
   fences: ReadonlyMap<string, string | undefined>;
   /** resourceVersions before which a version may have been missed: the API server had forgotten it. */
@@ -61,14 +66,16 @@ export async function openSeen(client: KubeClient, namespace: string): Promise<S
   const pods = new Map<string, SeenPod>();
   const runs = new Map<string, SeenRun>();
   const jobsOver = new Map<string, number>();
+  const deletedJobs = new Map<string, Job>();
   const fences = new Map<string, string | undefined>();
   const streams = [
     await openStream(client, podType, namespace, (change, pod) => {
       const { uid, labels = {}, resourceVersion } = pod.metadata;
       if (labels[NAME_LABEL] === undefined) return;
       const job = labels["batch.kubernetes.io/job-name"] ?? "";
-      const seen = pods.get(uid) ?? { name: labels[NAME_LABEL], job, object: pod };
+      const seen = pods.get(uid) ?? { name: labels[NAME_LABEL], job, object: pod, versions: [] };
       seen.object = pod;
+      seen.versions.push(pod);
       const { phase } = pod.status ?? {};
       if (phase === "Running") seen.ranAt ??= Number(resourceVersion);
       const terminal = phase === "Succeeded" || phase === "Failed";
@@ -78,7 +85,9 @@ export async function openSeen(client: KubeClient, namespace: string): Promise<S
       }
       pods.set(uid, seen);
     }),
-    await openStream(client, resources.jobs, namespace, (change, { metadata, status }) => {
+    await openStream(client, resources.jobs, namespace, (change, job) => {
+      const { metadata, status } = job;
+      if (change === "DELETED") deletedJobs.set(metadata.name, job);
       const terminal = status?.conditions?.some(
         (c) => c.status === "True" && (c.type === "Complete" || c.type === "Failed"),
       );
@@ -113,6 +122,7 @@ export async function openSeen(client: KubeClient, namespace: string): Promise<S
     pods: (name) => [...pods.values()].filter((pod) => pod.name === name),
     runs: (name) => [...runs.values()].filter((run) => run.name === name),
     jobOver: (job) => jobsOver.get(job),
+    deletedJob: (job) => deletedJobs.get(job),
     fences,
     gaps: () => streams.flatMap((stream) => stream.gaps()),
     async [Symbol.asyncDispose]() {

@@ -90,6 +90,20 @@ async function play(ending: Ending): Promise<Shown> {
   const only = (plural: string) => [...api.table(plural).objects.values()][0]!;
   const pods = new Map<string, Pod>();
   api.on<Pod>("pods", ({ after }) => after && pods.set(after.metadata.uid, after));
+  function report(): string {
+    const name = seen.subjects[0]!.runs[0]!.job;
+    const own = [...pods.values()].filter(
+      (pod) => pod.metadata.ownerReferences?.[0]?.name === name,
+    );
+    const key = { ...only("lockedcronjobs").metadata, name };
+    return reportOf(api.find("jobs", key) as Job | undefined, own);
+  }
+  // The success of a retry deletes the failed Job.
+  let beforePruning: string | undefined;
+  api.on<Job>("jobs", ({ after }) => {
+    const isRetry = after?.metadata.name !== seen.subjects[0]?.runs[0]?.job;
+    if (isRetry && after?.status?.succeeded) beforePruning ??= report();
+  });
 
   for (const slot of ending.outage ? [0] : [0, 1]) replicas.start(slot);
   time.after(CREATED_MS, () => people.create(job));
@@ -105,11 +119,9 @@ async function play(ending: Ending): Promise<Shown> {
   giveBack();
 
   const { runs } = seen.subjects[0]!;
-  const name = runs[0]!.job;
   const object = only("lockedcronjobs") as LockedCronJob;
-  const own = [...pods.values()].filter((pod) => pod.metadata.ownerReferences?.[0]?.name === name);
   return {
-    kubernetes: reportOf(api.find("jobs", { ...object.metadata, name }) as Job | undefined, own),
+    kubernetes: beforePruning ?? report(),
     finished: stage.programs.filter(({ what }) => what === "finished").length,
     jobs: runs.length,
     isInDoubt: problemOf(object, time.now) === "MayHaveFinished",
