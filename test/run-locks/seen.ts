@@ -1,7 +1,6 @@
 /** What has been seen of a namespace: every version of its pods, Jobs, ledgers and fences, from now on. */
-import type { Job } from "../../src/api/types.ts";
 import { NAME_LABEL } from "../../src/api/names.ts";
-import type { KubeObject } from "../../src/api/types.ts";
+import type { Job, KubeObject } from "../../src/api/types.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { parseLedger } from "../../src/domain/formats/ledger-json.ts";
 import { isOver } from "../../src/domain/ledger/ledger.ts";

@@ -39,5 +39,9 @@ export function namespaceReader(
       ({ items }) => items.map((item) => withReference(item)),
       () => [],
     );
-  return (namespace) => lists.getOrInsertComputed(namespace, read);
+  return (namespace) => {
+    const list = lists.get(namespace) ?? read(namespace);
+    lists.set(namespace, list);
+    return list;
+  };
 }

@@ -87,9 +87,12 @@ export function pausedStart(facts: Facts, tick: number): number {
       const needed = other?.times.lastFire(0, other.times.unmovedAt(due)) ?? undefined;
       return other && needed !== undefined ? { name, other, needed } : [];
     });
-    const starts = needs.map(({ name, other, needed }) =>
-      known.getOrInsertComputed(`${name} ${needed}`, () => startOf(other, needed)),
-    );
+    const starts = needs.map(({ name, other, needed }) => {
+      const key = `${name} ${needed}`;
+      const found = known.get(key) ?? startOf(other, needed);
+      known.set(key, found);
+      return found;
+    });
     const start = Math.max(due, ...starts);
     const wantedAt = Math.max(start, times.dueAt(time));
     const pause = (wantedAt <= now && ended) || pauseAt(job, Math.max(wantedAt, now), facts);
