@@ -133,7 +133,7 @@ export const JOB_GAUGES: readonly JobGauge[] = [
   },
   {
     name: "missed_timestamp_seconds",
-    help: "When a run was missed, until a later run starts. If the job's own spec did not ask for that: for at least an hour, or until that run is retried. Runs that you skipped by `concurrencyPolicy`, `suspend` or a new schedule do not count.",
+    help: "When a run was missed, until a later run starts. If the job's own spec did not ask for that: for at least an hour, or until that run is retried. Runs that you skipped by `concurrencyPolicy`, a suspension without an end or a new schedule do not count.",
     of: (job) => seconds(missedAt(job.owner, job.now)),
   },
   {
@@ -192,12 +192,14 @@ interface Judged {
 /** A scrape asks for all gauges of one job in turn, and most of them need this. */
 const judgements = new WeakMap<JobFacts, Judged>();
 
-const judged = (job: JobFacts): Judged => judgements.getOrInsertComputed(job, judge);
-
-function judge(job: JobFacts): Judged {
+function judged(job: JobFacts): Judged {
+  const known = judgements.get(job);
+  if (known !== undefined) return known;
   const next = nextOrOverdue(job);
   const dueSince = next !== undefined && next + OVERDUE_MS < job.now ? next : undefined;
-  return { next, problems: findProblems(job.owner, { now: job.now, dueSince }) };
+  const found = { next, problems: findProblems(job.owner, { now: job.now, dueSince }) };
+  judgements.set(job, found);
+  return found;
 }
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {

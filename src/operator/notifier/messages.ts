@@ -39,7 +39,8 @@ export function hasHeartbeat(
   { what, run, at }: Pick<Notice, "what" | "run" | "at">,
 ): boolean {
   if (!countsForHealth({ owner, ledger: undefined, schedule: undefined }, run)) return false;
-  if (what === "Missed" && run.tick <= resumedAt(owner)) return false;
+  if (what === "Missed" && run.reason !== Reason.PausedTooLong && run.tick <= resumedAt(owner))
+    return false;
   if (what === "Skipped" || UNWANTED.includes(run.reason)) return false;
   if (what === "Missed" && kindOfMiss(run, owner.spec) === "wanted") return false;
   return Object.hasOwn(STATES, what) || needsPersonAt(owner, at);
