@@ -151,6 +151,7 @@ export function nodeLostAt(pod: DetailedPod): number | undefined {
 
 /** The API server writes this reason for kubectl drain, cluster-autoscaler and Karpenter alike. Histories store it as an exitReason. */
 export const API_EVICTION = "EvictionByEvictionAPI";
+export const PREEMPTION = "PreemptionByScheduler";
 
 /** Whether the eviction API has stopped a container that ended at this time. A drain also marks pods that had failed before it. */
 export function isEvictedByApi({ metadata, status = {} }: DetailedPod, endedAt: string): boolean {
@@ -165,7 +166,7 @@ export function isEvictedByApi({ metadata, status = {} }: DetailedPod, endedAt: 
 /** By the reason of the condition DisruptionTarget. The others have a message that people understand. */
 const EVICTIONS: Readonly<Record<string, string>> = {
   [API_EVICTION]: "was evicted, for example by kubectl drain or an autoscaler",
-  PreemptionByScheduler: "was preempted by a pod with a higher priority",
+  [PREEMPTION]: "was preempted by a pod with a higher priority",
 };
 
 /** That Kubernetes has ended this pod, and why. */
