@@ -14,7 +14,7 @@ export const LATE: Rows = {
   ],
   BackfillCancelled: [
     "Its request was cancelled before all its runs had started.",
-    "If the runs are still needed, the message has the command that starts them. It also says who cancelled it. A deploy that removes the annotation `backfill` does that, too.",
+    "If the runs are still needed, backfill those that the message names. It also says who cancelled the request. A deploy that removes the annotation `backfill` does that, too.",
   ],
   CatchUpLimit: [
     "More runs were late than `catchUp.limit` allows. The oldest do not start.",

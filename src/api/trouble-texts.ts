@@ -82,7 +82,7 @@ export const TROUBLE: Rows = {
   ],
   ClusterSilent: [
     "Another cluster of the fleet has the newest run, and sends no heartbeat. The next run waits for it, so that nothing runs twice.",
-    "Repair the connection of that cluster. If it is lost for good, run the command of the message.",
+    "Repair the connection of that cluster. If it is lost for good, run `lockedcron fleet drain CLUSTER --lost`.",
   ],
   ClusterStuck: [
     "Another cluster of the fleet owns the job, and cannot continue. The next run waits for it, so that nothing runs twice.",
@@ -154,7 +154,7 @@ export const TROUBLE: Rows = {
     "Check the clocks of the nodes, and who else writes to this Redis.",
   ],
   MayHaveFinished: [
-    "Its work may be done although its Job failed. The run is in doubt, so it is not repeated automatically.",
+    "Its work may be done, but the end of its pod does not prove that. The run is in doubt, so it is not repeated automatically.",
     "Check its results, and [confirm or retry it](../on-call.md#lockedcronjobmayhavefinished).",
   ],
   MayHaveRun: [
@@ -215,11 +215,11 @@ export const TROUBLE: Rows = {
   ],
   DateRepeated: [
     "After an edit of the schedule, a date, a week or a month gets a second run, unless that is skipped.",
-    "If it must run only once, use the `lockedcron skip` of the warning. For a job that needs every run, the operator has done that, and its event says so.",
+    "If it must run only once, use the `lockedcron skip` that `status` prints. For a job that needs every run, the operator has done that, and `lockedcron skip --undo` takes it back.",
   ],
   DateDropped: [
     "After an edit of the schedule, a date, a week or a month has no scheduled run left.",
-    "A Normal event says that [the operator starts that run](../schedules.md#after-you-edit-a-schedule). Otherwise the next run gets its period. If it needs its own run, use the `lockedcron backfill` of the warning. If that has none, a backfill would do the period twice.",
+    "A Normal event says that [the operator starts that run](../schedules.md#after-you-edit-a-schedule). Otherwise the next run gets its period. If it needs its own run, use the `lockedcron backfill` that `status` prints. If it prints none, a backfill would do the period twice.",
   ],
   SkipVoid: [
     "A person has skipped a run that the edited schedule does not have, so the skip has no effect.",

@@ -2,7 +2,6 @@ import type { Clusters, Sight } from "../../src/domain/fleet/sight.ts";
 import type { Standing } from "../../src/domain/fleet/standing.ts";
 import { NEW, type FleetState, type Shared } from "../../src/domain/fleet/state.ts";
 import { sharingBy } from "../../src/domain/fleet/status.ts";
-import { aLockedCronJob } from "../../tools/samples/objects.ts";
 
 export const [EU, US, AS] = ["eu-1.a", "us-1.b", "as-1.c"];
 
@@ -40,7 +39,7 @@ export const aSight = (clusters: Partial<Clusters> = {}, state?: FleetState): Si
 export const aStanding = (cluster: string, elsewhere?: Standing["elsewhere"]): Standing => ({
   status: { cluster },
   sync: { ok: true, reason: "InSync", message: "" },
-  ...sharingBy(aLockedCronJob(), { cluster }, elsewhere),
+  ...sharingBy({ cluster }, elsewhere),
   lastTick: 0,
   patience: (dueAt) => dueAt,
   left: undefined,

@@ -150,10 +150,7 @@ describe("retry of a run that may have finished", () => {
       "has succeeded",
       recordsOf([doubt("first"), failed("again", { ...LATER, outcome: "Succeeded" })]),
     ],
-    [
-      "Job again is in doubt: it failed, but may",
-      recordsOf([doubt("first"), doubt("again", LATER)]),
-    ],
+    ["Job again is in doubt: it may", recordsOf([doubt("first"), doubt("again", LATER)])],
   ])("is refused when a second person pastes the command: %s", (text, records) => {
     expect(() => retry(records, "first")).toThrow(text);
   });

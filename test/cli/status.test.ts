@@ -231,7 +231,7 @@ it("a failed run has its exit code, and the command that shows its log", () => {
     containerStatuses: [{ name: "main", state: { terminated: { exitCode: 3, reason: "Error" } } }],
   });
   expect(shown({}, { jobs: [failed], pods: [pod] })).toContain(
-    `container main ended with exit code 3; log: kubectl logs job/${JOB} -n team`,
+    `container main ended with exit code 3; log: lockedcron logs report -n team --run ${JOB}`,
   );
 });
 

@@ -5,7 +5,6 @@ import { afterEach, expect, it } from "vitest";
 import {
   command,
   commandFor,
-  flagsNote,
   fleetCommand,
   kubectlIn,
   setReader,
@@ -27,19 +26,10 @@ it.each([
     () => fleetCommand("drain", "eu-1", "--lost"),
   ],
   ["lockedcron restored -A --context prod", () => command("lockedcron", "restored", "-A")],
-  [
-    "A command in a message of the operator also needs: --context prod\n",
-    () => flagsNote([undefined, "To see why, run: lockedcron fleet status"]),
-  ],
 ])("the chosen cluster is in %s", (expected, build) => {
   expect(build()).not.toContain("--context");
   setReader(() => ({ context: "prod", operatorNamespace: "cron" }));
   expect(build()).toBe(expected);
-});
-
-it("the flags are not named behind messages without a command", () => {
-  setReader(() => ({ context: "prod" }));
-  expect(flagsNote([undefined, "replica lockedcron-6d5f holds the mutex"])).toBe("");
 });
 
 it("a shell reads each word as it was meant", () => {
@@ -67,11 +57,20 @@ it("no other file puts the name of an object into a command", () => {
 
 it("the command line and the page build each command with the flags of the reader", () => {
   const files = globSync("src/{client,cli,ui}/**/*.{ts,tsx}", { cwd: ROOT });
-  const ofOperator = /\b(?:commandFor|kubectlIn)\b[^;]*api\/commands\.ts/;
+  const withoutFlags = /\b(?:commandFor|kubectlIn)\b[^;]*text\/commands\.ts/;
   // Its command is for another cluster of the fleet.
-  expect(files.filter((file) => ofOperator.test(readFileSync(`${ROOT}/${file}`, "utf8")))).toEqual([
-    "src/cli/commands/trigger.ts",
-  ]);
+  expect(
+    files.filter((file) => withoutFlags.test(readFileSync(`${ROOT}/${file}`, "utf8"))),
+  ).toEqual(["src/cli/commands/trigger.ts"]);
+});
+
+it("the operator stores no command in a status, a ledger or an event", () => {
+  const files = globSync("src/{domain,controller}/**/*.ts", { cwd: ROOT });
+  // A comment or the help of a metric may name one, in backticks.
+  const inText = /(?<!`)\b(?:lockedcron (?:[a-z]|\$)|kubectl (?:get|describe|logs|delete) )/;
+  const codeOf = (file: string): string =>
+    readFileSync(`${ROOT}/${file}`, "utf8").replaceAll(/\/\*[^]*?\*\/|^ *\/\/.*/gm, "");
+  expect(files.filter((file) => inText.test(codeOf(file)))).toEqual([]);
 });
 
 it("the command line and the page neither parse nor rewrite a message", () => {

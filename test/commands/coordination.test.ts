@@ -138,7 +138,7 @@ describeInAll("with other features", () => {
       locked("each", { ...after("asked"), concurrencyPolicy: "Queue", ...SUCCEEDING }),
     );
     await site.command("trigger", "asked");
-    expect((await waits("each", "UpstreamFailed")).message).not.toContain("To repair");
+    expect((await waits("each", "UpstreamFailed")).message).not.toContain("A retry");
     await patch("asked", {
       jobTemplate: { spec: { activeDeadlineSeconds: null, completions: 0 } },
     });
@@ -163,7 +163,7 @@ describeInAll("with other features", () => {
     );
     const { scheduledTime = "", message } = await waits(name, "UpstreamFailed");
     expect(message).toMatch(
-      new RegExp(`waits until .* at most.* retry bad-${name} .*--run ${scheduledTime}`),
+      new RegExp(`bad-${name} has failed run ${scheduledTime}.* waits until .* at most`),
     );
     await patch(name, edit);
     await until("it is recorded", async () => (await outcomes(name)).includes(end));

@@ -1,6 +1,6 @@
 /** Flux removes what kubectl writes under its own name, and Helm 4 conflicts with it. test/crd/flux.test.ts runs the commands. */
 import { expect, test } from "vitest";
-import { AS_PERSON } from "../../src/api/commands.ts";
+import { AS_PERSON } from "../../src/client/text/commands.ts";
 import { suggestedWrites, writesIn } from "../../tools/docs/kubectl-writes.ts";
 
 /** The commands that need no field manager of ours, or take none. */

@@ -132,7 +132,7 @@ it("a trigger that overlapping runs keep out makes its cluster Degraded, and nam
   await using trigger = await triggerBehindOwner("overlap", { maxActiveRuns: 6 });
   const ready = () => healthOf(lab.member("us-1").seen.owner("overlap"));
   const told = await until("us-1 is Degraded", ready, (one) => one?.status === "False");
-  expect(told?.message).toMatch(/cluster eu-1 keeps the job.*lockedcron suspend overlap/);
+  expect(told?.message).toMatch(/cluster eu-1 keeps the job.*Suspend it there/);
   await trigger.suspend(lab.member("eu-1"));
   await until("the trigger starts in us-1", trigger.started);
   await until("us-1 is well", ready, (one) => one?.status === "True");

@@ -101,10 +101,7 @@ it("a LockedCronJob with a heartbeat pings for the start, the success, the failu
   expect(got.map((ping) => [ping.url, ping.body])).toEqual([
     [`${base}/start?create=1&rid=${rid}`, "Job report-1: Started, Due"],
     [`${base}?create=1&rid=${rid}`, "Job report-1: Succeeded, after 12 s"],
-    [
-      `${base}/fail?create=1&rid=${rid}`,
-      "Job report-1: Failed, BackoffLimitExceeded, exit code 137, OOMKilled",
-    ],
+    [`${base}/fail?create=1&rid=${rid}`, "Job report-1: Failed, exit code 137, OOMKilled"],
     [`${base}/fail?create=1`, "3 runs up to 2026-01-01T12:00:00Z were missed: TooLate"],
   ]);
 });

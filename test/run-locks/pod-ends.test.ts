@@ -302,7 +302,7 @@ async function play(scene: Scene, name: string, ending: Ending): Promise<Shown> 
   if (isInDoubt && ending.shows.kubernetes.startsWith("Complete")) {
     const where = [name, "-n", scene.namespace, "--kubeconfig", scene.cluster.kubeconfigPath];
     const shown = async (verb: string) => (await call([verb, ...where], [], Date.now)).out;
-    expect(await shown("status")).toMatch(/Complete .* its run failed as MayHaveFinished/);
+    expect(await shown("status")).toMatch(/Complete .* its run is in doubt/);
     expect((await shown("history")).match(/MayHaveFinished/g)).toHaveLength(1);
   }
   return {

@@ -58,6 +58,8 @@ export interface Program {
   onTerm?: "finishes" | "quits" | "hangs" | "ignores";
   /** With which it fails. Default: 1. */
   exitCode?: number;
+  /** What it writes to /dev/termination-log. */
+  terminationMessage?: string;
   /** Default: CRI-O, with which the exit code 255 puts a run in doubt. */
   runtime?: "containerd";
 }

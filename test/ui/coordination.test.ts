@@ -85,7 +85,7 @@ it("shows who holds a slot, and who is next", async () => {
   expect(await barriersOf(page)).toEqual([]);
 });
 
-it("a run that waits for a failed one is repaired by a button, or by a command", async () => {
+it("a run that waits for a failed one is repaired by a button, and status has the command", async () => {
   const time = rfc3339(Date.now() + 5_000);
   const load = manifest(SPACE, "load", {
     schedule: `@at ${time}`,
@@ -107,10 +107,10 @@ it("a run that waits for a failed one is repaired by a button, or by a command",
   );
   await using overview = await pages.open("/");
   await overview.getByRole("row", { name: "Blocked" }).getByText("Details").click();
-  await overview.getByText(/also needs: .*--kubeconfig/).waitFor();
+  await overview.getByText(/A retry of that run counts/).waitFor();
   await using page = await pages.open(`/jobs/${SPACE}/report/runs/${time}`);
   await page.getByText("Details").click();
-  await page.getByText(`lockedcron retry load -n ${SPACE} --run ${time}`).waitFor();
+  await page.getByText(`load has failed run ${time}`).waitFor();
   await page.getByRole("button", { name: "Retry load" }).click();
   const dialog = page.getByRole("dialog");
   await dialog.getByRole("button", { name: "Retry" }).click();

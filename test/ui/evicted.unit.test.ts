@@ -59,9 +59,7 @@ it.each(["month-end/billing", "fencing/postgres"])(
   (name) => {
     const text = readFileSync(new URL(`../../examples/${name}.yaml`, import.meta.url), "utf8");
     for (const document of parseAllDocuments(text)) {
-      expect(explained(BY_API, {}, document.toJS() as LockedCronJob)).toContain(
-        "stop autoscalers, but not",
-      );
+      expect(explained(BY_API, {}, document.toJS() as LockedCronJob)).not.toContain("annotate");
     }
   },
 );

@@ -133,10 +133,10 @@ const CASES: [reason: string, text: string, object: LockedCronJob, presence?: Pr
   ["UnknownCluster", told("UnknownCluster"), jobWith({})],
 ];
 
-/** The command line takes it, and it acts on the chosen cluster. */
+/** The command line takes it, and it acts on the chosen cluster or asks for another one. */
 async function expectAccepted(command: string): Promise<void> {
   const [program, ...words] = command.split(" ");
-  expect(command).toMatch(/ --context prod\b/);
+  expect(command).toMatch(/ --context (?:prod|CONTEXT)\b/);
   if (program === "kubectl") return;
   const { entry, rest = [] } = commandIn(words) ?? {};
   const spec = await entry?.load();
@@ -247,12 +247,9 @@ it.each<[string, LockedCronJob]>([
       status: { waiting: waiting("OtherCluster", { kind: "Cluster", name: "us-1" }) },
     }),
   ],
-])(
-  "status offers lockedcron %s, which the operator's message has without the context",
-  (command, object) => {
-    expect(statusText(object, NOTHING, NOW)).toContain(`lockedcron ${command}\n`);
-  },
-);
+])("status offers lockedcron %s", (command, object) => {
+  expect(statusText(object, NOTHING, NOW)).toContain(`lockedcron ${command}\n`);
+});
 
 it("the status of a job that waits offers the choices for an earlier run that may have finished", () => {
   const status = { conditions: [READY], decisions: [decided("Finished", "MayHaveFinished")] };

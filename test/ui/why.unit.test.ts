@@ -226,7 +226,7 @@ it("the facts have the time zone of the job, and how late the run was beside its
 it.each<[Partial<Run>, string | RegExp]>([
   [{ state: "Failed", reason: "DeadlineExceeded" }, "it ran longer than activeDeadlineSeconds"],
   [{ state: "Failed", reason: "BackoffLimitExceeded", exitCode: 127 }, /^Exit code 127: /],
-  [{ state: "Failed", reason: "BackoffLimitExceeded" }, "BackoffLimitExceeded"],
+  [{ state: "Failed", reason: "BackoffLimitExceeded" }, "its pod failed"],
   [{ state: "Missed", reason: "OfAnotherRelease" }, "OfAnotherRelease"],
 ])("the table of runs has the cause of %o", (run, cause) => {
   expect(causeOf(asked(run))).toMatch(cause);

@@ -1,7 +1,7 @@
 /** The kubectl commands that change an existing object, wherever we suggest them: pages, examples, the chart, help texts and messages. */
 import { globSync, readFileSync } from "node:fs";
 import path from "node:path";
-import { AS_PERSON } from "../../src/api/commands.ts";
+import { AS_PERSON } from "../../src/client/text/commands.ts";
 import { ROOT } from "../ci/command.ts";
 
 export interface SuggestedWrite {
@@ -24,7 +24,7 @@ const WRITE = new RegExp(
   "g",
 );
 
-/** `kubectlIn(namespace, "label", …)` of api/commands.ts, as the words of its command. */
+/** `kubectlIn(namespace, "label", …)` of client/text/reader.ts, as the words of its command. */
 const spelledOut = (source: string): string =>
   source.replaceAll(
     /kubectlIn\(\s*[\w.]+,([^)]*)\)/g,

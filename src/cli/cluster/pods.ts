@@ -17,6 +17,16 @@ export async function podsOf(client: KubeClient, object: LockedCronJob): Promise
   return (await Promise.all(lists)).flat();
 }
 
+/** False for a person who may not list pods. */
+export async function hasNoPods(
+  client: KubeClient,
+  { metadata: { namespace } }: LockedCronJob,
+  job: string,
+): Promise<boolean> {
+  const selection = { namespace, labelSelector: `${JOB_LABEL}=${job}` };
+  return (await undefinedIfForbidden(client.list(resources.pods, selection)))?.items.length === 0;
+}
+
 /** Warnings about Jobs and pods, for example that a pod could not be created. */
 export function warningsIn(client: KubeClient, namespace: string): Promise<Event[]> {
   return allowed(client.list(resources.events, { namespace, fieldSelector: "type=Warning" }));

@@ -12,6 +12,9 @@ import { lastTryOf, type End, type LastTry, type Observed } from "../../client/v
 import { isInFleet } from "../../client/advice/fleet.ts";
 import { isRun } from "../../client/facts/runs.ts";
 import { waitText, whyWaiting } from "../../client/view/waiting.ts";
+import { disruptionText } from "../../domain/history/cause.ts";
+import { whyDeletedAtEnd } from "../../domain/history/container-log.ts";
+import { RETRY_LIMITS } from "../../domain/job/pods.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { runsOfLines } from "../../domain/formats/past-run.ts";
 import { viewOf } from "../../domain/job/job.ts";
@@ -100,7 +103,7 @@ async function observe({
 }
 
 function endText({ object, ledger }: Observed, job: string, end: End): string {
-  const { outcome } = end;
+  const { outcome, exitReason } = end;
   const reason = mayHaveFinished(end) ? Reason.MayHaveFinished : end.reason;
   const decisions = ledger?.decisions ?? decisionsOf(object.status);
   const { message } =
@@ -113,10 +116,21 @@ function endText({ object, ledger }: Observed, job: string, end: End): string {
   // The first has no log, and the second needs a decision.
   if (reason === Reason.NeverStarted || reason === Reason.MayHaveFinished)
     return why + actionsText(object, actionsFor(object, { reason, job }));
-  const log = `Job ${job} has failed. Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
+  const isLost =
+    whyDeletedAtEnd({
+      job,
+      outcome,
+      reason,
+      exitReason,
+      spec: object.spec.jobTemplate?.spec,
+      logs: [],
+    }) !== undefined;
+  const where = isLost ? "" : ` Log: ${commandFor(object.metadata, "logs", "--run", job)}`;
+  const log = `Job ${job} has failed.${where}`;
   // Without the line of such a run, only the message says whether it may have finished.
   if (reason === Reason.UnknownWork) return `${log}\n${message}`;
-  return reason === "" || reason === Reason.JobFinished ? log : `${log}\nReason: ${reason}`;
+  const cause = disruptionText(end) ?? (RETRY_LIMITS.includes(reason) ? "" : reason);
+  return cause === "" || cause === Reason.JobFinished ? log : `${log}\nReason: ${cause}`;
 }
 
 function unknownText({ object, ledger }: Observed, job: string): string {

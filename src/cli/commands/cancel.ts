@@ -1,6 +1,8 @@
 /** `lockedcron cancel`: writes an annotation, and the operator ends a backfill or a retry. */
 import type { LockedCronJob } from "../../api/types.ts";
 import { readLedger, readSeen } from "../../client/cluster/ask.ts";
+import { actionsText } from "../../client/advice/actions.ts";
+import { afterCancel } from "../../client/advice/table.ts";
 import { commandFor } from "../../client/text/reader.ts";
 import { cancelRequested } from "../../client/requests/queue.ts";
 import { knownLedger, shownRequests } from "../../client/facts/requests.ts";
@@ -25,7 +27,7 @@ export const cancel: CommandSpec = {
   details: `The request starts no further run, and its id stays used. A request that was made with --downstream also ends in the dependent jobs. lockedcron status lists the requests.
 A run that has begun goes on, with its automatic retries. To end it, use stop.
 
-The history records the remaining runs as missed, unless they have succeeded or the schedule has still to start them. The command prints the backfill for the rest, unless an edit has changed the scheduled times. In a pipeline, run those backfills in their order.
+The history records the remaining runs as missed, unless they have succeeded or the schedule has still to start them. The command prints the backfill for the rest, with --dry-run if it may have other runs, as after an edit. In a pipeline, run those backfills in their order.
 
 ${SEVERAL_DETAILS}`,
   operand: NAMES,
@@ -101,8 +103,13 @@ async function tellEnds(
   const seen = await lookFor(cluster, object, isOver);
   const { metadata } = object;
   if (seen === undefined) return undefined;
-  for (const { id, state, message } of requestsIn(knownLedger(seen)))
-    if (ids.includes(id) && state === "Cancelled") await io.out(`${metadata.name}: ${message}\n`);
+  for (const request of requestsIn(knownLedger(seen))) {
+    const { id, state, message } = request;
+    if (!ids.includes(id) || state !== "Cancelled") continue;
+    await io.out(
+      `${metadata.name}: ${message}${actionsText(object, afterCancel(object, request, io.now()))}\n`,
+    );
+  }
   if (!isOver(seen))
     await io.out(`${metadata.name} has not ended it yet. See ${commandFor(metadata, "status")}\n`);
   return seen;

@@ -4,7 +4,7 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
-import { commandFor, flagsNote } from "../../client/text/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { cancelCommand } from "../../client/requests/queue.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { offsetsOf, readableTime } from "../../client/time/readable.ts";
@@ -15,7 +15,7 @@ import { overlapText } from "../../client/text/overlap.ts";
 import { recentRuns } from "../../client/facts/recent.ts";
 import { progressText } from "../../client/advice/requests.ts";
 import { shownRequests } from "../../client/facts/requests.ts";
-import { endCause } from "../../client/view/run-text.ts";
+import { endCause, furtherJobWord } from "../../client/view/run-text.ts";
 import { parseWritten } from "../../client/facts/schedule.ts";
 import { inWords, movesInWords } from "../../client/text/schedule.ts";
 import type { JobFacts, Statement } from "../../client/view/statement.ts";
@@ -23,7 +23,9 @@ import { troublesOf } from "../../client/facts/troubles.ts";
 import { skipsText, spansText } from "../../client/view/wait-text.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
-import { isExternal, kindOfRun } from "../../domain/ledger/run-kind.ts";
+import { isExternal, kindOfRun, type RunRecord } from "../../domain/ledger/run-kind.ts";
+import { terminationMessageIn, type Found } from "../../domain/job/pods.ts";
+import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { isOpenRequest } from "../../domain/ledger/request-queue.ts";
 import { isLostInRestore } from "../../domain/ledger/lines.ts";
 import { doubtsIn } from "../../domain/schedule/index.ts";
@@ -35,7 +37,11 @@ const WIDTH = 80;
 /** Of runs, requests and skips. */
 const MOST_ROWS = 3;
 
-export function describeShort(facts: JobFacts, refusals?: Refusals): string {
+export function describeShort(
+  facts: JobFacts,
+  refusals?: Refusals,
+  found: Pick<Found, "pods"> = { pods: [] },
+): string {
   const { object, state, now, named } = facts;
   const { namespace, name } = object.metadata;
   const timeText = (ms: number, zone?: string): string =>
@@ -44,18 +50,15 @@ export function describeShort(facts: JobFacts, refusals?: Refusals): string {
   return withReader({ timeText }, () => {
     const { title, statements } = headlineOf(facts, state, now, named);
     const warnings = warningsOf(object, statements);
-    const causes = statements.map(({ needsDetails, details }) =>
-      needsDetails ? details : undefined,
-    );
     const parts = [
-      `${namespace}/${name}: ${title}\n${statementsText(object, statements, refusals)}`,
+      `${namespace}/${name}: ${title}\n${statementsText(object, statements, found, refusals)}`,
       warnings.map((text) => wrapped("Warning: ", text)).join(""),
       planRows(facts)
         .map(([label, text]) => wrapped(label.padEnd(11), text))
         .join(""),
       requestsText(facts),
       runsText(facts),
-      `${flagsNote([...causes, ...warnings])}More: ${commandFor(object.metadata, "status", "-o", "wide")}\n`,
+      `More: ${commandFor(object.metadata, "status", "-o", "wide")}\n`,
     ];
     return behindNote(object) + parts.filter(Boolean).join("\n");
   });
@@ -78,16 +81,19 @@ function wrapped(lead: string, text: string): string {
 function statementsText(
   object: LockedCronJob,
   statements: readonly Statement[],
+  found: Pick<Found, "pods">,
   refusals?: Refusals,
 ): string {
   const given = new Set<string>();
   return statements
-    .flatMap(({ sentence, details, needsDetails, actions }) => {
+    .flatMap(({ job, sentence, details, needsDetails, actions }) => {
+      const said = job && terminationMessageIn(found, job);
       const fresh = actions.filter((action) => !given.has(commandOf(object, action)));
       for (const action of fresh) given.add(commandOf(object, action));
       return [
         wrapped("  ", sentence),
         needsDetails && details ? wrapped("    Details: ", details) : "",
+        said ? wrapped("    Termination message: ", JSON.stringify(said)) : "",
         ...actionRows(object, fresh, refusals).map((row) => wrapped("    ", row.join(" "))),
       ];
     })
@@ -144,10 +150,22 @@ function requestsText(facts: JobFacts): string {
   return open.length === 0 ? "" : `Open requests:\n${lines.join("")}${more}`;
 }
 
-const KINDS: Readonly<Record<string, string>> = {
-  trigger: " (trigger)",
-  retry: " (automatic retry)",
-};
+function kindText(object: LockedCronJob, run: RunRecord): string {
+  if (isExternal(run)) return ` (Job ${run.job})`;
+  const kind = kindOfRun(run, object.metadata.name);
+  if (kind === "retry") return ` (${furtherJobWord(object)})`;
+  return kind === "trigger" ? " (trigger)" : "";
+}
+
+/** A confirmation has a line of its own, with the person. The line of the run in doubt would read as a second success. */
+const shownRuns = (runs: readonly PastRun[]): PastRun[] =>
+  runs.filter(
+    (run, i) =>
+      !mayHaveFinished(run) ||
+      !runs
+        .slice(i + 1)
+        .some(({ tick, reason }) => tick === run.tick && reason === Reason.Confirmed),
+  );
 
 /** Without it, a probe would look like the repair of the failure below it. */
 function changedText({ requested }: PastRun): string {
@@ -157,14 +175,12 @@ function changedText({ requested }: PastRun): string {
 
 function runsText(facts: JobFacts): string {
   const { object } = facts;
-  const runs = recentRuns(facts).slice(-MOST_ROWS).toReversed();
+  const runs = shownRuns(recentRuns(facts)).slice(-MOST_ROWS).toReversed();
   if (runs.length === 0) return "";
   const rows = runs.map(({ tick, outcome, reason, seconds, count, job = "", replica }) => [
     (count === undefined ? "" : `${count} up to `) +
       shownJobTime(object, tick) +
-      (isExternal({ replica })
-        ? ` (Job ${job})`
-        : (KINDS[kindOfRun({ job, replica }, object.metadata.name) ?? ""] ?? "")),
+      kindText(object, { job, replica }),
     isLostInRestore(reason) ? "In doubt" : reason === Reason.Confirmed ? reason : outcome,
     seconds === undefined ? "-" : duration(seconds * 1000),
   ]);

@@ -1,14 +1,16 @@
 /** `lockedcron status`, and its wide form: next times, lock, conditions, runs, decisions. */
 import { decisionsOf } from "../../api/decisions.ts";
-import type { Job, LockedCronJob } from "../../api/types.ts";
+import type { Job, JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { readAllowed } from "../../client/cluster/records.ts";
 import { jobTime } from "../../client/time/local.ts";
-import { wasEvicted } from "../../client/text/exit.ts";
+import { removalAdvice } from "../../client/text/exit.ts";
+import { readTemplate } from "../../client/facts/template.ts";
+import { hasLog } from "../../domain/history/container-log.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
 import { overlapText } from "../../client/text/overlap.ts";
 import { recentRuns } from "../../client/facts/recent.ts";
 import { backfillsWithOwnRun } from "../../client/facts/requested-runs.ts";
-import { endSentence } from "../../client/view/run-text.ts";
+import { endSentence, furtherJobWord } from "../../client/view/run-text.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
 import { confirmedJobs } from "../../domain/history/doubt.ts";
@@ -17,7 +19,14 @@ import { triggeredJob } from "../../domain/ledger/run-kind.ts";
 import { oldestWaiting } from "../../domain/status/oldest-waiting.ts";
 import { isPaused } from "../../domain/suspend/pause.ts";
 import { imagesOf, withReference } from "../../domain/takeover/reference.ts";
-import { podsOfJob, podTrouble, whyPodsAreGone, type Found } from "../../domain/job/pods.ts";
+import {
+  podsOfJob,
+  podTrouble,
+  RETRY_LIMITS,
+  terminationMessageIn,
+  whyPodsAreGone,
+  type Found,
+} from "../../domain/job/pods.ts";
 import type { Presence } from "../../client/view/presence.ts";
 import { parseWritten } from "../../client/facts/schedule.ts";
 import { waitingTries } from "../../client/facts/runs.ts";
@@ -55,7 +64,7 @@ import { podsOf, warningsIn } from "../cluster/pods.ts";
 import { absenceText, isMissing, presenceFor, workingReplicas } from "../cluster/presence.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../framework/command.ts";
 import { CLUSTER, NAME } from "../framework/flags.ts";
-import { commandFor, kubectlIn, flagsNote } from "../../client/text/reader.ts";
+import { commandFor } from "../../client/text/reader.ts";
 import { commandOf, type Action } from "../../client/advice/actions.ts";
 import { toldBy } from "../../client/view/problem.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
@@ -139,19 +148,31 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
     return refusals;
   };
   const { named, ledger } = await readSurroundings(client, current);
+  const hasFailed = current.status?.lastResult === "Failed";
+  const template = hasFailed ? await readTemplate(client, current) : undefined;
   if (output === "short") {
     // Only the History shows a period that was done twice.
     const { past } = current.status?.openTimes ? await readAllowed(client, current, historyIn) : {};
-    const facts = { object: current, ledger, ...(past && { past }), state, now: io.now(), named };
+    const facts = {
+      object: current,
+      ledger,
+      ...(past && { past }),
+      state,
+      now: io.now(),
+      named,
+      template,
+    };
     const { statements } = headlineOf(facts, state, facts.now, named);
-    await io.out(describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions))));
+    await io.out(
+      describeShort(facts, await refusalsOf(statements.flatMap((one) => one.actions)), found),
+    );
   } else {
     const refusals = await refusalsOf(
       actionsOf({ object: current, ledger, state, now: io.now(), named }),
     );
     await io.out(
       describe(current, { ...found, refusals, named, ledger }, io.now(), presence, slots) +
-        evictionNote({ object: current, ledger }),
+        removalNote({ object: current, ledger }, template),
     );
   }
   // `retry` warns too, but its run starts at once.
@@ -161,10 +182,10 @@ async function showStatus(cluster: Cluster, call: Call, io: Io): Promise<ExitCod
 }
 
 /** The pod is gone, and only the ledger says why. */
-function evictionNote({ object, ledger }: Seen): string {
+function removalNote({ object, ledger }: Seen, template: JobTemplate | undefined): string {
   if (object.status?.lastResult !== "Failed") return "";
   const run = recentRuns({ object, ledger }).findLast(({ outcome }) => outcome === "Failed");
-  return run && wasEvicted(run) ? `\n${endSentence(object, run)}\n` : "";
+  return run && removalAdvice(run, template) ? `\n${endSentence(object, run, template)}\n` : "";
 }
 
 export function describe(
@@ -184,7 +205,6 @@ export function describe(
     actionsOf({ object, ledger, state, now, named }),
     found.refusals,
   );
-  const flags = flagsNote([JSON.stringify(told)]);
   return [
     behindNote(object) + facts,
     actions.length === 0 ? "" : section("Actions", actions),
@@ -211,7 +231,6 @@ export function describe(
         .map((d) => [d.time, d.scheduledTime, d.decision, d.reason, d.message]),
       ["DECIDED AT", "SCHEDULED FOR", "DECISION", "REASON", "MESSAGE"],
     ),
-    flags && `\n${flags}`,
   ].join("");
 }
 
@@ -336,7 +355,7 @@ function runRows({ object, ledger }: Seen, found: Found, now: number): string[][
   const due = status?.waiting?.find(({ job }) => job === undefined);
   return [
     ...waitingTries({ object }).map(({ job, tick }) =>
-      waiting(job, `automatic retry of the run of ${jobTime(object, tick)}`),
+      waiting(job, `${furtherJobWord(object)} of the run of ${jobTime(object, tick)}`),
     ),
     ...backfillsWithOwnRun({ object, ledger }, now)
       .toReversed()
@@ -377,21 +396,26 @@ function doubtAbout(object: LockedCronJob, job: string): string {
   const isInDoubt = decisionsOf(object.status).some(
     (one) => one.job === job && one.reason === Reason.MayHaveFinished,
   );
-  return isInDoubt ? `its run failed as ${Reason.MayHaveFinished}` : "";
+  return isInDoubt ? `its run is in doubt (${Reason.MayHaveFinished})` : "";
 }
 
 function rowOf(object: LockedCronJob, job: Job, found: Found, now: number): string[] {
-  const { name, namespace, creationTimestamp } = job.metadata;
-  const { outcome, failure } = viewOf(job);
+  const { name, creationTimestamp } = job.metadata;
+  const { outcome, failure = "" } = viewOf(job);
   const age = ago(creationTimestamp, now);
-  if (outcome === "Complete") return [name, outcome, age, doubtAbout(object, name)];
-  const trouble = podTrouble(found, name, now) ?? failure ?? "";
+  const message = terminationMessageIn(found, name);
+  const said = message && `termination message: ${JSON.stringify(message)}`;
+  const why = (...parts: (string | false | undefined)[]): string =>
+    parts.filter(Boolean).join("; ");
+  if (outcome === "Complete") return [name, outcome, age, why(doubtAbout(object, name), said)];
+  const trouble = why(
+    podTrouble(found, name, now) ?? (!RETRY_LIMITS.includes(failure) && failure),
+    said,
+  );
   if (outcome === "Failed") {
-    const log =
-      podsOfJob(found, name).length === 0
-        ? whyPodsAreGone(job)
-        : `log: ${kubectlIn(namespace, "logs", `job/${name}`)}`;
-    return [name, outcome, age, [trouble, log].filter(Boolean).join("; ")];
+    const pods = podsOfJob(found, name);
+    const log = pods.some(hasLog) && `log: ${commandFor(object.metadata, "logs", "--run", name)}`;
+    return [name, outcome, age, why(trouble, pods.length === 0 ? whyPodsAreGone(job) : log)];
   }
   if (job.metadata.deletionTimestamp !== undefined) return [name, "Stopping", age, trouble];
   return conditionOf(job, "Suspended")?.status === "True"

@@ -1,5 +1,5 @@
 /** `lockedcron trigger`: writes an annotation, and the operator starts one run. */
-import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../api/commands.ts";
+import { commandFor as commandElsewhere, IN_OTHER_CLUSTER } from "../../client/text/commands.ts";
 import { shellWord } from "../../base/text.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { readCurrent } from "../../client/cluster/ask.ts";

@@ -1,5 +1,5 @@
 /** Something that a person can do. The terminal prints each action as a command, and the page shows a link or a button. */
-import { AS_PERSON } from "../../api/commands.ts";
+import * as anywhere from "../text/commands.ts";
 import type { WaitingStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { openAt } from "../../domain/ledger/open-times.ts";
@@ -25,6 +25,8 @@ export interface Cause {
   readonly isInDoubt?: boolean | undefined;
   /** The work on which the proof fails, ms. */
   readonly unproven?: { readonly from: number; readonly to: number } | undefined;
+  /** The pods of its runs whose nodes do not answer. */
+  readonly lostPods?: readonly string[] | undefined;
   /** No operator acts, and the CronJob controller starts the runs in its place. */
   readonly fallsBack?: boolean | undefined;
 }
@@ -36,6 +38,8 @@ export interface Action extends Pick<Cause, "job" | "tick"> {
   readonly verb: string;
   /** Another LockedCronJob of the namespace, on which it acts. */
   readonly name?: string;
+  /** It is for another cluster of the fleet, whose context only the person knows. */
+  readonly isElsewhere?: true;
   /** The further words of the command. */
   readonly words?: readonly string[];
   /** The scheduled times that those words stand for, ms. The page acts on them. */
@@ -47,6 +51,10 @@ export const TRIGGER: Action = { purpose: "start a run now", verb: "trigger" };
 export function commandOf(object: LockedCronJob, action: Action): string {
   const { metadata } = object;
   const { verb, name = metadata.name, job, tick, words = [] } = action;
+  if (action.isElsewhere)
+    return verb === "kubectl"
+      ? ["kubectl", ...anywhere.IN_OTHER_CLUSTER, ...words].join(" ")
+      : anywhere.commandFor(metadata, verb, ...anywhere.IN_OTHER_CLUSTER, ...words);
   if (verb === "kubectl") return command("kubectl", ...words);
   if (verb === "locks") return command("lockedcron", "locks");
   if (verb === "fleet") return fleetCommand(...words);
@@ -62,12 +70,15 @@ export const actionsText = (object: LockedCronJob, actions: readonly Action[]): 
 export function resumeCronJob(object: LockedCronJob): Action[] {
   const name = suspendedCronJob(object);
   if (name === undefined) return [];
-  const patch = ["-p", '{"spec":{"suspend":false}}', AS_PERSON];
+  const patch = ["-p", '{"spec":{"suspend":false}}', anywhere.AS_PERSON];
   const words = ["patch", "cronjob", name, "-n", object.metadata.namespace, ...patch];
   return [
     { purpose: "resume the CronJob, unless its manifest suspends it", verb: "kubectl", words },
   ];
 }
+
+/** Stands before the choices for a run in doubt. */
+export const CHECK_FIRST = "Check its results.";
 
 const RETRY_UNFINISHED: Action = {
   purpose: "retry it, if its work is not done",

@@ -48,6 +48,16 @@ export function choicesAt(
   });
 }
 
+/** The list of the status has no Jobs. With the Job of the decision, these are the commands that the run in doubt has itself. */
+export function choicesOfListed({ status }: LockedCronJob, range: OpenRange): Action[] {
+  const { reason, job } =
+    decisionsOf(status).findLast(({ scheduledTime }) => parseTime(scheduledTime) === range.first) ??
+    {};
+  return choicesAt(
+    reason === Reason.MayHaveFinished && job !== undefined ? { ...range, job } : range,
+  );
+}
+
 /**
  * For the open times that a retry has missed again because of a job before this one. That job has given the time up, or may be unable
  * to run it: it did not exist then, or its schedule has lost the time.
@@ -119,7 +129,7 @@ export function openTimesActions(object: LockedCronJob): Action[] {
     ...(ranges.some(isRepeatable)
       ? [{ purpose: "retry all open runs", verb: "retry", words: ["--all"] }]
       : []),
-    ...(doubt ? choicesAt(doubt) : []),
+    ...(doubt ? choicesOfListed(object, doubt) : []),
   ];
 }
 

@@ -3,17 +3,25 @@ import { decisionsOf } from "../../api/decisions.ts";
 import { KIND, NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import type { RunRequest } from "../../domain/formats/request.ts";
+import { hasTime, listTimes } from "../../domain/ledger/backlog.ts";
 import { asRanges, isRepeatable, openAt } from "../../domain/ledger/open-times.ts";
 import { asManual } from "../../domain/ledger/request-queue.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
 import { kindOfRun, manualJobName } from "../../domain/ledger/run-kind.ts";
+import { isCurable } from "../../domain/periods/edit-warning.ts";
+import { voidSkips } from "../../domain/periods/open-times/skips.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
-import { namedBackfill } from "../../domain/requests/open.ts";
+import { namedBackfill, periodsLeft, remainingOf } from "../../domain/requests/open.ts";
+import { isManual } from "../../domain/schedule/index.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import { isCountedEnd } from "../../domain/status/last-runs.ts";
 import { storedPauses } from "../../domain/suspend/commanded.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
+import type { Seen } from "../facts/records.ts";
+import { writtenTimes } from "../facts/schedule.ts";
+import { jobTime } from "../time/local.ts";
 import {
   choicesFor,
   resumeCronJob,
@@ -23,7 +31,7 @@ import {
   type Cause,
 } from "./actions.ts";
 import { unfinishedMove } from "./move.ts";
-import { choicesAt, giveUpActions, openTimesActions } from "./open-times.ts";
+import { choicesOfListed, giveUpActions, openTimesActions } from "./open-times.ts";
 
 type Row = (object: LockedCronJob, cause: Cause) => Action[];
 
@@ -41,7 +49,8 @@ const toStop = (job: string | undefined): Action => ({
 /** The keys are the reasons of the operator, and those of problems. */
 const TABLE: Readonly<Record<string, Row>> = {
   // Runs that are over.
-  Failed: (object, cause) => ofEnd(object, cause, [toLog(cause.job)]),
+  Failed: (object, cause) =>
+    ofEnd(object, cause, cause.endReason === Reason.NeverStarted ? [] : [toLog(cause.job)]),
   Lost: (object, cause) => ofEnd(object, cause),
   Missed: (object, cause) => ofEnd(object, cause),
   // The next run may be doing its work.
@@ -53,11 +62,15 @@ const TABLE: Readonly<Record<string, Row>> = {
   NeverSucceeded: () => [{ purpose: "see its runs", verb: "history" }],
   [Reason.MayHaveFinished]: ofDoubt,
   [Reason.MayHaveRun]: () => [REVIEW],
-  [Reason.BackupIncomplete]: () => [REVIEW],
+  [Reason.BackupIncomplete]: ({ spec }) => [
+    REVIEW,
+    { purpose: "see what has run", verb: "history", words: isManual(spec) ? [] : ["--periods"] },
+  ],
 
   // Active runs.
   Slow: (_, { job }) => (job === undefined ? [] : [toLog(job), toStop(job)]),
   [Reason.PodsPending]: ofPendingPod,
+  [Reason.NodeLost]: ofLostNode,
 
   // No run starts.
   NotSeen: ofNoOperator,
@@ -71,6 +84,9 @@ const TABLE: Readonly<Record<string, Row>> = {
   [Reason.OnRequest]: ofTemplate,
   [Reason.RunsOnce]: () => [TRIGGER],
   [Reason.AlreadyPast]: () => [TRIGGER],
+  [Reason.NeverFires]: ({ spec }) => toSeeJob(timesFrom(spec)),
+  [Reason.ClusterStuck]: ofStuckCluster,
+  [Reason.CronJobGivenBack]: () => [{ purpose: "use this copy again", verb: "migrate" }],
   [Reason.UpstreamFailed]: ofUpstreamFailure,
   [Reason.CronJobActive]: (object) => (object.spec.cronJobRef ? [] : besideCronJob(object)),
   // The Job that such a run waits on does not exist, or is not a run.
@@ -83,6 +99,62 @@ export function actionsFor(object: LockedCronJob, cause: Cause): Action[] {
   if (Object.hasOwn(TABLE, reason)) return TABLE[reason]?.(object, cause) ?? [];
   const isItself = on?.kind === KIND && on.name === object.metadata.name;
   return [...inFleet(object, reason), ...(isItself ? [] : toSee(on))];
+}
+
+const OF_EDITS: readonly string[] = [Reason.DateRepeated, Reason.DateDropped, Reason.SkipVoid];
+
+/** For the warnings after an edit of the schedule. They share one condition, and only the ledger has their times. */
+export function afterEdit({ object, ledger }: Seen, reason: string): Action[] {
+  if (ledger === undefined || !OF_EDITS.includes(reason)) return [];
+  const schedule = writtenTimes(object);
+  const undo = voidSkips(ledger, schedule)
+    .slice(0, 1)
+    .map(({ tick }) => ({
+      purpose: "remove the old skip",
+      verb: "skip",
+      words: ["--run", jobTime(object, tick), "--undo"],
+    }));
+  const { tick } = ledger.editWarning ?? {};
+  if (tick === undefined || reason === Reason.SkipVoid) return undo;
+  const time = jobTime(object, tick);
+  if (reason === Reason.DateRepeated)
+    return [...undo, { purpose: "skip the second run", verb: "skip", words: ["--run", time] }];
+  const words = ["--from", time, "--to", time];
+  const backfill = { purpose: "give it a run of its own", verb: "backfill", words };
+  return isCurable(ledger, tick) ? [...undo, backfill] : undo;
+}
+
+/**
+ * Right only just after the cancellation: days later it could repeat times, or mean others. Each job of a pipeline has its own rest, so
+ * there is no `--downstream`.
+ */
+export function afterCancel(object: LockedCronJob, request: RunRequest, now: number): Action[] {
+  const { kind, source, reached } = request;
+  const from = reached === undefined ? request.from : reached + 1000;
+  const [to, count] = [Math.min(request.to, now), remainingOf(request)];
+  const range = (first = from, last = to): string[] => [
+    "--from",
+    jobTime(object, first),
+    "--to",
+    jobTime(object, last),
+  ];
+  if (count === 0 || from > to) return [];
+  if (source === "List")
+    return [{ purpose: "run the rest", verb: "retry", words: ["--all", ...range()] }];
+  // A backfill would repeat the time even if another retry has repaired it since.
+  if (kind === "Retry") return [];
+  const schedule = writtenTimes(object);
+  const times = schedule && listTimes(schedule, schedule.next(from - 1), { to, most: count + 1 });
+  // Only a request with `--downstream` keeps its times after its end.
+  const left = periodsLeft(request).map(({ tick }) => tick);
+  const known = left.length > 0 ? left : [reached ?? from];
+  // After an edit from daily to hourly, a new backfill of Wednesday to Friday would have 49 times instead of three.
+  if (schedule && times?.length === count && known.every((tick) => hasTime(schedule, tick)))
+    return [{ purpose: "run the rest", verb: "backfill", words: range(times[0], times.at(-1)) }];
+  const words = [...range(), "--dry-run"];
+  return times?.length === 0
+    ? []
+    : [{ purpose: "check a backfill of the rest", verb: "backfill", words }];
 }
 
 function ofEnd(object: LockedCronJob, cause: Cause, log: Action[] = []): Action[] {
@@ -103,7 +175,8 @@ function ofEnd(object: LockedCronJob, cause: Cause, log: Action[] = []): Action[
   const listed = hasNoTime ? undefined : openAt(listOfStatus(object.status), tick);
   // A further trigger would close no open time, and those have their own advice.
   const isDetour = hasNoTime && job !== undefined && Boolean(object.status?.openTimes?.count);
-  const repairs = listed && !isRepeatable(listed) ? choicesAt(listed) : isDetour ? [] : [again];
+  const repairs =
+    listed && !isRepeatable(listed) ? choicesOfListed(object, listed) : isDetour ? [] : [again];
   // A job that shows its open times has this advice there.
   const list = { ranges: asRanges([{ tick }], "Missed") };
   const giveUp = object.status?.openTimes
@@ -152,6 +225,23 @@ function ofPendingPod({ metadata }: LockedCronJob, { job }: Cause): Action[] {
   return job === undefined ? [see, toStop(job)] : [toStop(job)];
 }
 
+/** A person who may not list pods gets no command. One for all pods of the Job could hit a pod that works. */
+function ofLostNode({ metadata }: LockedCronJob, { lostPods = [] }: Cause): Action[] {
+  const words = ["delete", "pod", ...lostPods, "--force", "-n", metadata.namespace];
+  const purpose = "go on without the node, if its machine is surely off";
+  return lostPods.length === 0 ? [] : [{ purpose, verb: "kubectl", words }];
+}
+
+/** The other cluster may have deleted the job, and then has only its pods. */
+function ofStuckCluster({ metadata, status }: LockedCronJob): Action[] {
+  const there = `in cluster ${status?.fleet?.turn ?? "CLUSTER"}`;
+  const pods = ["get", "pods", "-l", `${NAME_LABEL}=${metadata.name}`, "-n", metadata.namespace];
+  return [
+    { purpose: `see the job ${there}`, verb: "status", isElsewhere: true },
+    { purpose: `find its pods ${there}`, verb: "kubectl", words: pods, isElsewhere: true },
+  ];
+}
+
 function ofNoOperator({ metadata, spec }: LockedCronJob, { fallsBack }: Cause): Action[] {
   const pods = ["get", "pods", "-A", "-l", "app.kubernetes.io/component=operator"];
   const cronJob = ["get", "cronjob", spec.cronJobRef?.name ?? "", "-n", metadata.namespace];
@@ -185,7 +275,11 @@ function ofUpstreamFailure({ spec }: LockedCronJob, { on, tick, lacks }: Cause):
 
 /** Without a move before, `migrate` refuses while both start runs. */
 function besideCronJob(object: LockedCronJob): Action[] {
-  if (isCopy(object)) return [{ purpose: "suspend the CronJob", verb: "migrate" }];
+  if (isCopy(object))
+    return [
+      { purpose: "suspend the CronJob", verb: "migrate" },
+      { purpose: "let the CronJob run instead", verb: "migrate", words: ["--back"] },
+    ];
   return [
     { purpose: "stop the double runs", verb: "suspend" },
     { purpose: "go on without the CronJob after that", verb: "migrate" },
@@ -228,10 +322,12 @@ function inFleet({ status }: LockedCronJob, reason: string): Action[] {
     : [];
 }
 
+const toSeeJob = (name: string | undefined): Action[] =>
+  name === undefined ? [] : [{ purpose: `see ${name}`, verb: "status", name }];
+
 function toSee(on: Cause["on"]): Action[] {
   if (on?.kind === "Job") return [{ purpose: `see Job ${on.name}`, verb: "logs", job: on.name }];
-  if (on?.kind === "LockedCronJob")
-    return [{ purpose: `see ${on.name}`, verb: "status", name: on.name }];
+  if (on?.kind === "LockedCronJob") return toSeeJob(on.name);
   const isLock = on?.kind === "Mutex" || on?.kind === "Semaphore";
   return isLock ? [TO_LOCKS] : [];
 }

@@ -4,11 +4,13 @@ import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 import { Refusal, type PartialChange } from "../../domain/requests/change.ts";
-import { failuresText, isPaused, whyPaused } from "../../domain/suspend/pause.ts";
+import { failuresText, isPaused } from "../../domain/suspend/pause.ts";
 import type { JobPause } from "../../domain/suspend/suspension.ts";
 import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { isHeldBack, suspendedCronJob } from "../../domain/takeover/reference.ts";
 import { actionsText, resumeCronJob } from "../advice/actions.ts";
+import { actionsFor } from "../advice/table.ts";
+import { Reason } from "../../api/reasons.ts";
 import { clustersText, isInFleet, offIn, runners, standsBack } from "../advice/fleet.ts";
 import { underWay } from "../advice/move.ts";
 import { hasSeveralPauses, ownPauses } from "../facts/pauses.ts";
@@ -137,7 +139,7 @@ function whyStill(
   if (left.length > 0)
     return `still suspended${left.map((pause) => pauseText(object, pause, now)).join(", and suspended")}`;
   if (!endsFailures && isPaused(spec, status))
-    return `still paused, ${whyPaused(object, commandFor)}`;
+    return `still paused, because ${failuresText(spec.pauseAfterFailures)}.${actionsText(object, actionsFor(object, { reason: Reason.PausedAfterFailures }))}`;
   if (cronJob !== undefined)
     return `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
   return isHeldBack(object)

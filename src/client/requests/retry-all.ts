@@ -24,7 +24,7 @@ import { commandFor } from "../text/reader.ts";
 import { jobTime, spanIn, type SpanTexts } from "../time/local.ts";
 import type { TypedSpan } from "../time/read.ts";
 import { movedInNote } from "../periods/named-run.ts";
-import { actionsText } from "../advice/actions.ts";
+import { actionsText, CHECK_FIRST } from "../advice/actions.ts";
 import { waitsForTurn } from "../advice/fleet.ts";
 import { notesOnRetry } from "../periods/manual-runs.ts";
 import type { Records, Span } from "../facts/records.ts";
@@ -220,6 +220,6 @@ function adviceOnDoubt(
   if ([...requested, ...workUnderWay(ledger)].some((run) => overlapsOtherTime(run, span)))
     return `Another run is about to do a part of the period of ${jobTime(object, doubt.first)}, so wait for its result.`;
   const row = findPeriodRow(records, doubt.first, now);
-  const next = (row && missingText(object, row)) ?? "Check the results.";
+  const next = (row && missingText(object, row)) ?? CHECK_FIRST;
   return next + actionsText(object, choicesAt(doubt, row?.missing !== undefined));
 }

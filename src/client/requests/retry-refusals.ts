@@ -35,7 +35,7 @@ import { cancelCommand } from "./queue.ts";
 import { keepsTime, isPassedOn } from "./backfill.ts";
 import { here } from "../advice/fleet.ts";
 import { commandFor } from "../text/reader.ts";
-import { actionsText, choicesFor, manualWorkText } from "../advice/actions.ts";
+import { actionsText, CHECK_FIRST, choicesFor, manualWorkText } from "../advice/actions.ts";
 import { catchUpOf } from "../../domain/gates/lateness.ts";
 
 /** A run that is over, or active. */
@@ -102,7 +102,7 @@ export function refuseDone(
   const refuse = (why: string): never => {
     if (listed && !isRepeatable(listed))
       throw new Refusal(
-        `${why}, but the run is in doubt now. Check its results.${actionsText(object, choicesAt(listed))}`,
+        `${why}, but the run is in doubt now. ${CHECK_FIRST}${actionsText(object, choicesAt(listed))}`,
       );
     const message = `${why}. To run it anyway: ${listed ? commandFor(object.metadata, "retry", "--run", jobTime(object, line.tick), "--all") : backfillOfTime(object, line.tick)}`;
     throw Object.assign(new Refusal(message), { brief: `${why}. Only a backfill runs it again.` });
@@ -139,7 +139,7 @@ export function refuseInDoubt(
 ): never {
   const { object } = records;
   if (row) refuseSharedHours(records, [spanOf(row)]);
-  const next = (row && missingText(object, row)) ?? "Check its results.";
+  const next = (row && missingText(object, row)) ?? CHECK_FIRST;
   const manualJob = row?.manualJob ?? manualRepairs(records.past).get(open.first)?.job;
   const doubt =
     manualWorkText(object, { tick: open.first, manualJob }) ??
@@ -227,10 +227,10 @@ export function refuseDoubt(
   );
   const check =
     manualJob === undefined
-      ? "Check its results."
+      ? CHECK_FIRST
       : `So may Job ${manualJob}, a manual run. Check the results of both.`;
   throw new Refusal(
-    `Job ${job} is in doubt: it failed, but may have done its work. ${check}${actionsText(object, choices)}`,
+    `Job ${job} is in doubt: it may have done its work. ${check}${actionsText(object, choices)}`,
   );
 }
 

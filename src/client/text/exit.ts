@@ -1,8 +1,11 @@
 /** Why a container ended, in words. */
-import type { LockedCronJob } from "../../api/types.ts";
+import { Reason } from "../../api/reasons.ts";
+import type { JobTemplate } from "../../api/types.ts";
 import { fieldAt, valueAt } from "../../base/is-record.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
-import { API_EVICTION, POD_FAILURES } from "../../domain/job/pods.ts";
+import { disruptionText } from "../../domain/history/cause.ts";
+import { NOT_FOUND } from "../../domain/job/container-end.ts";
+import { API_EVICTION, PREEMPTION } from "../../domain/job/pods.ts";
 
 const NOT_STARTED = "The container could not start. Check its command.";
 
@@ -25,9 +28,13 @@ const REASONS: Readonly<Record<string, string>> = {
   Evicted: "The node was short of memory or disk, and stopped the pod.",
 };
 
+const UNRELIABLE: readonly string[] = [NOT_FOUND, "Unknown", Reason.MayHaveFinished];
+
 /** @returns undefined after a success */
 export function exitText(exitCode: number | undefined, reason = ""): string | undefined {
   if (exitCode === undefined || exitCode === 0) return undefined;
+  // A runtime or the kubelet may have made the code up.
+  if (UNRELIABLE.includes(reason)) return `Kubernetes reports exit code ${exitCode}.`;
   const why = REASONS[reason] ?? CODES[exitCode];
   const known = reason === "" || reason === "Error" ? "" : `, ${reason}`;
   return `Exit code ${exitCode}${known}${why === undefined ? "." : `: ${why}`}`;
@@ -39,16 +46,22 @@ const PROTECTION: Readonly<Record<string, string>> = {
   "karpenter.sh/do-not-disrupt": "true",
 };
 
-export const wasEvicted = ({ exitReason, reason }: PastRun): boolean =>
-  exitReason === API_EVICTION && POD_FAILURES.includes(reason);
+const BUDGET = "A PodDisruptionBudget for its pods makes a drain wait for the run";
 
-/** A pod does not say who has evicted it. The advice is for the next run, so it leaves out what the template has by now. */
-export function evictionAdvice({ spec }: LockedCronJob): string {
-  const annotations = valueAt(spec, "jobTemplate.spec.template.metadata.annotations");
+/**
+ * What protects the next run from the removal that has ended this one. A pod does not say who has evicted it.
+ * @param template undefined if it is not known, and so may have the annotations
+ */
+export function removalAdvice(run: PastRun, template: JobTemplate | undefined): string | undefined {
+  if (disruptionText(run) === undefined) return undefined;
+  if (run.exitReason === PREEMPTION)
+    return "A higher priorityClassName in the pod template prevents that";
+  if (run.exitReason !== API_EVICTION) return undefined;
+  const annotations = valueAt(template, "spec.template.metadata.annotations");
   const missing = Object.entries(PROTECTION)
     .filter(([name, value]) => fieldAt(annotations, [name]) !== value)
     .map(([name, value]) => `${name}: "${value}"`);
-  return missing.length === 0
-    ? "The annotations of the pod template stop autoscalers, but not kubectl drain or a spot interruption"
-    : `If an autoscaler was scaling down, annotate the pod template with ${missing.join(" and ")}`;
+  return template === undefined || missing.length === 0
+    ? BUDGET
+    : `${BUDGET}. If an autoscaler was scaling down, you can also annotate the pod template with ${missing.join(" and ")}`;
 }

@@ -1,5 +1,5 @@
 /** Commands and times in our own texts, written for the person who reads them. */
-import * as anywhere from "../../api/commands.ts";
+import * as anywhere from "./commands.ts";
 import { shellWord } from "../../base/text.ts";
 import { localTime } from "../../domain/schedule/at-advice.ts";
 
@@ -36,7 +36,7 @@ export const command = (...words: string[]): string =>
 export const commandFor: typeof anywhere.commandFor = (place, verb, ...words) =>
   anywhere.commandFor(place, verb, ...flags(), ...words);
 
-export const kubectlIn: typeof anywhere.kubectlIn = (namespace, ...words) =>
+export const kubectlIn = (namespace: string, ...words: string[]): string =>
   command("kubectl", ...words, "-n", namespace);
 
 export const fleetCommand = (...words: string[]): string =>
@@ -46,9 +46,3 @@ export const fleetCommand = (...words: string[]): string =>
     ...words,
     ...flag("operator-namespace", reader().operatorNamespace),
   );
-
-/** A line to print behind messages of the operator, which knows no kubeconfig. Empty if they name no program. */
-export const flagsNote = (messages: readonly (string | undefined)[]): string =>
-  command() && messages.some((text = "") => /\b(lockedcron|kubectl) /.test(text))
-    ? `A command in a message of the operator also needs: ${command()}\n`
-    : "";

@@ -260,7 +260,7 @@ function lastResult(facts: JobFacts, isQuiet: boolean, unproven: Unproven): Head
       !isManual(object.spec) &&
       ["Failed", "Stopped"].includes(newest.state);
     const retry = { purpose: "retry it", verb: "retry", job: run.job, tick: run.tick };
-    return { ...endStatement(object, run), actions: mayRetry ? [retry] : [] };
+    return { ...endStatement(facts, run), actions: mayRetry ? [retry] : [] };
   });
   if (lastSuccessfulTime !== undefined && runs.every(({ outcome }) => outcome !== "Succeeded"))
     statements.push(

@@ -3,6 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import type { Action, Cause } from "../advice/actions.ts";
 import { repairActions } from "../advice/repairs.ts";
+import { afterEdit } from "../advice/table.ts";
 import { blockersOf, firstTimesOf, waitingTimes, type Blocker } from "../facts/blockers.ts";
 import type { SeenNamed } from "../facts/coming-times.ts";
 import type { Seen } from "../facts/records.ts";
@@ -42,7 +43,7 @@ export function withRepairs(
   actions: readonly Action[],
 ): readonly Action[] {
   const blockers = blockersFor(facts, cause);
-  if (blockers.length === 0) return actions;
+  if (blockers.length === 0) return [...actions, ...afterEdit(facts, cause.reason)];
   // The missed run was part of a backfill of the whole pipeline.
   const isOfPipeline = actions.some(({ name, words }) => name && words?.includes("--downstream"));
   const first = blockers.map((one) => (isOfPipeline ? { ...one, needsDownstream: true } : one));

@@ -1,7 +1,9 @@
 /** The name of a run, and how it has ended, from its record. */
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { duration } from "../../base/text.ts";
+import { causeOf, disruptionText } from "../../domain/history/cause.ts";
+import { RETRY_LIMITS } from "../../domain/job/pods.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import type { Try } from "../../domain/history/tries.ts";
@@ -10,7 +12,7 @@ import type { Manual } from "../../domain/formats/run.ts";
 import { isLostInRestore } from "../../domain/ledger/lines.ts";
 import { shownNote } from "../../domain/suspend/note.ts";
 import { shownJobTime } from "../time/local.ts";
-import { evictionAdvice, exitText, wasEvicted } from "../text/exit.ts";
+import { exitText, removalAdvice } from "../text/exit.ts";
 import { clauseOf } from "../text/meaning.ts";
 import { requesterText } from "../text/requested.ts";
 import { tryText } from "../facts/tries.ts";
@@ -25,6 +27,10 @@ interface NamedRun {
   readonly try?: Try;
 }
 
+/** Without `spec.retry`, only a run that never started gets a further Job. */
+export const furtherJobWord = ({ spec }: LockedCronJob): string =>
+  spec.retry === undefined ? "restart" : "automatic retry";
+
 /** Begins a sentence. The Job of a retry looks like that of a backfill, so both are just the run of their time. */
 export function runName(object: LockedCronJob, run: NamedRun): string {
   const { tick, job = "", count = 1, manual = kindOfRun({ job }, object.metadata.name) } = run;
@@ -35,11 +41,16 @@ export function runName(object: LockedCronJob, run: NamedRun): string {
   const which = run.try === undefined ? "" : ` (${tryText(object, run.try)})`;
   if (manual === "trigger") return `The run requested on ${time}${which}`;
   return manual === "retry" && which === ""
-    ? `An automatic retry of ${time}`
+    ? `${object.spec.retry === undefined ? "The restarted run" : "An automatic retry"} of ${time}`
     : `The run of ${time}${which}`;
 }
 
-export function endSentence(object: LockedCronJob, run: PastRun & NamedRun): string {
+/** @param template that of a reference is in its CronJob */
+export function endSentence(
+  object: LockedCronJob,
+  run: PastRun & NamedRun,
+  template: JobTemplate | undefined = object.spec.jobTemplate,
+): string {
   const { outcome, reason, seconds, count = 1 } = run;
   const [who, was] = [runName(object, run), count > 1 ? "were" : "was"];
   if (isLostInRestore(reason)) return `${who} ${lostText(run)}.`;
@@ -47,14 +58,18 @@ export function endSentence(object: LockedCronJob, run: PastRun & NamedRun): str
   if (decision !== undefined) return `${who} ${was} ${decision}.`;
   const verb = {
     Succeeded: "succeeded",
-    Failed: "failed",
+    Failed: mayHaveFinished(run) ? "ended" : "failed",
     Stopped: "was stopped",
     Missed: "did not start",
     Skipped: `${was} skipped`,
   }[outcome];
   const end = `${who} ${verb}${seconds === undefined ? "" : ` after ${duration(seconds * 1000)}`}`;
-  if (cause === undefined || (outcome === "Failed" && cause === reason)) return `${end}.`;
-  if (wasEvicted(run)) return `${end}: ${cause}. ${evictionAdvice(object)}.`;
+  const isBare =
+    cause === reason ||
+    (RETRY_LIMITS.includes(reason) && run.exitCode === undefined && !mayHaveFinished(run));
+  if (cause === undefined || (outcome === "Failed" && isBare)) return `${end}.`;
+  const advice = removalAdvice(run, template);
+  if (advice !== undefined) return `${end}: ${cause}. ${advice}.`;
   return cause === exitText(run.exitCode, run.exitReason)
     ? `${end}. ${cause}`
     : `${end}: ${cause}.`;
@@ -100,10 +115,12 @@ const JOB_REASONS: Readonly<Record<string, string>> = {
 export function endCause(object: LockedCronJob, run: PastRun): string | undefined {
   const decision = byPerson(run);
   if (decision !== undefined || run.outcome === "Succeeded") return decision;
-  if (wasEvicted(run)) return "its pod was evicted, as in a node drain";
+  const disruption = disruptionText(run);
+  if (disruption !== undefined) return disruption;
   const reason = mayHaveFinished(run) ? Reason.MayHaveFinished : run.reason;
   const exit = exitText(run.exitCode, run.exitReason);
   if (reason === "" || reason === Reason.JobFinished) return exit;
+  if (RETRY_LIMITS.includes(reason)) return exit ?? causeOf(run);
   if (reason === Reason.Superseded) return whySuperseded(object, run);
   return JOB_REASONS[reason] ?? clauseOf(reason, object) ?? exit ?? reason;
 }

@@ -1,10 +1,11 @@
 /** The first things to know of a LockedCronJob: what happens to its runs now, its problems, and the other clusters. */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import { blocksOf, podTrouble, type Found } from "../../domain/job/pods.ts";
+import { blocksOf, nodeLostAt, podTrouble, type Found } from "../../domain/job/pods.ts";
 import { conditionOf } from "../../domain/objects/conditions.ts";
 import { suspensionOf } from "../../domain/suspend/suspension.ts";
 import { activeIn, isInFleet, standsBack, withoutUs } from "../advice/fleet.ts";
+import { actionsFor } from "../advice/table.ts";
 import type { Presence } from "./presence.ts";
 import { blockIn, problemsOf, type Problem, type Block } from "./problem.ts";
 import type { Action } from "../advice/actions.ts";
@@ -33,7 +34,11 @@ export function stateOf(
   };
   const blocked = blockIn(object, blocksOf(found));
   const block = blocked && { ...blocked, text: troubleOf(blocked.job) ?? blocked.text };
-  const problems = problemsOf(object, { now, presence, block });
+  const problems = problemsOf(object, { now, presence, block }).map((problem) =>
+    problem.reason === Reason.NodeLost
+      ? { ...problem, actions: actionsFor(object, { ...problem, lostPods: lostPods(found, now) }) }
+      : problem,
+  );
   const texts = problems.map(({ text }) => text);
   const [ready, mutexes] = [conditionOf(object, "Ready"), conditionOf(object, "MutexesAvailable")];
   const effect = problems[0]?.effect;
@@ -55,6 +60,9 @@ export function stateOf(
     clauses: [...all].filter((clause) => typeof clause === "string"),
   };
 }
+
+const lostPods = ({ pods }: Pick<Found, "pods">, now: number): string[] =>
+  pods.filter((pod) => (nodeLostAt(pod) ?? Infinity) <= now).map(({ metadata }) => metadata.name);
 
 /** A Job whose pod cannot start has no log. A stop comes last, because it deletes what the other actions show. */
 export const offered = (actions: readonly Action[], { block }: State): Action[] =>

@@ -2,11 +2,10 @@
 import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { WaitingStatus } from "../../api/status.ts";
-import type { LockedCronJob } from "../../api/types.ts";
+import type { JobTemplate, LockedCronJob } from "../../api/types.ts";
 import { duration, parseTime } from "../../base/text.ts";
 import { upstreamNames } from "../../domain/after/graph.ts";
 import { hasInheritedTimes } from "../../domain/schedule/spec.ts";
-import { withoutChoices } from "../../domain/history/doubt.ts";
 import { manualRepairs } from "../../domain/history/manual-repairs.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { countOf, isRepeatable } from "../../domain/ledger/open-times.ts";
@@ -36,6 +35,8 @@ import { causeOfWait } from "./waiting.ts";
 export interface Statement {
   /** As in Problem. */
   readonly reason: string;
+  /** The Job whose end it tells. */
+  readonly job?: string | undefined;
   /** Whole sentences, with times in the job's zone and without a command. */
   readonly sentence: string;
   /** The message of the operator or of Kubernetes, if it says more. */
@@ -49,6 +50,8 @@ export interface JobFacts extends Seen {
   readonly state: State;
   readonly now: number;
   readonly named?: SeenNamed | undefined;
+  /** The Job template, if it is in a CronJob and has been read. */
+  readonly template?: JobTemplate | undefined;
 }
 
 /** Only for our own words. A message of the operator stays as it is. */
@@ -68,7 +71,7 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
     const details = state.troubles.get(job ?? "");
     return {
       ...told,
-      sentence: `${run} cannot start its pod: ${reason}. If you correct the template, only later Jobs get that.`,
+      sentence: `${run} cannot start its pod: ${reason}. If no container has started, a corrected template replaces the Job.`,
       details,
       needsDetails: true,
     };
@@ -82,7 +85,7 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
     };
   const run = runOf(facts, problem);
   if (run !== undefined) {
-    const { sentence, ...end } = endStatement(object, run);
+    const { sentence, ...end } = endStatement(facts, run);
     const isSeries = reason === "Failed" && (object.status?.consecutiveFailures ?? 0) > 1;
     return {
       ...end,
@@ -114,15 +117,19 @@ function runOf({ object, ledger }: Seen, { reason, job, tick }: Problem): PastRu
   return recentRuns({ object, ledger }).findLast(isIt) ?? recentRuns({ object }).findLast(isIt);
 }
 
-export function endStatement(object: LockedCronJob, run: PastRun): Statement {
+export function endStatement(
+  { object, template }: Pick<JobFacts, "object" | "template">,
+  run: PastRun,
+): Statement {
   const { outcome, reason, tick, job } = run;
   const told = decisionsOf(object.status).findLast(
     (one) => parseTime(one.scheduledTime) === tick && one.job === job,
   );
   return {
     reason: outcome,
-    sentence: endSentence(object, run),
-    details: outcome === "Succeeded" ? undefined : told && withoutChoices(told.message),
+    job,
+    sentence: endSentence(object, run, template),
+    details: outcome === "Succeeded" ? undefined : told?.message,
     needsDetails: needsMessage(reason) || told?.reason === Reason.MayHaveFinished,
     actions: [],
   };

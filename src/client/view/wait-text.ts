@@ -23,7 +23,10 @@ export function blockerText(
   const { reason, on, holders = [], lacks } = wait;
   if (reason === Reason.JobAlreadyActive) return "another run of this job is still active";
   if (reason === Reason.Replaced) return "the run that it replaces is being stopped";
-  if (reason === Reason.RetryDelay) return "the delay before its automatic retry is not over";
+  if (reason === Reason.RetryDelay)
+    return object.spec.retry === undefined
+      ? "its last pod did not start, and the next one follows after a delay"
+      : "the delay after its last attempt is not over";
   if (reason === Reason.Suspended) return "the job is suspended";
   if (reason === Reason.NotDue) return "its scheduled time is still to come";
   if (reason === Reason.OtherCluster) {

@@ -2,7 +2,7 @@
 import { LIVE_PODS, NAME_LABEL, splitKey, type Key } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { Event, Pod } from "../../api/types.ts";
-import { API_EVICTION, containersOf, isEvictedByApi } from "../../domain/job/pods.ts";
+import { containersOf, removalOf } from "../../domain/job/pods.ts";
 import { isObservedFailure, isStoppedByKubelet } from "../../domain/job/container-end.ts";
 import type { Exit } from "../../domain/job/evidence.ts";
 import { viewOf } from "../../domain/job/job.ts";
@@ -155,9 +155,9 @@ function exitsIn(pod: DetailedPod): TimedExit[] {
     .flatMap(({ name, state }) => {
       const { exitCode = 0, reason, finishedAt } = state?.terminated ?? {};
       // Of an evicted pod, the container only says that it was killed.
-      const isDrained = reason === "Error" && isEvictedByApi(pod, finishedAt ?? "");
-      const exitReason =
-        status.reason === "Evicted" ? status.reason : isDrained ? API_EVICTION : reason;
+      const removal = reason === "Error" ? removalOf(pod, finishedAt ?? "") : undefined;
+      const isByKubelet = status.reason === "Evicted" || status.reason === "Terminated";
+      const exitReason = isByKubelet ? status.reason : (removal ?? reason);
       const exit = { pod: metadata.name, container: name, exitCode, exitReason };
       // It is null if the kubelet has lost the container.
       return exitCode === 0 ? [] : [{ exit, at: finishedAt ?? "" }];

@@ -4,6 +4,7 @@ import type { DetailedPod } from "../../api/pod.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { createRecent } from "../../base/recent.ts";
 import { clipped } from "../../base/text.ts";
+import { isStoppedByKubelet } from "../../domain/job/container-end.ts";
 import type { LostPod } from "../../domain/job/evidence.ts";
 import { reportOf, withOtherVersion, type PodReport } from "../../domain/job/pod-report.ts";
 import { evictionClause, nodeLostAt } from "../../domain/job/pods.ts";
@@ -27,17 +28,25 @@ export interface SeenPod extends KubeObject {
 
 /** Of all namespaces together. A forgotten pod still exists, or its Job has its end. */
 export const MOST_PODS = 5_000;
-/** The message of a doubt has to leave room for its commands. */
+/** Characters. Kubernetes can write long messages. */
 const MAX_EVICTION = 250;
+
+/** A kubelet that returns from a reboot may also refuse a pod that it has run before. */
+function refusalClause(pod: DetailedPod, { isRefused }: PodReport): string | undefined {
+  const { phase, reason } = pod.status ?? {};
+  const isLate =
+    phase === "Failed" && !isStoppedByKubelet(pod) && evictionClause(pod) === undefined;
+  return reason !== undefined && (isRefused || isLate)
+    ? `was refused by its kubelet (${reason})`
+    : undefined;
+}
 
 export function seenOf(pod: DetailedPod): SeenPod {
   const { phase } = pod.status ?? {};
   const { name, labels, deletionGracePeriodSeconds } = pod.metadata;
   const jobUid = labels?.[JOB_UID_LABEL] ?? "";
   const report = reportOf(pod);
-  const eviction = report.isRefused
-    ? `was refused by its kubelet (${pod.status?.reason})`
-    : evictionClause(pod);
+  const eviction = refusalClause(pod, report) ?? evictionClause(pod);
   const from = nodeLostAt(pod);
   return {
     ...keptOfPod(pod),

@@ -188,9 +188,9 @@ function tellOfEdit(
   for (const { reason, message } of told)
     recordEvent(context, { owner }, "Normal", reason, message);
   if (editWarning && told.length === 0)
-    warn(context, { owner }, editWarning.reason, editWarningText(owner, ledger, editWarning));
+    warn(context, { owner }, editWarning.reason, editWarningText(ledger, editWarning));
   for (const skip of voidSkips(ledger, edited))
-    warn(context, { owner }, EventReason.RequestRefused, voidSkipText(owner, skip));
+    warn(context, { owner }, EventReason.RequestRefused, voidSkipText(skip));
 }
 
 async function editOf(

@@ -1,5 +1,4 @@
 /** Tells of books that no job continues: those of a deleted job, and those that an annotation names too late. */
-import { commandFor } from "../../api/commands.ts";
 import { API_VERSION, FORMERLY_ANNOTATION, KIND, splitKey, type Key } from "../../api/names.ts";
 import { EventReason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -66,7 +65,6 @@ export function tellIfTooLate(parts: Parts, key: Key): void {
   if (owner === undefined || formerly === undefined || !ranksFirst(parts, key)) return;
   const ledger = parts.names.beside(key).ledger(owner.metadata.name);
   if (ledger?.owner !== owner.metadata.uid || ledger.formerNames?.includes(formerly)) return;
-  const old = commandFor({ ...owner.metadata, name: formerly }, "history");
-  const message = `The annotation ${FORMERLY_ANNOTATION} has no effect, because this job has begun without it. Delete the old job if it exists, and backfill here what it has not done: ${old}`;
+  const message = `The annotation ${FORMERLY_ANNOTATION} has no effect, because this job has begun without it. Delete the old job ${formerly} if it exists, and backfill here what it has not done`;
   parts.events.event(owner, "Warning", EventReason.RenameIgnored, message);
 }

@@ -28,6 +28,7 @@ import { withManualWork } from "../../domain/periods/manual-work.ts";
 import { countsForHealth } from "../../domain/ledger/health.ts";
 import type { ManualFacts } from "../../domain/periods/facts.ts";
 import { isOfTrigger } from "../../domain/ledger/retries.ts";
+import { causeOf } from "../../domain/history/cause.ts";
 import { mayHaveSucceeded } from "../../domain/history/outcome.ts";
 import type { Basics, Ends, Needs, Step, Writes } from "../context/context.ts";
 import { recordEvent, reportMissed, warn } from "../context/events.ts";
@@ -82,7 +83,7 @@ export async function runEnded(
   const told = isInDoubt(work)
     ? {
         reason: Reason.MayHaveFinished,
-        message: `Job ${run.jobName} failed${note}`,
+        message: `Job ${run.jobName} has ended${note}`,
       }
     : { reason, message: message + note };
   const entry = entryOf(context, run.tick, what, told);
@@ -121,7 +122,13 @@ export async function runEnded(
   if (isRestarted) {
     recordEvent(context, input, "Normal", EventReason.NeverStarted, message + note);
   } else if (past?.outcome === "Failed") {
-    warn(context, input, EventReason.RunFailed, failureText(past) + note);
+    const isExplained = isInDoubt(work) ? note !== "" : past.reason === Reason.NeverStarted;
+    warn(
+      context,
+      input,
+      EventReason.RunFailed,
+      isExplained ? told.message : failureText(past) + note,
+    );
   }
   return undefined;
 }
@@ -146,11 +153,7 @@ function whatFollows(
     : afterFailure({ owner, ledger, schedule }, run, { ...ended, at: failure });
 }
 
-export function failureText({ job: jobName, reason, exitCode, exitReason }: PastRun): string {
-  const exit = exitCode === undefined ? "" : `exit code ${exitCode}`;
-  const causes = [...new Set([reason, exit, exitReason])].filter(Boolean).join(", ");
-  return causes === "" ? `Job ${jobName} failed` : `Job ${jobName} failed: ${causes}`;
-}
+export const failureText = (run: PastRun): string => `Job ${run.job} failed: ${causeOf(run)}`;
 
 /** What the history has of a run that started. */
 function pastOf(

@@ -1,5 +1,4 @@
 /** A run whose pods do not start: the ledger gets the cause, and spec.pendingTimeoutSeconds or a new template ends the run. Time limits also end a suspended Job here. */
-import { kubectlIn } from "../../api/commands.ts";
 import { EventReason, Reason } from "../../api/reasons.ts";
 import type { JobView } from "../../domain/job/job.ts";
 import { replaceRun } from "../../domain/ledger/ledger.ts";
@@ -56,7 +55,7 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async 
     const why = isReplaced
       ? "could not start, and was ended because the template has changed"
       : `did not start within pendingTimeoutSeconds (${input.owner?.spec.pendingTimeoutSeconds})`;
-    const message = `Job ${job.name} ${why}: ${causeOf(found, job)}`;
+    const message = `Job ${job.name} ${why}: ${causeOf(found)}`;
     const end = { run, job, reason: Reason.NeverStarted, message };
     // ORDER: after its pods were read. The Job may have run and lost its pods.
     return stopUnlessChanged(context, input, isReplaced ? { ...end, isOutdated: true } : end);
@@ -65,7 +64,7 @@ export const lookAtPods: Step<"lookAtPods", Writes | "jobs" | "owners"> = async 
   // The event with the cause may have expired.
   const isTold = (found?.cause ?? run.pending) !== undefined || ageMs >= PATIENCE_MS;
   const stays = refusal === undefined ? "" : STAYS;
-  const pending = found !== undefined && isTold ? causeOf(found, job) + stays : undefined;
+  const pending = found !== undefined && isTold ? causeOf(found) + stays : undefined;
   if (pending !== run.pending) {
     const { pending: _, ...rest } = run;
     const next = replaceRun(input.ledger, { ...rest, ...present({ pending }) });
@@ -113,9 +112,7 @@ async function find(context: Needs<"jobs">, job: JobView): Promise<Pending | und
   return pendingOf(job, pods, warnings, context.correctedClock.now());
 }
 
-function causeOf({ cause, pod }: Pending, job: JobView): string {
+function causeOf({ cause, pod }: Pending): string {
   if (cause !== undefined) return cut(cause);
-  return pod === undefined
-    ? `it has no pod. See ${kubectlIn(job.namespace, "describe", "job", job.name)}`
-    : `its pod is pending. See ${kubectlIn(job.namespace, "describe", "pod", pod)}`;
+  return pod === undefined ? "it has no pod" : `its pod ${pod} is pending`;
 }

@@ -358,7 +358,7 @@ export function resultOfAll(
   const through = backfillRange?.[1];
   const endedAt = Math.max(...lost.map((one) => one.endedAt));
   const doubt = lost.some(({ time }) => mayHaveRun(upstream, time))
-    ? ". Some are in doubt, because their record is lost, so check first whether their work is done"
+    ? ". Some are in doubt, because their record is lost"
     : "";
   return {
     ...first,

@@ -2,7 +2,6 @@
  * This file tells how far the jobs in spec.after are with what one scheduled time of the follower needs of them. It chooses their times,
  * and progress.ts judges each. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -204,9 +203,9 @@ function progressOfRound(upstream: Upstream, tick: number, now: number): Progres
   const partner = upstream.partnerOf?.(tick) ?? { until: Infinity };
   if (partner.time !== undefined) return resultAt(upstream, partner.time, now);
   const { until } = partner;
-  const { metadata } = (upstream.origin ?? upstream).owner;
+  const { name } = (upstream.origin ?? upstream).owner.metadata;
   const round = `the round of ${rfc3339(tick)}`;
-  const waits = `has no run for ${round} yet. To start it: ${commandFor(metadata, "trigger")}`;
+  const waits = `has no run for ${round} yet, which needs a trigger of ${name}`;
   return now < until
     ? { ...progressAt(upstream, tick, "pending", waits), until }
     : { ...progressAt(upstream, tick, "absent", `had no run for ${round}`), until };

@@ -2,7 +2,6 @@
  * Records the time of `@at` as missed if it had passed when the operator first saw the schedule. A job for 02:00 that is deployed at
  * 02:05 gets no run, because times count from the creation. Without the record, nothing would tell a person so.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
@@ -23,8 +22,6 @@ export function decidePastTime(known: PolicyInput): Decision | undefined {
   const isPaused =
     suspended === true || input.clusterPause !== undefined || standsBack !== undefined;
   if (isPaused || !isOurTurn(input, `past time ${tick}`)) return undefined;
-  const message =
-    `run ${rfc3339(tick)} was missed: that time had passed when the operator first saw the schedule. ` +
-    `If its work is still to do: ${commandFor(owner.metadata, "trigger")}`;
+  const message = `run ${rfc3339(tick)} was missed: that time had passed when the operator first saw the schedule`;
   return { do: "miss", tick, count: 1, reason: Reason.AlreadyPast, message };
 }

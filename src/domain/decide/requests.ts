@@ -55,7 +55,7 @@ function dropReplaced({ input, owner, ledger }: PolicyInput): Decision | undefin
     jobName: triggeredJob(owner.metadata.name, request.id),
     tick: input.now,
     reason: Reason.Superseded,
-    message: `another request replaced trigger ${request.id} in the annotation before its run started. lockedcron trigger never replaces a request`,
+    message: `another request replaced trigger ${request.id} in the annotation before its run started`,
   };
 }
 
@@ -86,7 +86,7 @@ function passRepeated({ owner, ledger }: PolicyInput): Decision | undefined {
     if (!hasDigest(owner, ledger, request)) continue;
     const backfill = request.kind === "backfill" ? backfillOf(owner) : undefined;
     const tick = backfill?.ok === true ? backfill.value.to : 0;
-    const message = `${request.kind} ${request.id} was taken before, and does not start again. For a new run, use lockedcron ${request.kind}`;
+    const message = `${request.kind} ${request.id} was taken before, and does not start again. A new run needs a new id`;
     return { do: "passRequest", request, tick, reason: Reason.RequestDone, message };
   }
   return undefined;

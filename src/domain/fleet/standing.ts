@@ -1,7 +1,5 @@
 /** What people read of a LockedCronJob in its fleet. Pure. */
-import { commandFor, kubectlIn, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import type { FleetStatus } from "../../api/status.ts";
-import { NAME_LABEL } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { lastResult } from "../ledger/ledger.ts";
@@ -23,8 +21,7 @@ export interface Standing extends Sharing {
   sync: Verdict;
 }
 
-export const VOTES_LOST =
-  "no run starts: most voters of the fleet do not answer. To see why, run: lockedcron fleet status";
+export const VOTES_LOST = "no run starts: most voters of the fleet do not answer";
 
 export const HAS_TWIN =
   "no run starts: another cluster has the same fleet.cluster and the same clusterId, so each run would start twice. Give one of them another fleet.cluster in the chart";
@@ -57,7 +54,7 @@ export function standingOf(sight: Sight | undefined, facts: Facts): Standing | u
   const standsBack = differs ? Reason.ScheduleDiffers : outside;
   const status = { ...statusOf(sight, owner, others, able), ...present({ standsBack }) };
   return {
-    ...sharingBy(owner, status, blockOf(sight, owner) ?? differs),
+    ...sharingBy(status, blockOf(sight, owner) ?? differs),
     status,
     sync,
     lastTick: shared?.lastTick ?? 0,
@@ -78,8 +75,8 @@ function overdueText(sight: Sight): string {
     holder === undefined
       ? "no cluster has started it"
       : `cluster ${nameOf(holder)} owns the job, but has not reported its start`;
-  const drained = clusters.isDrained(clusters.cluster) ? " This cluster is drained." : "";
-  return `${who}.${drained} To see the clusters, run: lockedcron fleet status`;
+  const drained = clusters.isDrained(clusters.cluster) ? ". This cluster is drained" : "";
+  return who + drained;
 }
 
 /** Most runs of other clusters are over so soon, ms. */
@@ -148,26 +145,24 @@ export function standingBehind(
     const or = seconds === undefined ? "" : `, or was silent for takeOverAfterSeconds (${seconds})`;
     const wayOut = clusters.isGone(holder)
       ? "Another cluster takes over 5 minutes after its last heartbeat"
-      : `The next run waits until it returns${or}. If it is lost for good, run: lockedcron fleet drain ${name} --lost`;
+      : `The next run waits until it returns${or}`;
     const message = `cluster ${name} has the newest run, and is silent. ${wayOut}`;
     return { ok: false, reason: Reason.ClusterSilent, message };
   }
   const { stuck, shared } = seen?.state ?? NEW;
   const isOutside = shared.parts?.some((part) => part.cluster === holder && part.outside) === true;
   if (stuck !== undefined) {
-    return { ok: false, reason: Reason.ClusterStuck, message: stuckText(name, stuck, owner) };
+    return { ok: false, reason: Reason.ClusterStuck, message: stuckText(name, stuck) };
   }
   return isOutside
     ? { ok: true, reason: Reason.RunsOutsideFleet, message: runsOutside(name) }
     : { ok: true, reason: Reason.OtherCluster, message: `cluster ${name} owns the job` };
 }
 
-function stuckText(cluster: string, why: string, owner: LockedCronJob | undefined): string {
-  const { name = "NAME", namespace = "NAMESPACE" } = owner?.metadata ?? {};
-  return why === Reason.Deleted
-    ? `cluster ${cluster} has deleted the job, and its last run there is not over. To find its pod, run there: ${kubectlIn(namespace, "get", "pods", "-l", `${NAME_LABEL}=${name}`)} ${IN_OTHER_CLUSTER.join(" ")}`
-    : `cluster ${cluster} owns the job, and is Degraded: ${why}. To see why, run there: ${commandFor({ namespace, name }, "status", ...IN_OTHER_CLUSTER)}`;
-}
+const stuckText = (cluster: string, why: string): string =>
+  why === Reason.Deleted
+    ? `cluster ${cluster} has deleted the job, and its last run there is not over`
+    : `cluster ${cluster} owns the job, and is Degraded: ${why}`;
 
 const runsOutside = (name: string): string =>
   `cluster ${name} runs it without spec.fleet, so no run starts here. Add spec.fleet there, or suspend it there`;

@@ -1,5 +1,4 @@
 /** The answers of a fleet to the questions of the status. Pure. */
-import { commandFor, IN_OTHER_CLUSTER } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { FleetStatus } from "../../api/status.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -16,7 +15,6 @@ export const noFleetVerdict = ({ spec }: LockedCronJob, sharing?: Sharing): Verd
 
 /** The members of Sharing that follow from status.fleet. */
 export function sharingBy(
-  { metadata }: LockedCronJob,
   { cluster, turn, drained, standsBack, passedOn }: FleetStatus,
   elsewhere: Verdict | undefined,
 ): Omit<Sharing, "lastTick" | "patience" | "left" | "overdue"> {
@@ -24,14 +22,14 @@ export function sharingBy(
     elsewhere,
     isDrained: drained === true,
     standsBack: standsBack !== undefined,
-    keptOut: `cluster ${turn ?? "CLUSTER"} keeps the job, because its runs overlap without a gap. Suspend it there until this run has started: ${commandFor(metadata, "suspend", ...IN_OTHER_CLUSTER)}`,
+    keptOut: `cluster ${turn ?? "CLUSTER"} keeps the job, because its runs overlap without a gap. Suspend it there until this run has started`,
     waitOf({ source, request }, here) {
       // Another cluster may have started the scheduled time already.
       if (source === "Schedule" && (elsewhere?.ok ?? drained) === true) return undefined;
       if (source === "Trigger" && passedOn?.trigger === request?.id) return undefined;
       const on = { kind: "Cluster", name: drained ? cluster : (turn ?? cluster) } as const;
       if (drained === true) {
-        const message = `this cluster is drained. To end that: lockedcron fleet undrain ${cluster}`;
+        const message = "this cluster is drained";
         return { reason: Reason.OtherCluster, message, on, endsWhen: "UserActs" };
       }
       if (elsewhere === undefined) return here;

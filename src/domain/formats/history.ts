@@ -2,7 +2,6 @@
  * This file reads the History object of a LockedCronJob. Its texts are lines, packed with gzip and base64, which a shell can unpack.
  * The lines of runs and days are CSV, and those of logs are JSON.
  */
-import { kubectlIn } from "../../api/commands.ts";
 import * as v from "valibot";
 import { GROUP } from "../../api/names.ts";
 import type { HistoryObject } from "../../api/types.ts";
@@ -83,6 +82,6 @@ function unreadable(
 ): HistoryContents {
   const problem =
     `History ${namespace}/${name} cannot be read, and is kept: ${why}. If a newer release wrote it, upgrade. ` +
-    `Else begin a new one: ${kubectlIn(namespace, "delete", `histories.${GROUP}`, name)}`;
+    `Else delete it from histories.${GROUP}, and a new one begins`;
   return { ...NOTHING, problem };
 }

@@ -1,16 +1,13 @@
 /** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { isDroppedButNeeded } from "../after/left-out.ts";
-import { earlierJobs, obstaclesOf, type Upstreams } from "../after/upstream.ts";
-import { choicesText, mayHaveFinished } from "../history/doubt.ts";
+import { obstaclesOf, type Upstreams } from "../after/upstream.ts";
+import { mayHaveFinished } from "../history/doubt.ts";
 import { hasStarted } from "../ledger/lines.ts";
 import { dueAfter, hasTime, type Due } from "../ledger/backlog.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
-import { isRepeatable, openAt } from "../ledger/open-times.ts";
-import type { OpenRange } from "../formats/open-times.ts";
+import { isRepeatable } from "../ledger/open-times.ts";
 import { jobWithComingRequest, offeredRequest } from "../after/adopt.ts";
 import { repeatOf } from "../requests/open.ts";
 import { requestName } from "../ledger/request-queue.ts";
@@ -51,8 +48,7 @@ function comingRequest(upstream: Upstreams): Answer {
   if (job === undefined) return OPEN;
   const { metadata } = job.owner;
   const message = `LockedCronJob ${metadata.name} has a new request with --downstream, which goes first`;
-  const advice = `. If that job does not accept it, see why: ${commandFor(metadata, "status")}`;
-  return waitForJob(metadata.name, message + advice);
+  return waitForJob(metadata.name, message);
 }
 
 const waitForJob = (name: string, message: string): Answer => ({
@@ -82,7 +78,7 @@ export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
   const message =
     until === Infinity
       ? text
-      : `${text}. This run waits until ${rfc3339(until)} at most${repairText(obstacle)}`;
+      : `${text}. This run waits until ${rfc3339(until)} at most${lackText(obstacle)}`;
   return {
     is: "wait",
     reason,
@@ -103,69 +99,38 @@ function lacksOf({ is, time, lacking, upstream }: Progress): Pick<Wait, "lacks">
     : {};
 }
 
-function repairText(progress: Progress): string {
-  const { owner, lines } = progress.upstream;
-  const line = progress.is === "failed" ? lines.get(progress.time) : undefined;
+/** What kind of repair the upstream job needs. */
+function lackText(progress: Progress): string {
+  const { is, time, through, upstream } = progress;
+  const { owner, lines, outcomes } = upstream;
+  const line = is === "failed" ? lines.get(time) : undefined;
   if (line?.job !== undefined && mayHaveFinished(line))
-    return `. The result of Job ${line.job} is in doubt. ${choicesText(owner, line.job, isManual(owner.spec))}`;
-  const { time, through } = progress;
-  const { listed, manualJob, successes = 0 } = progress.upstream.outcomes.get(time) ?? {};
+    return `. The result of Job ${line.job} is in doubt`;
+  const { listed, manualJob, successes = 0 } = outcomes.get(time) ?? {};
+  if (manualJob !== undefined) return `. Job ${manualJob}, a manual run, may have done its work`;
+  const isOutdated = listed?.state === "Outdated";
   const mayLackPart =
-    progress.is === "failed" &&
-    successes === 0 &&
-    manualJob === undefined &&
-    listed?.state !== "Outdated" &&
-    listed?.state !== "MayHaveRun";
-  if (through === undefined && mayLackPart && isPartlyDone(progress.upstream, time))
-    return `. Other runs may have done a part of its period. To see what it lacks: ${commandFor(owner.metadata, "history", "--periods")}`;
-  if (line !== undefined && listed !== undefined) return listedText(progress, listed);
-  const run = ["--run", rfc3339(time)];
-  const retry = commandFor(owner.metadata, "retry", ...run);
-  if (successes > 0 && through === undefined) return doubtText(owner, run, `${retry} --downstream`);
-  if (manualJob !== undefined)
-    return `. Job ${manualJob}, a manual run, may have done its work${doubtText(owner, run, retry)}`;
-
-  const command = through === undefined ? retry : backfillText(progress, through);
+    is === "failed" && successes === 0 && !isOutdated && listed?.state !== "MayHaveRun";
+  if (through === undefined && mayLackPart && isPartlyDone(upstream, time))
+    return ". Other runs may have done a part of its period";
+  const isListed = line !== undefined && listed !== undefined;
+  if (through !== undefined && !isListed) return backfillText(progress, through);
+  if ((successes > 0 && !isOutdated) || (isListed && !isRepeatable(listed)))
+    return ". That run is in doubt";
   const keepsPeriod =
     line !== undefined && catchUpOf(owner.spec) === "All" && !isManual(owner.spec);
-  return canBeRepaired(progress) || keepsPeriod
-    ? `. A trigger does not count. To retry it: ${command}`
+  return isListed || canBeRepaired(progress) || keepsPeriod
+    ? ". A retry of that run counts, and a trigger does not"
     : "";
 }
 
-/** The repair begins in the first job that has the time open, because a retry in a later one would be skipped. */
-function listedText({ time, upstream }: Progress, listed: OpenRange): string {
-  const earlier = [...earlierJobs([upstream]).values()];
-  const { owner, ledger, outcomes } =
-    earlier.findLast((job) => openAt(job.ledger?.openTimes, time)) ?? upstream;
-  const run = ["--run", rfc3339(time)];
-  const retry = commandFor(
-    owner.metadata,
-    "retry",
-    ...run,
-    // Without the flag, retry refuses a time that has succeeded before.
-    ...(owner === upstream.owner && !upstream.outcomes.get(time)?.successes
-      ? []
-      : ["--downstream"]),
-  );
-  const open = openAt(ledger?.openTimes, time) ?? listed;
-  const repeatsSuccess = open.state !== "Outdated" && (outcomes.get(time)?.successes ?? 0) > 0;
-  return isRepeatable(open) && !repeatsSuccess
-    ? `. A trigger does not count. To retry it: ${retry}`
-    : doubtText(owner, run, retry);
-}
-
-const doubtText = ({ metadata }: LockedCronJob, run: readonly string[], retry: string): string =>
-  `. Check its results. Run ${commandFor(metadata, "confirm", ...run)} if the work is done, and otherwise: ${retry} --unfinished`;
-
 /** A job inherits only the times that its origin has a result of. */
 function backfillText({ time, upstream }: Progress, through: number): string {
-  const { owner, origin } = upstream;
-  const range = ["--from", rfc3339(time), "--to", rfc3339(through)];
+  const { name, origin } = upstream;
   const line = origin?.lines.get(time);
-  if (origin === undefined || (line !== undefined && hasStarted(line)))
-    return commandFor(owner.metadata, "backfill", ...range);
-  return commandFor(origin.owner.metadata, "backfill", ...range, "--downstream", "--dry-run");
+  const isOwn = origin === undefined || (line !== undefined && hasStarted(line));
+  const jobs = isOwn ? name : `${origin.owner.metadata.name} and its dependent jobs`;
+  return `. A backfill of ${jobs} from ${rfc3339(time)} to ${rfc3339(through)} counts, and a trigger does not`;
 }
 
 /** A repair is expected only of a time of its present schedule, and so of no trigger. */

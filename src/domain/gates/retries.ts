@@ -1,7 +1,6 @@
 /** Whether a run gets another try, by spec.retry or because it never started, and when that may start. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { choicesText } from "../history/doubt.ts";
 import { doubtText, type Evidence } from "../job/evidence.ts";
 import { isInDoubt } from "../job/pod-end.ts";
 import type { Retry } from "../formats/ledger.ts";
@@ -10,7 +9,6 @@ import {
   attemptOf,
   isKubernetesRetry,
   isOfSchedule,
-  isOfTrigger,
   isSameWork,
   jobBeforeTry,
   MAX_RETRIES,
@@ -54,8 +52,7 @@ export function afterFailure(
     note: `. No automatic retry follows, because ${why}`,
   });
   if (isInDoubt(work)) {
-    const choices = choicesText(owner, run.jobName, isOfTrigger(run.manual));
-    const why = `${doubtText(work, failure)}, so the run is in doubt. ${choices}`;
+    const why = `${doubtText(work, failure)}, so the run is in doubt`;
     return owner.spec.retry === undefined ? { note: `: ${why}` } : none(why);
   }
   const mayRestart = work === "Unstarted" && failure.restart !== undefined && isDeleted !== true;

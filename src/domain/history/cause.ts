@@ -1,6 +1,7 @@
 /** Why a run has failed, in a few plain words for an event, a table or the label of a metric. Pure. */
 import { Reason } from "../../api/reasons.ts";
 import type { PastRun } from "../formats/past-run.ts";
+import { NOT_FOUND } from "../job/container-end.ts";
 import { API_EVICTION, POD_FAILURES, PREEMPTION, RETRY_LIMITS } from "../job/pods.ts";
 import { mayHaveFinished } from "./doubt.ts";
 
@@ -20,7 +21,7 @@ const BY_EXIT_REASON: Readonly<Record<string, string>> = {
   [PREEMPTION]: "its pod was preempted by a pod with a higher priority",
   Evicted: "the kubelet evicted its pod, for lack of memory or disk",
   Terminated: "its node was shut down",
-  ContainerStatusUnknown: "the kubelet did not find its container",
+  [NOT_FOUND]: "the kubelet did not find its container",
 };
 
 /** That Kubernetes, and not the program, has ended the pod that failed the run. */

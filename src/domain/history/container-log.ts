@@ -2,7 +2,8 @@
 import { Reason } from "../../api/reasons.ts";
 import type { ContainerStatus, Job, Pod } from "../../api/types.ts";
 import { valueAt } from "../../base/is-record.ts";
-import { API_EVICTION, containersOf, TIME_LIMITS } from "../job/pods.ts";
+import { NOT_FOUND } from "../job/container-end.ts";
+import { API_EVICTION, PREEMPTION, containersOf, TIME_LIMITS } from "../job/pods.ts";
 
 /** A container that has started. After a restart it is another one. */
 export interface LogSource {
@@ -45,6 +46,10 @@ export function sourcesIn({ metadata, status = {} }: Pod): LogSource[] {
   });
 }
 
+/** The kubelet also reports an end for a container that it has never created. */
+export const hasLog = (pod: Pod): boolean =>
+  sourcesIn(pod).some(({ end }) => end?.reason !== NOT_FOUND);
+
 /** What is known of a run whose pods have no log. */
 export interface Logless {
   job: string;
@@ -65,6 +70,7 @@ const ON_FAILURE =
 /** The Job controller deletes the pods that are active when their Job fails, so no history limit keeps them. */
 export function whyDeletedAtEnd({ reason = "", exitReason, spec }: Logless): string | undefined {
   if (exitReason === API_EVICTION) return "The log was deleted with the evicted pod.";
+  if (exitReason === PREEMPTION) return "The log was deleted with the preempted pod.";
   if (TIME_LIMITS.includes(reason)) return "Kubernetes deletes a pod that runs into a time limit.";
   const restarts = valueAt(spec, "template.spec.restartPolicy") === "OnFailure";
   return reason === "BackoffLimitExceeded" && restarts ? ON_FAILURE : undefined;

@@ -14,7 +14,7 @@ const OBSERVED: readonly string[] = ["Error", "OOMKilled", "StartError", "seccom
 /** Both runtimes report this code when they do not know the real one. */
 const UNKNOWN_CODE = 255;
 /** The kubelet's reason for a container that it cannot find. */
-const NOT_FOUND = "ContainerStatusUnknown";
+export const NOT_FOUND = "ContainerStatusUnknown";
 
 /**
  * PHP, ssh and the AWS command line exit with 255 themselves. After a reboot, containerd adds the reason `Unknown` to that code, but

@@ -4,7 +4,7 @@ import { keyOf } from "../../api/names.ts";
 import type { DetailedPod } from "../../api/pod.ts";
 import type { ContainerStatus, Event, Job, Pod } from "../../api/types.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { disruptionOf } from "./container-end.ts";
+import { disruptionOf, NOT_FOUND } from "./container-end.ts";
 import { valueAt } from "../../base/is-record.ts";
 import { ago } from "../../base/text.ts";
 
@@ -153,14 +153,17 @@ export function nodeLostAt(pod: DetailedPod): number | undefined {
 export const API_EVICTION = "EvictionByEvictionAPI";
 export const PREEMPTION = "PreemptionByScheduler";
 
-/** Whether the eviction API has stopped a container that ended at this time. A drain also marks pods that had failed before it. */
-export function isEvictedByApi({ metadata, status = {} }: DetailedPod, endedAt: string): boolean {
+/** The eviction or the preemption that has stopped a container which ended at this time. A drain also marks pods that had failed before it. */
+export function removalOf(
+  { metadata, status = {} }: DetailedPod,
+  endedAt: string,
+): string | undefined {
   const target = conditionOf({ status }, "DisruptionTarget");
-  return (
+  const isRemoved =
     metadata.deletionTimestamp !== undefined &&
-    target?.reason === API_EVICTION &&
-    Date.parse(String(valueAt(target, "lastTransitionTime"))) <= Date.parse(endedAt)
-  );
+    (target?.reason === API_EVICTION || target?.reason === PREEMPTION) &&
+    Date.parse(String(valueAt(target, "lastTransitionTime"))) <= Date.parse(endedAt);
+  return isRemoved ? target.reason : undefined;
 }
 
 /** By the reason of the condition DisruptionTarget. The others have a message that people understand. */
@@ -220,12 +223,42 @@ export function whyPodsAreGone({ spec, status = {} }: Job): string {
     : "its pods were deleted, for example by an eviction";
 }
 
+/** After these ends, the message of a container is what its program has left. */
+const PROGRAM_ENDS: readonly string[] = ["Completed", "Error", "OOMKilled"];
+
+/** Characters. With `FallbackToLogsOnError` it is the end of the log, whose last words count. */
+const MOST_TERMINATION = 400;
+
+/** The termination message of a pod, in one line, and that of a failed container first. It may hold a secret, so never store it. */
+export function terminationMessageOf({ status = {} }: Pod): string | undefined {
+  const ends = [...(status.containerStatuses ?? []), ...(status.initContainerStatuses ?? [])]
+    .flatMap(({ state, lastState }) => state?.terminated ?? lastState?.terminated ?? [])
+    .filter(
+      ({ reason = "", message = "" }) => PROGRAM_ENDS.includes(reason) && message.trim() !== "",
+    );
+  const end = ends.find(({ exitCode }) => exitCode !== 0) ?? ends[0];
+  const line = end?.message?.replaceAll(/\s+/g, " ").trim();
+  return line === undefined || line.length <= MOST_TERMINATION
+    ? line
+    : `…${line.slice(-MOST_TERMINATION).toWellFormed()}`;
+}
+
+/** That of the newest pod of this Job that has one. */
+export const terminationMessageIn = (found: Pick<Found, "pods">, job: string): string | undefined =>
+  podsOfJob(found, job)
+    .toSorted((a, b) => a.metadata.creationTimestamp.localeCompare(b.metadata.creationTimestamp))
+    .map(terminationMessageOf)
+    .findLast((message) => message !== undefined);
+
 function troubleOfContainer({ name, state, lastState }: ContainerStatus): string | undefined {
   const { waiting, terminated } = state ?? {};
   const ended = terminated ?? lastState?.terminated;
   if (ended !== undefined && ended.exitCode !== 0) {
-    // With `Error` the message is what the program left, and the log has more.
-    const why = ended.reason === "Error" ? "" : said(ended);
+    if (ended.reason === NOT_FOUND) return `the kubelet did not find container ${name}`;
+    // The operator stores this text, so it must not have the program's own message.
+    const why = PROGRAM_ENDS.includes(ended.reason ?? "")
+      ? ended.reason?.replace("Error", "")
+      : said(ended);
     return `container ${name} ended with exit code ${ended.exitCode}${why && ` (${why})`}`;
   }
   return waiting === undefined || STARTING.includes(waiting.reason ?? "")

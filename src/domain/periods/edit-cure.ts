@@ -2,7 +2,6 @@
  * For a job whose times have work of their own, the write that applies an edit of the schedule also gives each date one run
  * (docs/design/scheduling.md#edits-and-dates). Any other job gets the warning of edit-warning.ts. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
@@ -54,7 +53,7 @@ export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
 type EditedJob = LockedCronJob & { isNeeded: boolean };
 
 function withoutSecondRuns(
-  { metadata, isNeeded }: EditedJob,
+  { isNeeded }: EditedJob,
   cure: Cure,
   { names, repeated }: EditedDates,
 ): Cure {
@@ -63,8 +62,7 @@ function withoutSecondRuns(
   const [reason, span] = [Reason.DateRepeated, names.edited(tick)];
   const warned = { ...cure.ledger, editWarning: { reason, tick, span } };
   if (!isNeeded) return { ...cure, ledger: warned };
-  const undo = commandFor(metadata, "skip", "--run", rfc3339(tick), "--undo");
-  const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}. To run it anyway: ${undo}`;
+  const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}`;
   return { ledger: withSkipsOfEdit(warned, repeated), told: [{ reason, message }] };
 }
 

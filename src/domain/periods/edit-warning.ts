@@ -2,9 +2,7 @@
  * The warning about a date that an edit of the schedule repeats or drops, for a job whose template and policy do not show whether that
  * matters. edit-cure.ts stores it. This file says when it is cured, by the operator or by a person. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import { hasTime } from "../ledger/backlog.ts";
@@ -40,7 +38,7 @@ export function standingWarning(ledger: Ledger, schedule?: Schedule): Ledger["ed
  * Whether a backfill can make the dropped time one of the schedule. It cannot if an edit from 02:00 to 01:00 has dropped today's 02:00,
  * which waited: the schedule and its followers are past 01:00, and the next run would do that period again.
  */
-function isCurable({ lastTick, turn, past }: Ledger, tick: number): boolean {
+export function isCurable({ lastTick, turn, past }: Ledger, tick: number): boolean {
   const isPassed = resultsIn(past).some(
     (line) => line.reason === Reason.ScheduleChanged && line.tick >= tick,
   );
@@ -48,17 +46,14 @@ function isCurable({ lastTick, turn, past }: Ledger, tick: number): boolean {
 }
 
 export function editWarningText(
-  { metadata }: LockedCronJob,
   ledger: Ledger,
   { reason, tick, span }: NonNullable<Ledger["editWarning"]>,
 ): string {
   const time = rfc3339(tick);
   if (reason === Reason.DateRepeated)
-    return `after the edit of the schedule, ${span} gets a second run at ${time}. To skip it: ${commandFor(metadata, "skip", "--run", time)}`;
+    return `after the edit of the schedule, ${span} gets a second run at ${time}, unless that is skipped`;
   const text = `after the edit of the schedule, ${span} gets no run, and the next run gets its period`;
-  return isCurable(ledger, tick)
-    ? `${text}. If it needs its own run: ${commandFor(metadata, "backfill", "--from", time, "--to", time)}`
-    : text;
+  return isCurable(ledger, tick) ? `${text}, unless ${time} is backfilled` : text;
 }
 
 /**

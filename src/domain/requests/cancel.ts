@@ -42,9 +42,3 @@ export function whyCancelled(
     ? { reason: Reason.Superseded, cause: "another request replaced it in the annotation" }
     : undefined;
 }
-
-/** In the message of a cancellation, this stands before the command that runs the remaining times. */
-export const ADVICE = ". To run the rest: ";
-
-/** The message without that command, which is right only at the cancellation. Days later it could repeat times, or mean others. */
-export const withoutAdvice = (message: string): string => message.split(ADVICE)[0] ?? message;

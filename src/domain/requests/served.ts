@@ -2,7 +2,6 @@
  * A request may wait for hours. Meanwhile another run or a person may do the work of one of its times, which is then _served_. This file
  * tells whether a time of a request still needs a run, and for which other work the request waits to learn that. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { rfc3339 } from "../../base/text.ts";
@@ -262,7 +261,7 @@ export function whyNotStarted(
   request: RunRequest,
   tick: number,
 ): { reason: Reason; message: string } | undefined {
-  const { owner, ledger, schedule, past } = facts;
+  const { ledger, schedule, past } = facts;
   const { kind, source, token = Infinity } = request;
   const served = whyServed(facts, request, tick);
   if (served !== undefined) return { reason: Reason.RequestDone, message: served };
@@ -270,8 +269,7 @@ export function whyNotStarted(
   // A list of open times would tell whether the time still needs a run. Without one, only the lines do, and the History drops old ones.
   const dependsOnLines = kind === "Retry" && source === "Command" && !request.onlyOpen;
   if (dependsOnLines && ledger.token > token && past.every((run) => run.tick !== tick)) {
-    const anyway = commandFor(owner.metadata, "backfill", "--from", time, "--to", time);
-    const message = `the history is too short to tell whether run ${time} has succeeded meanwhile. To run it anyway: ${anyway}`;
+    const message = `the history is too short to tell whether run ${time} has succeeded meanwhile. A backfill would run it anyway`;
     return { reason: Reason.RequestDone, message };
   }
   if (!isEditedAway(request, schedule, tick)) return undefined;

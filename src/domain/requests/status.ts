@@ -4,7 +4,6 @@ import type { LockedCronJobStatus } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { Ledger } from "../formats/ledger.ts";
-import { withoutAdvice } from "./cancel.ts";
 import { nextPeriod, remainingOf } from "./open.ts";
 import { findRecord, isOpenRequest, requestsIn } from "../ledger/request-queue.ts";
 import type { RunRequest } from "../formats/request.ts";
@@ -41,7 +40,7 @@ export function requestStatus(request: RunRequest): RequestStatus {
     skipped,
     next: next && rfc3339(next.tick),
     reason,
-    message: message && withoutAdvice(message),
+    message,
     user: requested?.unverifiedUser,
     origin: source === "Upstream" ? downstream?.origin : undefined,
     downstream: downstream && true,

@@ -171,6 +171,6 @@ function missingLedgerText(
   const what = isCorrupt ? "in the backup cannot be read" : "was not restored";
   return (
     `Ledger ${namespace}/${name} ${what}, so a pause after failures and the runs since the backup may be unknown. ` +
-    `Start what is missing with lockedcron backfill. Back up ledgers.${GROUP} with the jobs`
+    `Backfill what is missing. Back up ledgers.${GROUP} with the jobs`
   );
 }

@@ -1,7 +1,5 @@
 /** What a restore does with the triggers, backfills and retries of the backup, which may have run since. Pure. */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { withListed, listTimes } from "../ledger/backlog.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -62,7 +60,7 @@ export function withBackfills(
   if (backfill && newest && backfill.reached > (reachedBy(ledger, newest.id) ?? -Infinity))
     ledger = withReached(ledger, newest.id, backfill.reached);
   const lost = open.filter((digest) => !known.has(digest));
-  const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}. To see what has run: ${commandFor(scene.owner.metadata, "history")}`;
+  const problem = `Open backfills or retries were lost with the Ledger: ${lost.length}`;
   return lost.length === 0 ? ledger : asRestored(withDigests(ledger, lost), scene, problem);
 }
 
@@ -88,7 +86,7 @@ function holdBackfill(
   // The annotation may ask for times of the future.
   if (held.length === 0 && request.source === "Annotation") return ledger;
   const isListed = request.source === "List";
-  const message = `${requestName(request)} has ended, because its runs are in doubt: they may have started since the backup. To review them: ${commandFor(owner.metadata, isListed ? "status" : "restored")}`;
+  const message = `${requestName(request)} has ended, because its runs are in doubt: they may have started since the backup`;
   const ended = withRequestEnded(ledger, request, {
     state: "Cancelled",
     reason: Reason.MayHaveRun,
@@ -99,8 +97,8 @@ function holdBackfill(
     : withRequestedHeld(ended, held, scene);
 }
 
-export const heldTriggerText = ({ id }: Manual, owner: LockedCronJob): string =>
-  `Trigger ${id} is in doubt: it had no Job in the backup, and may have started since. To start a run now: ${commandFor(owner.metadata, "trigger")}`;
+export const heldTriggerText = ({ id }: Manual): string =>
+  `Trigger ${id} is in doubt: it had no Job in the backup, and may have started since`;
 
 /**
  * The ledger in which no request of the backup starts any more. The backup of 12:05 has a trigger in its annotation, which the
@@ -111,11 +109,7 @@ export function holdRequests(before: Ledger, scene: RestoreFacts): Ledger {
   let ledger = owner.spec.after === undefined ? before : { ...before, adoptsAfter: now };
   for (const request of requestsOf(owner)) {
     if (request.kind === "trigger" && !isTaken(owner, ledger, request))
-      ledger = asRestored(
-        withTriggerTaken(ledger, request.id),
-        scene,
-        heldTriggerText(request, owner),
-      );
+      ledger = asRestored(withTriggerTaken(ledger, request.id), scene, heldTriggerText(request));
   }
   for (const backfill of [...requestsIn(ledger), ...unacceptedBackfills(owner, ledger)])
     ledger = holdBackfill(ledger, backfill, scene);

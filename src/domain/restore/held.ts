@@ -1,5 +1,4 @@
 /** Records the times that a restore has lost: as `Restored` if they were decided, and as `MayHaveRun` if no record tells. Pure. */
-import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import { backlogOf } from "../ledger/backlog.ts";
@@ -49,7 +48,7 @@ export function holdRetry(
   const { owner } = scene;
   const what = `attempt ${tryOf(manualOfTry(retry))} of run ${rfc3339(retry.tick)} was`;
   const entry = entryFor(retry.tick, Reason.MayHaveRun, what, scene);
-  const problem = `Run ${rfc3339(retry.tick)} is in doubt: it waited for an automatic retry in the backup, and may have had it since. To see whether it is done: ${commandFor(owner.metadata, "history", "--periods")}`;
+  const problem = `Run ${rfc3339(retry.tick)} is in doubt: it waited for an automatic retry in the backup, and may have had it since`;
   return asRestored(cancelRetry(ledger, owner.metadata.name, retry, entry), scene, problem);
 }
 

@@ -3,7 +3,6 @@
  * the Ledger is deleted at 10:05. The rebuilt ledger drops the claim, but the trigger still counts as taken. Without this record, the
  * run would never start, and nothing would say so. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { decisionsOf } from "../../api/decisions.ts";
 import { Reason } from "../../api/reasons.ts";
 import { kindOfRun } from "../ledger/run-kind.ts";
@@ -35,8 +34,7 @@ export function recordLostRequests(
   let ledger = rebuilt;
   for (const { jobName: job, tick, manual } of joblessClaims(last, scene)) {
     if (accountedJobs.has(job)) continue;
-    const command = kindOfRun({ job }, owner.metadata.name) ?? "trigger";
-    const message = `Job ${job} did not start: the Ledger was deleted while the run waited. Ask for the run again with ${commandFor(owner.metadata, command)}`;
+    const message = `Job ${job} did not start: the Ledger was deleted while the run waited`;
     const reason = Reason.LedgerMissing;
     const entry: Entry = { at: now, tick, decision: "Missed", reason, message, replica };
     ledger = addMissedJob(ledger, entry, job, manual);

@@ -2,7 +2,6 @@
  * Decides what becomes of the backfills and retries of a lost ledger. A request goes on only if its times and its progress are known.
  * A backfill of Monday to Friday has reached Wednesday: without that progress it would run Monday again, so it is cancelled. Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { withEntry } from "../ledger/ledger.ts";
 import type { Entry, Ledger } from "../formats/ledger.ts";
@@ -53,7 +52,7 @@ export function withKnownRequests(
     // A backfill that is still in the annotation `backfill` is accepted again, and gets its times then.
     const hasTimes = periods.length > 0 || (kind === "Backfill" && namedBackfill(owner)?.id === id);
     if (hasProgress && hasTimes) continue;
-    const message = `${requestName(request)} has ended, because the Ledger was deleted. To see what has run: ${commandFor(owner.metadata, "history")}`;
+    const message = `${requestName(request)} has ended, because the Ledger was deleted`;
     const why = { reason: Reason.LedgerMissing, message };
     const job = manualJobName(owner.metadata.name, asManual(request), request.to);
     const entry: Entry = { at: now, tick: request.to, decision: "Missed", replica, job, ...why };

@@ -3,7 +3,6 @@
  * checkpoint shows as decided is recorded as `Restored`. What no record tells is held back as `MayHaveRun`, for a person to review
  * (docs/design/extensions.md#restores). Pure.
  */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { present } from "../../base/present.ts";
 import { nameTaken } from "../runs/end.ts";
@@ -204,7 +203,7 @@ export function withoutRun(ledger: Ledger, run: Run, why: Why, scene: RestoreFac
   const recorded = addMissedJob(rest, entry, jobName, manual);
   return manual.kind === "backfill"
     ? withRequestedHeld(recorded, [run], scene)
-    : asRestored(recorded, scene, heldTriggerText(manual, scene.owner));
+    : asRestored(recorded, scene, heldTriggerText(manual));
 }
 
 /** Takes from the checkpoint the token, the cursor, the results and the requests that were carried out, where they are newer. */
@@ -245,14 +244,14 @@ export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
     (now.past?.count ?? 0) < (before.past?.count ?? 0));
 
 /** The message for the event of a restore that was recognised at `now`. */
-export function restoredText(ledger: Ledger, { owner, now }: RestoreFacts): string {
+export function restoredText(ledger: Ledger, { now }: RestoreFacts): string {
   const ranges = ledger.heldBack?.at === now ? heldRanges(ledger) : [];
   const count = countOf(ranges);
   const last = rfc3339(Math.max(0, ...ranges.map(lastOf)));
   const times = count === 1 ? `Run ${last} is` : `${count} runs up to ${last} are`;
   return [
     "It was restored from a backup. What has run since then does not start again",
-    ...(count === 0 ? [] : [`${times} in doubt: ${commandFor(owner.metadata, "restored")}`]),
+    ...(count === 0 ? [] : [`${times} in doubt`]),
     ...(ledger.restore?.problem === undefined ? [] : [ledger.restore.problem]),
   ].join(". ");
 }

@@ -1,5 +1,4 @@
 /** Makes status.restore and the text of the condition `Restored`, which tell what a person has still to review after a restore. */
-import { commandFor } from "../../api/commands.ts";
 import { REVIEWED_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, RestoreStatus } from "../../api/types.ts";
@@ -76,7 +75,6 @@ export function reviewOf(
     count === 0
       ? "it was restored from a backup"
       : `it was restored from a backup or created again, which has left ${times} in doubt`,
-    `To review it: ${commandFor(owner.metadata, "restored")}`,
     ...(problem === undefined ? [] : [`Problem: ${problem}`]),
   ].join(". ");
   return { reason: problem === undefined ? Reason.MayHaveRun : Reason.BackupIncomplete, message };

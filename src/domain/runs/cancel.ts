@@ -5,7 +5,7 @@ import type { PastRun } from "../formats/past-run.ts";
 import type { Schedule } from "../schedule/schedule.ts";
 import type { Upstreams } from "../after/upstream.ts";
 import type { RunRequest } from "../formats/request.ts";
-import { type CancelCause, ADVICE } from "../requests/cancel.ts";
+import type { CancelCause } from "../requests/cancel.ts";
 import {
   isOpenRequest,
   withStoredRequest,
@@ -24,7 +24,6 @@ import { addMissedJob } from "../ledger/ledger.ts";
 import type { PeriodRecords } from "../history/records.ts";
 import type { RunPeriod } from "../formats/period-ranges.ts";
 import { rfc3339 } from "../../base/text.ts";
-import { commandFor } from "../../api/commands.ts";
 import { linesOfTimes } from "../history/outcome.ts";
 
 /**
@@ -82,10 +81,7 @@ export function withRequestCancelled(
   });
 }
 
-/**
- * The end of the message: which times were not run, and the command that runs them, if one is safe. Each job of a pipeline has its
- * own rest, so the command has no `--downstream`.
- */
+/** The end of the message: which times were not run, and whether a new backfill would have others. */
 function restText(
   { owner, schedule, past }: PeriodRecords,
   { kind, to, source }: RunRequest,
@@ -95,14 +91,11 @@ function restText(
   const first = left[0];
   const last = left.at(-1);
   if (first === undefined || last === undefined) return "";
+  const end = rfc3339(laterCount > 0 ? to : last.tick);
   const count = left.length + laterCount;
   const from = rfc3339(first.tick);
-  const end = rfc3339(laterCount > 0 ? to : last.tick);
   const text = `. ${count === 1 ? `The run of ${from}` : `${count} runs from ${from} to ${end}`} did not start`;
-  if (source === "List")
-    return `${text}${ADVICE}${commandFor(owner.metadata, "retry", "--all", "--from", from, "--to", end)}`;
-  // A backfill would repeat the time even if another retry has repaired it since.
-  if (kind === "Retry") return text;
+  if (source === "List" || kind === "Retry") return text;
   const written = schedule?.origin ?? schedule;
   // After an edit from daily to hourly, a new backfill of Wednesday to Friday would have 49 times instead of three.
   const isStillScheduled = ({ tick }: RunPeriod, place: number): boolean =>
@@ -116,5 +109,5 @@ function restText(
     !hasTime(schedule.origin, tick);
   if (!left.every(isStillScheduled) || linesOfTimes(owner, past).some(isOfEarlierSchedule))
     return `${text}. A new backfill would have other runs, so check it with --dry-run`;
-  return `${text}${ADVICE}${commandFor(owner.metadata, "backfill", "--from", from, "--to", end)}`;
+  return text;
 }

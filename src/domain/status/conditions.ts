@@ -2,7 +2,6 @@
  * The conditions of a LockedCronJob, by the rules of kstatus. Ready has the most important news, and is false only for a mistake
  * in the manifest. Degraded, Stalled and Reconciling exist only while they are true.
  */
-import { commandFor } from "../../api/commands.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { Condition } from "../../api/types.ts";
 import { currentOf } from "../gates/lateness.ts";
@@ -204,14 +203,13 @@ function clockChanges(schedule: Schedule, now: number): Verdict {
 }
 
 function editVerdict(facts: StatusFacts): Verdict | undefined {
-  const { owner, ledger } = facts;
+  const { ledger } = facts;
   if (ledger === undefined) return undefined;
   const warning = standingWarning(ledger, currentOf(facts));
   const [skip] = ledger.openTimes?.skips ? voidSkips(ledger, currentOf(facts)) : [];
-  const texts = [
-    skip && voidSkipText(owner, skip),
-    warning && editWarningText(owner, ledger, warning),
-  ].filter((text) => text !== undefined);
+  const texts = [skip && voidSkipText(skip), warning && editWarningText(ledger, warning)].filter(
+    (text) => text !== undefined,
+  );
   return texts.length === 0
     ? undefined
     : no(warning?.reason ?? Reason.SkipVoid, texts.join(". Also, "));
@@ -259,11 +257,8 @@ function suspended({ owner, ledger, now }: StatusFacts): Verdict {
   const ownWay = isByTwin ? "Suspend the CronJob of the same name" : `Set suspend to false${where}`;
   const inSpec = owner.spec.suspend === true ? ownWay : "Remove suspendUntil";
   const isCommanded = pausesOf(owner, now, ledger).some(({ id, from }) => id && from <= now);
-  const wayOut = isCommanded ? `Run ${commandFor(owner.metadata, "resume")}` : inSpec;
-  return yes(
-    Reason.Suspended,
-    `no scheduled run starts${untilAndWhy(suspension)}. ${wayOut} to resume`,
-  );
+  const wayOut = isCommanded ? "" : `. ${inSpec} to resume`;
+  return yes(Reason.Suspended, `no scheduled run starts${untilAndWhy(suspension)}${wayOut}`);
 }
 
 /** A Job could not be created. The operator retries. */
@@ -282,13 +277,13 @@ function waiting({ owner }: StatusFacts, lock: Verdict, runs: readonly Run[]): V
   return !lock.ok && owner.spec.lock?.onQuorumLoss === "Wait" ? lock : undefined;
 }
 
-function podsPending({ owner, jobs }: StatusFacts, runs: readonly Run[]): Verdict | undefined {
+function podsPending({ jobs }: StatusFacts, runs: readonly Run[]): Verdict | undefined {
   const run = runs.find(
     ({ pending, jobUID }) =>
       pending !== undefined && jobs.some(({ uid, unready }) => uid === jobUID && unready),
   );
   if (run === undefined) return undefined;
-  const wayOut = `If no container has started, a corrected template replaces the Job. To end the run: ${commandFor(owner.metadata, "stop")}`;
+  const wayOut = "If no container has started, a corrected template replaces the Job";
   return no(Reason.PodsPending, `Job ${run.jobName} does not start: ${run.pending}. ${wayOut}`);
 }
 

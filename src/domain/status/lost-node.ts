@@ -1,5 +1,4 @@
 /** A run waits for a pod on a lost node. Kubernetes does not replace such a pod, and no later run starts beside it. Pure. */
-import { kubectlIn } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import type { Run } from "../formats/run.ts";
@@ -12,19 +11,14 @@ interface Facts {
   now: number;
 }
 
-export function nodeLost(
-  { owner, lostPods = [], now }: Facts,
-  runs: readonly Run[],
-): Verdict | undefined {
+export function nodeLost({ lostPods = [], now }: Facts, runs: readonly Run[]): Verdict | undefined {
   // Each replica has to name the same pod, or they would overwrite each other's status.
   const pods = lostPods.toSorted((a, b) => a.name.localeCompare(b.name));
   for (const { name, node, jobUid, from } of pods) {
     const run = runs.find(({ jobUID }) => jobUID === jobUid);
     if (run === undefined || from > now) continue;
     const wait = `Job ${run.jobName} waits for pod ${name}, because node ${node} does not answer`;
-    const remove = kubectlIn(owner.metadata.namespace, "delete", "pod", name, "--force");
-    const wayOut = `Bring the node back, or if its machine is surely off: ${remove}`;
-    return no(Reason.NodeLost, `${wait}. The program may still be running there. ${wayOut}`);
+    return no(Reason.NodeLost, `${wait}. The program may still be running there`);
   }
   return undefined;
 }

@@ -1,5 +1,4 @@
 /** What the conditions say of `@manual`, of a CronJob that is only a template, of `@at` after its time, and of a retired pipeline. People want no next run there. Pure. */
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { timesFrom } from "../schedule/spec.ts";
@@ -27,7 +26,7 @@ export function asTemplate({ owner, ledger }: RunFacts, schedule: Schedule): Ver
       : "has a schedule that never comes";
   return yes(
     Reason.OnRequest,
-    `runs only on request, because ${kind} ${object.metadata.name} ${why}: ${commandFor(owner.metadata, "trigger")}`,
+    `runs only on request, because ${kind} ${object.metadata.name} ${why}`,
   );
 }
 
@@ -37,10 +36,7 @@ const END_OF_FEBRUARY = /\s3[01]\s+(0?2|feb)\s/i;
 export function asIdiom({ owner, ledger, schedule }: RunFacts): Verdict | undefined {
   if (!schedule.ok || !END_OF_FEBRUARY.test(owner.spec.schedule ?? "")) return undefined;
   if (hasScheduledRuns({ owner, ledger, schedule: schedule.schedule })) return undefined;
-  return yes(
-    Reason.OnRequest,
-    `runs only on request, because its schedule never comes: ${commandFor(owner.metadata, "trigger")}`,
-  );
+  return yes(Reason.OnRequest, "runs only on request, because its schedule never comes");
 }
 
 /** undefined unless the job has its times from one with spec.notAfter, through all steps. */
@@ -65,18 +61,16 @@ export function withoutNextTime(facts: RunFacts, schedule: Schedule): Verdict | 
       const hasEnded = schedule.origin?.next(schedule.origin.unmovedAt(facts.now)) === null;
       return hasEnded ? retiredWithOrigin(facts, first) : undefined;
     }
-    const see = commandFor({ ...owner.metadata, name: first }, "status");
     return yes(
       Reason.NeverFires,
-      `it inherits its schedule from ${first}, whose schedule is missing or not valid. See why: ${see}`,
+      `it inherits its schedule from ${first}, whose schedule is missing or not valid`,
     );
   }
   const [time] = listed;
-  const trigger = commandFor(owner.metadata, "trigger");
   if (time === undefined) {
     return yes(
       Reason.OnRequest,
-      `runs only on request: ${first === undefined ? trigger : `after a run of ${upstreamNames(owner.spec).join(" and ")}`}`,
+      `runs only on request${first === undefined ? "" : `: after a run of ${upstreamNames(owner.spec).join(" and ")}`}`,
     );
   }
   const { lastLaunched = 0, lastTick = 0, anchor = 0, runs = [] } = ledger ?? {};
@@ -88,5 +82,5 @@ export function withoutNextTime(facts: RunFacts, schedule: Schedule): Verdict | 
     time > lastTick
       ? "which had passed when the operator first saw the schedule"
       : "which was missed";
-  return yes(Reason.RunsOnce, `${once}, ${why}. To start a run now: ${trigger}`);
+  return yes(Reason.RunsOnce, `${once}, ${why}`);
 }

@@ -1,5 +1,4 @@
 /** spec.pauseAfterFailures, and how a person ends such a pause. */
-import { commandFor } from "../../api/commands.ts";
 import { RESUME_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -22,13 +21,8 @@ export function isPaused(
 export const failuresText = (count = 1): string =>
   `the last ${count === 1 ? "run" : `${count} runs`} failed`;
 
-/** @param command writes a command for the reader, who may need flags such as --context */
-export function whyPaused({ metadata, spec }: LockedCronJob, command = commandFor): string {
-  return `because ${failuresText(spec.pauseAfterFailures)}. Fix the cause, then run ${command(metadata, "retry")}. To go on without a retry: ${command(metadata, "resume")}`;
-}
-
-export const pausedText = (owner: LockedCronJob): string =>
-  `no scheduled run starts, ${whyPaused(owner)}`;
+export const pausedText = ({ spec }: LockedCronJob): string =>
+  `no scheduled run starts, because ${failuresText(spec.pauseAfterFailures)}`;
 
 /**
  * Until when no scheduled run starts, because a person has suspended it, or it is paused, ms. Infinity: until a person resumes it.

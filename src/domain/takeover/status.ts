@@ -1,6 +1,5 @@
 /** What the status says about the CronJob of a reference, and about a CronJob with the same name. Pure. */
 import { isSuspendedForGood } from "../suspend/suspension.ts";
-import { commandFor } from "../../api/commands.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isGuarded } from "./guard.ts";
 import { holdOf } from "./hold.ts";
@@ -63,7 +62,7 @@ export function twinVerdict(
   twin: Reference | undefined,
 ): Verdict | undefined {
   const {
-    metadata: { name, namespace },
+    metadata: { name },
     spec,
     movedTo,
     written,
@@ -71,7 +70,7 @@ export function twinVerdict(
   if (movedTo !== undefined && written !== undefined) {
     const message =
       `no scheduled run starts, because this copy was moved back to CronJob ${name}, which is active. ` +
-      `Delete this LockedCronJob, and remove it from your manifests. To use it again instead: ${commandFor({ namespace, name }, "migrate")}`;
+      "Delete this LockedCronJob, and remove it from your manifests";
     return { ok: false, reason: Reason.CronJobGivenBack, message };
   }
   if (twin?.cronJob === undefined || twin.cronJob.spec.suspend === true) return undefined;
@@ -85,10 +84,6 @@ export function twinVerdict(
   const risk = isTaken
     ? "it starts runs as soon as the operator and its admission policy are away"
     : "a run can start twice";
-  // Without a move before, migrate refuses while both start runs.
-  const first = isTaken ? "" : `${commandFor({ namespace, name }, "suspend")}, then `;
-  const message =
-    `CronJob ${name} is not suspended, so ${risk}. To suspend it: ${first}${commandFor({ namespace, name }, "migrate")}. ` +
-    "To let it run instead, add --back. If a tool deploys it, use spec.cronJobRef";
+  const message = `CronJob ${name} is not suspended, so ${risk}. If a tool deploys it, use spec.cronJobRef`;
   return { ok: false, reason: Reason.CronJobActive, message };
 }

@@ -4,6 +4,7 @@ import { runIdOf } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { fillIn } from "../../config/receivers.ts";
+import { causeOf } from "../../domain/history/cause.ts";
 import { countsForHealth } from "../../domain/ledger/health.ts";
 import { kindOfMiss } from "../../domain/ledger/misses.ts";
 import { resumedAt } from "../../domain/status/last-runs.ts";
@@ -78,9 +79,9 @@ function textOf({ what, run }: Notice): string {
   }
   const facts = [
     `Job ${job}: ${what}`,
-    reason,
-    exitCode === undefined ? "" : `exit code ${exitCode}`,
-    exitReason,
+    ...(what === "Failed" && reason !== ""
+      ? [causeOf(run)]
+      : [reason, exitCode === undefined ? "" : `exit code ${exitCode}`, exitReason]),
     seconds === undefined ? "" : `after ${seconds} s`,
   ];
   return facts.filter(Boolean).join(", ");

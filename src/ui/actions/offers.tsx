@@ -6,7 +6,6 @@ import { commandOf, type Action } from "../../client/advice/actions.ts";
 import { to, toJob } from "../address.ts";
 import { useCluster, type Cluster } from "../cluster/cluster.ts";
 import { Command } from "../parts/command.tsx";
-import { FlagsNote } from "../parts/flags-note.tsx";
 import { FromHere } from "./from-here.tsx";
 import { askButton } from "../dialog/question.tsx";
 import { Resolve } from "./resolve.tsx";
@@ -40,7 +39,6 @@ export function Offers({ object, actions, details, isOpen, children }: Props) {
         <details open={Boolean(isOpen && details)}>
           <summary>Details</summary>
           {details && <p class="verbatim">{details}</p>}
-          <FlagsNote texts={[details]} />
           {commands.map((action, i) => (
             <Command key={i} purpose={action.purpose} text={commandOf(object, action)} />
           ))}
@@ -59,6 +57,7 @@ function offerOf(
   const { namespace } = object.metadata;
   const { purpose, verb, name = object.metadata.name, job } = action;
   const label = purpose.charAt(0).toUpperCase() + purpose.slice(1);
+  if (action.isElsewhere) return undefined;
   if (verb === "locks") return <a href={to(["locks"])}>{label}</a>;
   if (["status", "logs", "history"].includes(verb))
     return <a href={toJob({ namespace, name }, job)}>{label}</a>;

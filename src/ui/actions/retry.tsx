@@ -1,6 +1,6 @@
 import { useMemo, useState } from "preact/hooks";
 import type { LockedCronJob } from "../../api/types.ts";
-import { manualWorkText } from "../../client/advice/actions.ts";
+import { CHECK_FIRST, manualWorkText } from "../../client/advice/actions.ts";
 import { findPeriodRow } from "../../client/periods/rows.ts";
 import { mayHaveFinished } from "../../domain/history/doubt.ts";
 import { addRuns } from "../../domain/history/history.ts";
@@ -87,7 +87,7 @@ export function Retry({ object: given, tick }: { object: LockedCronJob; tick: nu
       repeats={question?.repeats}
       refusal={
         inDoubt !== undefined && checked !== inDoubt
-          ? `${manualWork ?? "This run is in doubt: its work may be done."} Check its results first.`
+          ? `${manualWork ?? "This run is in doubt: its work may be done."} ${CHECK_FIRST}`
           : refusal
       }
     >

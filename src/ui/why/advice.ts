@@ -1,6 +1,6 @@
 /** What to do about a run. */
 import { Reason } from "../../api/reasons.ts";
-import { manualWorkText, type Action } from "../../client/advice/actions.ts";
+import { CHECK_FIRST, manualWorkText, type Action } from "../../client/advice/actions.ts";
 import { actionsFor } from "../../client/advice/table.ts";
 import { todoOf } from "../../client/text/meaning.ts";
 import type { Surroundings } from "../../client/forecast/forecast.ts";
@@ -12,9 +12,9 @@ import { obstacleOf, type Asked } from "./explain.ts";
 
 /** In place of the manual's advice, which names commands for which the page has buttons. */
 const HINTS: Readonly<Record<string, string>> = {
-  [Reason.MayHaveRun]: "Look in the data of the job whether it has run.",
+  [Reason.MayHaveRun]: CHECK_FIRST,
   [Reason.Restored]: "For the result, look in the data of the job.",
-  [Reason.MayHaveFinished]: "Look in the data of the job whether its work is done.",
+  [Reason.MayHaveFinished]: CHECK_FIRST,
   [Reason.PausedAfterFailures]: "Fix the cause first.",
   [Reason.NeverStarted]: "Correct the cause. Then retry it.",
   [Reason.PodsPending]:
@@ -35,7 +35,7 @@ export function adviceFor(asked: Asked & Surroundings): {
   const cause = { ...run, reason, lacks: run.on && waitOf(object, run.job)?.lacks };
   const actions = withRepairs(asked, cause, actionsFor(object, cause));
   const repair = manualWorkText(object, run);
-  if (repair !== undefined) return { text: `${repair} ${HINTS[Reason.MayHaveFinished]}`, actions };
+  if (repair !== undefined) return { text: `${repair} ${CHECK_FIRST}`, actions };
   const hasNoJob = ["Waiting", "Missed", "Skipped"].includes(run.state);
   return {
     text: HINTS[reason] ?? (hasNoJob && !actions[0] ? todoOf(reason) : undefined),

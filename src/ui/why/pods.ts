@@ -1,7 +1,7 @@
 /** Where the pods of a run are, and whether they have started. Pure. */
 import type { DetailedPod } from "../../api/pod.ts";
 import { sourcesIn } from "../../domain/history/container-log.ts";
-import { podsOfJob, podTrouble, type Found } from "../../domain/job/pods.ts";
+import { podsOfJob, podTrouble, terminationMessageOf, type Found } from "../../domain/job/pods.ts";
 import { codeFact, type Fact } from "./facts.ts";
 
 /** No container of the Job has started. Without pods, only a warning proves that, because the user may not see them. */
@@ -16,7 +16,8 @@ export function isPending(
     : pods.every((pod) => pod.status?.phase === "Pending" && sourcesIn(pod).length === 0);
 }
 
-export function podFacts({ metadata, spec }: DetailedPod): Fact[] {
+export function podFacts(pod: DetailedPod): Fact[] {
+  const { metadata, spec } = pod;
   const images = new Set(spec?.containers?.flatMap(({ image }) => image ?? []));
   return [
     ...codeFact("Pod", metadata.name),
@@ -24,5 +25,6 @@ export function podFacts({ metadata, spec }: DetailedPod): Fact[] {
       ? [{ name: "Node", value: "none" }]
       : codeFact("Node", spec.nodeName)),
     ...codeFact(images.size > 1 ? "Images" : "Image", [...images].join("\n")),
+    ...codeFact("Termination message", terminationMessageOf(pod)),
   ];
 }

@@ -59,31 +59,31 @@ it.each<[string, ReturnType<typeof seen>, string, string?]>([
   [
     "that cluster is silent",
     seen(DUE, { holder: EU, live: () => [US], silentMs: () => 2 * MINUTE }),
-    "cluster eu-1 has the newest run, and is silent. The next run waits until it returns. If it is lost for good, run: lockedcron fleet drain eu-1 --lost; last run in cluster eu-1",
+    "cluster eu-1 has the newest run, and is silent. The next run waits until it returns; last run in cluster eu-1",
     "ClusterSilent",
   ],
   [
     "that cluster cannot read its ledger",
     seen(DUE, { holder: EU }, { stuck: "LedgerUnreadable" }),
-    "cluster eu-1 owns the job, and is Degraded: LedgerUnreadable. To see why, run there: lockedcron status report -n team --context CONTEXT; last run in cluster eu-1",
+    "cluster eu-1 owns the job, and is Degraded: LedgerUnreadable; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [
     "the job is deleted there, and a pod does not end",
     seen(DUE, { holder: EU }, { stuck: "Deleted" }),
-    "cluster eu-1 has deleted the job, and its last run there is not over. To find its pod, run there: kubectl get pods -l lockedcron.io/name=report -n team --context CONTEXT; last run in cluster eu-1",
+    "cluster eu-1 has deleted the job, and its last run there is not over; last run in cluster eu-1",
     "ClusterStuck",
   ],
   [
     "this cluster is drained, and no other one starts the run",
     seen(DUE, { isDrained: () => true }),
-    `run ${at(NOON)} is due, and no cluster has started it. This cluster is drained. To see the clusters, run: lockedcron fleet status; last run in cluster eu-1`,
+    `run ${at(NOON)} is due, and no cluster has started it. This cluster is drained; last run in cluster eu-1`,
     "RunOverdue",
   ],
   [
     "a run was left to the others, and the cluster with the turn may have started it",
     seen(DUE, {}, aState({ turn: 2, holder: EU }, { left: { tick: NOON, at: NOON } })),
-    `run ${at(NOON)} is due, and cluster eu-1 owns the job, but has not reported its start. To see the clusters, run: lockedcron fleet status; last run in cluster eu-1`,
+    `run ${at(NOON)} is due, and cluster eu-1 owns the job, but has not reported its start; last run in cluster eu-1`,
     "RunOverdue",
   ],
   [

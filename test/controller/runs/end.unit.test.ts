@@ -45,10 +45,7 @@ it("a Job that fails because the operator stops it does not count as failed", as
 });
 
 it.each([
-  [
-    "Failed",
-    [`RunFailed: Job ${aRun().jobName} failed: BackoffLimitExceeded, exit code 137, OOMKilled`],
-  ],
+  ["Failed", [`RunFailed: Job ${aRun().jobName} failed: exit code 137, OOMKilled`]],
   ["Complete", []],
 ] as const)("a Job that is %s gives the warnings %j", async (outcome, wanted) => {
   const job = aJobView({ outcome, failure: "BackoffLimitExceeded", finishedAt: NOON });

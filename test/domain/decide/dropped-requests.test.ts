@@ -109,7 +109,7 @@ describe("the times that a backfill had left", () => {
       job: manualJobName("report", b1, hour(first)),
     });
     expect(ledger.decisions[0]?.message).toContain(
-      `--from ${at(hour(first))} --to ${at(hour(-1))}`,
+      first === -1 ? `run of ${at(hour(-1))}` : `from ${at(hour(first))} to ${at(hour(-1))}`,
     );
     expect(decide({ ...snapshot, ledger: present(ledger) })).not.toMatchObject({
       message: expect.stringContaining("b1"),

@@ -52,7 +52,7 @@ const second = { spec: { fleet: { prefer: ["us-1", "eu-1"] } } };
 describe("while another cluster owns the job, a due run", () => {
   const silentFor = (ms: number) =>
     aMember("over", { ...OWNED_BY_OTHER, clusters: { silentMs: () => ms } });
-  const message = saying("lockedcron fleet drain us-1 --lost");
+  const message = saying("cluster us-1");
   const event = { reason: "ClusterSilent", type: "Warning", message, once: message };
   checkWhole([
     [

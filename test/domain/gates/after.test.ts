@@ -64,7 +64,7 @@ describe("a daily job after an hourly one", () => {
 
   it("asks for a repair of the replacement if that fails", () => {
     const [wait] = statusIn(day([REPLACED, failure(NOON + HOUR)])).waiting!;
-    expect(wait!.message).toContain(`--run ${at(NOON + HOUR)}`);
+    expect(wait!.message).toContain(`failed run ${at(NOON + HOUR)}`);
   });
 
   it("does not count the try of a trigger that has the second of a failed hour", () => {
@@ -181,7 +181,7 @@ describe("manual parents", () => {
           now,
         ),
       );
-    expect(child([]).message).toContain("lockedcron trigger right");
+    expect(child([]).message).toContain("trigger of right");
     expect(child([NOON + MINUTE]).reason).toBe("UpstreamPending");
     expect(child([success(NOON + MINUTE)])).toMatchObject({ do: "launch", tick: NOON });
     expect(child([], NOON + 25 * HOUR)).toMatchObject({ do: "miss", reason: "UpstreamFailed" });
@@ -225,7 +225,7 @@ describe("require: All", () => {
       tick: NOON,
     });
     expect(waitIn(day(hours(25, { 23: [failure(ago(23))] })))?.message).toContain(
-      `--run ${at(ago(23))}`,
+      `failed run ${at(ago(23))}`,
     );
     expect(waitIn(day(hours(24, { 5: [ago(5)] })))?.reason).toBe("UpstreamPending");
   });
@@ -238,12 +238,12 @@ describe("require: All", () => {
     expect(message).toContain(
       `lacks 3 of its 24 upstream runs: ${at(ago(9))} to ${at(ago(8))}, ${at(ago(3))}.`,
     );
-    expect(message).toContain(`--from ${at(ago(9))} --to ${at(ago(8))}`);
+    expect(message).toContain(`backfill of hour from ${at(ago(9))} to ${at(ago(8))}`);
   });
 
   it("takes no hour for granted that has no record", () => {
     expect(waitIn(day(hours(3)))?.message).toContain("lacks 21 of its 24");
-    expect(waitIn(day(hours(24, { 1: [] })))?.message).toMatch(/lacks 1 of its 24.*check first/);
+    expect(waitIn(day(hours(24, { 1: [] })))?.message).toMatch(/lacks 1 of its 24.*in doubt/);
   });
 
   it("still lacks an hour when its neighbors are backfilled", () => {
@@ -274,7 +274,7 @@ describe("require: All", () => {
     const step = job("step", after("hour"), lost("UpstreamSkipped", 1), hour);
     expect(
       waitIn(follower({ schedule: "0 12 * * *", ...all("step") }, [hour, step]))?.message,
-    ).toMatch(/lacks 2 of its 24.*backfill hour.*--downstream/);
+    ).toMatch(/lacks 2 of its 24.*backfill of hour and its dependent jobs/);
   });
 });
 

@@ -37,18 +37,11 @@ describe("retry", () => {
   });
 
   it.each(["Finished", "Unknown", "Unseen"])(
-    "does not follow work that is %s, and names the command",
+    "does not follow work that is %s, and says that it is in doubt",
     (work) => {
       expect(after({ work })).toEqual({
-        note: expect.stringMatching(
-          /is in doubt.* lockedcron confirm .* --run (\S+) .*: lockedcron retry .* --run \1 --unfinished$/,
-        ),
+        note: expect.stringMatching(/is in doubt$/),
       });
-      const lastTry = aStartedRun({
-        mayRetry: true,
-        manual: { kind: "retry", id: "mstewc9wnj-4" },
-      });
-      expect(after({ work }, lastTry).note).toMatch(/is in doubt.*: lockedcron trigger /);
     },
   );
 

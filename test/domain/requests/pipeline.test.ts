@@ -97,7 +97,7 @@ describe("a job with inherited times", () => {
   it.each([
     ["with", { openTimes: { since: 1, ranges: asRanges(hourly(0), "Failed") } }],
     ["without", {}],
-  ])("recommends a check after a success, %s a list of open times", (_, stored) => {
+  ])("says that a failure after a success is in doubt, %s a list of open times", (_, stored) => {
     const past = [
       failure(hour(0)),
       requested("load", 0),
@@ -109,8 +109,8 @@ describe("a job with inherited times", () => {
           job("load", HOURLY, past.slice(0, count), undefined, stored),
         ]),
       ).message;
-    expect(adviceAfter(1)).toMatch(/retry load .*Z$/);
-    expect(adviceAfter(3)).toMatch(/confirm load .*retry load .*Z --downstream --unfinished$/);
+    expect(adviceAfter(1)).toMatch(/A retry of that run counts/);
+    expect(adviceAfter(3)).toMatch(/in doubt$/);
   });
 });
 

@@ -92,14 +92,14 @@ it.each([
       periods: [[hour(0), HOUR, 2]],
       downstream: { origin: "report", jobs: [] },
     }),
-    `2 runs from ${at(hour(0))} to ${at(hour(1))} did not start. To run the rest: lockedcron backfill report -n team --from ${at(hour(0))} --to ${at(hour(1))}`,
+    `2 runs from ${at(hour(0))} to ${at(hour(1))} did not start`,
   ],
   [
     aRequest({ to: hour(0.5), periods: [[hour(0.5), HOUR, 1]] }),
     `The run of ${at(hour(0.5))} did not start. A new backfill would have other runs, so check it with --dry-run`,
   ],
 ])(
-  "a cancellation names the rest, and a command only if it would run just that: %#",
+  "a cancellation names the rest, and says if a backfill would have other runs: %#",
   (request, rest) => {
     const { owner, ledger } = factsOf({ ledger: { ...decided, requests: [request] } });
     const why = { reason: "BackfillCancelled", cause: "of me", at: now, replica: "a" } as const;

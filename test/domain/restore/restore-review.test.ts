@@ -52,7 +52,7 @@ it("times that may have run are a problem, and the job stays ready", () => {
   });
   expect(conditionOf(owner, "Restored")).toMatchObject({
     status: "True",
-    message: `it was restored from a backup or created again, which has left 3 of the runs from ${at(RANGE.first)} to ${at(NOON)} in doubt. To review it: lockedcron restored report -n team`,
+    message: `it was restored from a backup or created again, which has left 3 of the runs from ${at(RANGE.first)} to ${at(NOON)} in doubt`,
   });
   expect(conditionOf(owner, "Ready")?.status).toBe("True");
   expect(problemOf(owner, now)).toBe("MayHaveRun");
@@ -61,12 +61,10 @@ it("times that may have run are a problem, and the job stays ready", () => {
   );
 });
 
-it("a problem of the backup is named, and a long one does not cut the command off", () => {
+it("a problem of the backup is named", () => {
   const { owner, now } = job({ ...TIMES, ...PROBLEM });
   expect(problemOf(owner, now)).toBe("BackupIncomplete");
   expect(conditionOf(owner, "Restored")?.message).toContain(PROBLEM.restore.problem);
-  const long = job({ restore: { at: RESTORE, problem: "x".repeat(2_000) } });
-  expect(conditionOf(long.owner, "Restored")?.message).toContain("lockedcron restored report");
 });
 
 it("a restore that leaves nothing open is shown, and is no problem", () => {

@@ -153,7 +153,7 @@ describe("a restored ledger without a mark", () => {
       requests: [{ id: "b1", state: "Cancelled" }],
     });
     expect(inRows(heldRanges(ledger))).toEqual([{ first: hour(-7), last: hour(-5), count: 3 }]);
-    expect(ledger.restore?.problem).toContain("lockedcron trigger report -n team");
+    expect(ledger.restore?.problem).toContain("Trigger t1 is in doubt");
     const { restore: _, ...again } = ledger;
     expect(holdRequests(again, scene)).toEqual(again);
   });

@@ -249,7 +249,7 @@ it("a run whose pods do not start is Degraded, until one of them is ready", () =
   expect(conditionOf({ ledger, jobs: [aJobView({ unready: true })] })).toMatchObject({
     status: "False",
     reason: "PodsPending",
-    message: expect.stringMatching(/does not start: no node\. .*lockedcron stop report -n team$/),
+    message: expect.stringMatching(/does not start: no node\./),
   });
   expect(conditionOf({ ledger, jobs: [aJobView()] })?.status).toBe("True");
 });

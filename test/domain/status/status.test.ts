@@ -349,8 +349,7 @@ describe("conditions", () => {
       },
       {
         reason: "PausedAfterFailures",
-        message:
-          "no scheduled run starts, because the last run failed. Fix the cause, then run lockedcron retry report -n team. To go on without a retry: lockedcron resume report -n team",
+        message: "no scheduled run starts, because the last run failed",
       },
     ],
     ["Suspended", "not suspended", {}, { status: "False", reason: "NotSuspended" }],

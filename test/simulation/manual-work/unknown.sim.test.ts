@@ -111,7 +111,7 @@ it("a probe that fails does not take the place of the failed night", () =>
     expect(top).toContain("lockedcron retry bill");
     expect(top).not.toContain(probe);
     const wide = await w.ask("status bill -o wide");
-    expect(wide).not.toContain(`--run ${probe}`);
+    expect(wide).not.toMatch(new RegExp(`To .*--run ${probe}`));
   }));
 
 it("the Job of a dry run is no last success, also if its status alone proves a success", () => {

@@ -44,7 +44,7 @@ it("a request that cannot be accepted holds a later job, which is Degraded and w
     expect(degradedOf(w)).toMatchObject({ status: "True", reason: "RunOverdue" });
     const [wait] = w.get("mail").status!.waiting!;
     expect(wait).toMatchObject({ reason: "UpstreamPending", on: { name: "bill" } });
-    expect(wait!.message).toContain("lockedcron status bill");
+    expect(await w.ask("status mail")).toContain("lockedcron status bill");
     const { resourceVersion } = w.get("mail").metadata;
     await w.wait(60);
     expect(w.get("mail").metadata.resourceVersion).toBe(resourceVersion);

@@ -236,7 +236,9 @@ describe("an edit", () => {
       w.edit("load", { schedule: "6 * * * *" });
       await w.wait(10);
       expect(w.get(name).status!.skips).toBeUndefined();
-      const [told, cure] = /^Warning:.*lockedcron (.*)/m.exec(await w.ask(`status ${name}`))!;
+      const [told, cure] = /^Warning:[^]*?^  To remove the old skip: +lockedcron (.*)/m.exec(
+        await w.ask(`status ${name}`),
+      )!;
       expect(told).toContain(`the skip of ${at(5)} has no effect`);
       await askAndWait(w, cure!);
       expect(await w.ask(`status ${name}`)).not.toContain("Warning:");

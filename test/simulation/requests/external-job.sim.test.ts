@@ -218,7 +218,7 @@ describe("a Job from the CronJob", () => {
       await w.wait();
       const { error } = await w.run(`retry bill --run ${NIGHT}`);
       expect(error).toMatch(
-        /Job bill-b\w+ is in doubt: it failed, but may have .* So may Job again, a manual run/,
+        /Job bill-b\w+ is in doubt: it may have .* So may Job again, a manual run/,
       );
     }));
 

@@ -67,14 +67,16 @@ it("a cancelled backfill does not record a held time as missed", () =>
     expect(await statesOf(w, "bill")).toEqual(["Active", "MayHaveRun"]);
   }));
 
-it("the command in the problem of a held try works, and shows its time", () =>
+it("the advice for a held try works, and shows its time", () =>
   withJobs(
     { bill: { ...NIGHTLY, retry: { limit: 1, delaySeconds: 600 } } },
     async (w) => {
       w.pods("bill", { fails: true });
       await skipTo(w, at(15));
       await lose(w, () => w.wait());
-      const [, advice] = /lockedcron (.*)$/.exec(w.get("bill").status!.restore!.problem!)!;
+      const [, advice] = /To see what has run: +lockedcron (.*)/.exec(
+        await w.ask("status bill -o wide"),
+      )!;
       expect(await w.ask(advice!)).toMatch(/^2027-01-15T02:00:00Z .* InDoubt /m);
       expect(await statesOf(w, "bill")).toEqual(["MayHaveRun"]);
       expect(await w.ask("status bill -o wide")).toContain("InDoubt (MayHaveRun)");

@@ -181,7 +181,7 @@ describe("a cancellation", () => {
     withTwo(async (w) => {
       expect((await w.run("cancel bill")).error).toContain("has 2 open requests");
       expect((await w.run("cancel bill --id c")).error).toContain('"c" is no request');
-      const [, rest] = /2 runs from .* did not start. To run the rest: lockedcron (.*)/.exec(
+      const [, rest] = /2 runs from .* did not start\nTo run the rest: lockedcron (.*)/.exec(
         await w.ask("cancel bill --id a"),
       )!;
       expect(await w.run(`backfill bill ${days(1, 3)} --id a`)).toMatchObject({

@@ -184,7 +184,10 @@ describe("an edit", () => {
           await skipTo(w, on);
           w.edit("load", { schedule: edited });
           await w.wait(5);
-          const [told, cure] = /^Warning:.*lockedcron (.*)/m.exec(await w.ask("status load"))!;
+          const [told, cure] =
+            /^Warning:[^]*?^  To (?:skip the second|give it a) run[^:]*: +lockedcron (.*)/m.exec(
+              await w.ask("status load"),
+            )!;
           expect(told).toContain(warning);
           await w.ask(cure!);
           await w.wait();

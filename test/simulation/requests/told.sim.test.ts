@@ -174,7 +174,7 @@ describe("the cause of a miss", () => {
         w.edit("load", { retry });
         await w.wait(5);
         const { object, past } = await recordsIn(w);
-        expect(endStatement(object, past.at(-1)!)).toMatchObject({
+        expect(endStatement({ object: object }, past.at(-1)!)).toMatchObject({
           details: expect.stringContaining(cause),
           needsDetails: true,
         });

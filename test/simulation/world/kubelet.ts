@@ -153,7 +153,10 @@ export function startKubelet(stage: Stage) {
   function end(sandbox: Sandbox, name: "init" | "main", code: number, reason?: string): void {
     const { states, work } = sandbox;
     sandbox.active = undefined;
-    states[name] = exited(code, reason);
+    const message = name === "main" && work.terminationMessage;
+    states[name] = {
+      terminated: { ...exited(code, reason).terminated, ...(message && { message }) },
+    };
     if (states.sidecar) states.sidecar = exited(codeOnTerm(work.sidecar!));
     const isStopped = states.proxy && !isWanted(sandbox.pod);
     const proxyCode = isStopped ? codeOnTerm(work.proxy!) : Number(work.proxy?.fails === true);

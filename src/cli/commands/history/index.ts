@@ -5,7 +5,6 @@ import { otherRuns } from "../../../client/advice/fleet.ts";
 import { withCluster, type Named } from "../../cluster/cluster.ts";
 import type { Call, CommandSpec, ExitCode, Io } from "../../framework/command.ts";
 import { CLUSTER } from "../../framework/flags.ts";
-import { flagsNote } from "../../../client/text/reader.ts";
 import { requireRecords } from "../../../client/cluster/records.ts";
 import { historyOf } from "../../cluster/records.ts";
 import { isSingle, NAMES, SELECTION, selectionProblems } from "../../cluster/selection.ts";
@@ -96,8 +95,7 @@ ${TIME_DETAILS} With --days, it is in UTC.`,
 async function showOne(named: Named, call: Call, io: Io): Promise<ExitCode> {
   const reading = historyOf(named);
   const kept = await reading.catch((error: unknown) => readDeleted(named, error));
-  if (kept.problem !== undefined)
-    io.error(`Older runs are not listed. ${kept.problem}\n${flagsNote([kept.problem])}`);
+  if (kept.problem !== undefined) io.error(`Older runs are not listed. ${kept.problem}\n`);
   const chosen = historySpan(kept.object, call, io.now());
   if (isDeleted(kept)) return showDeleted(kept, chosen, call, io);
   const code = call.switches.has("periods")

@@ -13,6 +13,7 @@ import {
 } from "../../../client/advice/actions.ts";
 import type { Records } from "../../../client/facts/records.ts";
 import { nextScheduledTime } from "../../../client/facts/moved.ts";
+import { present } from "../../../base/present.ts";
 import { choicesAt, unknownTimesText, giveUpActions } from "../../../client/advice/open-times.ts";
 import {
   isAccountedFor,
@@ -177,11 +178,17 @@ function proofActions(records: Records, rows: readonly PeriodRow[], now: number)
   if (manualJob !== undefined)
     return [...choicesAfterManual(tick, manualJob), ...giveUp, ...all, ...spans];
   const canRetry = whyNoRetry(records, { run: jobTime(records.object, tick) }, now) === undefined;
+  const listed = openAt(openTimes, tick);
+  const isInDoubt = state === "InDoubt" || (state === "MayHaveRun" && listed !== undefined);
+  const doubt = {
+    first: tick,
+    ...(state === "InDoubt" && present({ job: listed?.job ?? oldest.line?.job })),
+  };
   return [
     ...all,
     ...(canRetry ? [{ purpose: "retry a run", verb: "retry", tick }] : []),
-    ...(state === "MayHaveRun" && openAt(openTimes, tick)
-      ? choicesAt({ first: tick }).filter(({ verb }) => verb === "retry")
+    ...(isInDoubt && !canRetry
+      ? choicesAt(doubt, oldest.missing !== undefined).filter(({ verb }) => verb === "retry")
       : []),
     { purpose: "confirm a run, if your data has its period once", verb: "confirm", tick },
     ...giveUp,

@@ -4,7 +4,9 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { jobTime, differsFromUtc } from "../../../client/time/local.ts";
 import type { TypedSpan } from "../../../client/time/read.ts";
 import { csvText } from "../../../client/text/csv.ts";
-import { isConfirmed } from "../../../domain/history/doubt.ts";
+import { causeOf } from "../../../domain/history/cause.ts";
+import { isConfirmed, mayHaveFinished } from "../../../domain/history/doubt.ts";
+import { POD_FAILURES, RETRY_LIMITS } from "../../../domain/job/pods.ts";
 import { type HistoryContents, DAY_COLUMNS } from "../../../domain/formats/history.ts";
 import { MAX_NEEDED_RUNS, MAX_PAST_RUNS } from "../../../domain/history/history.ts";
 import { COLUMNS, runOfLine, runsOfLines, type PastRun } from "../../../domain/formats/past-run.ts";
@@ -150,13 +152,22 @@ const OF_MANUAL_RUNS: readonly [name: string, textOf: (shown: Shown) => string][
   ["NOTE", ({ run }) => run.requested?.note ?? ""],
 ];
 
+/** The words that the manual explains. A limit of pod retries is mostly our own, and names no cause. */
+function reasonText(run: PastRun): string {
+  const { reason, exitCode, exitReason = "" } = run;
+  if (POD_FAILURES.includes(reason) && !mayHaveFinished(run)) return causeOf(run);
+  const words = [
+    RETRY_LIMITS.includes(reason) ? "" : reason,
+    exitCode === undefined ? "" : `exit code ${exitCode}`,
+    exitReason === "Error" ? "" : exitReason,
+  ];
+  return [...new Set(words)].filter(Boolean).join(", ");
+}
+
 function rowOf(object: LockedCronJob, { run, cancelled }: Shown): string[] {
   const { tick, outcome, count = 1, startedAt, seconds } = run;
-  const exit = run.exitCode === undefined ? "" : `exit code ${run.exitCode}`;
   // "Missed" would read as a call to run it again.
   const what = run.reason === Reason.MayHaveRun ? "In doubt" : outcome;
-  const exitReason =
-    run.exitReason === "Error" || run.exitReason === run.reason ? "" : run.exitReason;
   const which = count > 1 ? `${count} runs up to this one` : run.try && tryText(object, run.try);
   const done = isConfirmed(object, run) && "confirmed as done";
   const next = cancelled && `automatic retry cancelled: ${cancelled.reason}`;
@@ -165,7 +176,7 @@ function rowOf(object: LockedCronJob, { run, cancelled }: Shown): string[] {
     which === undefined ? what : `${what} (${which})`,
     startedAt === undefined ? "-" : rfc3339(startedAt),
     seconds === undefined ? "-" : span(seconds * 1000),
-    [run.reason, exit, exitReason, done, next].filter(Boolean).join(", ") || "-",
+    [reasonText(run), done, next].filter(Boolean).join(", ") || "-",
     run.job ?? "-",
   ];
 }

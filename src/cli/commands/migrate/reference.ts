@@ -1,5 +1,5 @@
 /** From CronJob to a LockedCronJob that only names it, and back. The operator does the work; the steps ask for it, and wait. */
-import { AS_PERSON } from "../../../api/commands.ts";
+import { AS_PERSON } from "../../../client/text/commands.ts";
 import { API_VERSION, KIND, TAKEOVER_LABEL } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";

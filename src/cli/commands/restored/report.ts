@@ -12,7 +12,7 @@ import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { restoredAt } from "../../../domain/ledger/ledger.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { table } from "../../cluster/cluster.ts";
-import { commandFor, flagsNote } from "../../../client/text/reader.ts";
+import { commandFor } from "../../../client/text/reader.ts";
 
 /** One LockedCronJob in `--output json`. Times are RFC 3339. */
 export interface Entry {
@@ -77,7 +77,6 @@ export function reportText(
         problem === undefined ? [] : [[`Problem of ${keyOf(namespace, name)}: ${problem}`]],
       ),
     ),
-    flagsNote(entries.map(({ problem }) => problem)),
     nextSteps(entries.filter((entry) => entry.needsReview)),
   ]
     .filter(Boolean)

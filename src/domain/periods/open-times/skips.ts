@@ -1,6 +1,4 @@
 /** This file reads what a ledger knows of the times that people have skipped. Pure. */
-import { commandFor } from "../../../api/commands.ts";
-import type { LockedCronJob } from "../../../api/types.ts";
 import { rfc3339 } from "../../../base/text.ts";
 import { passesPeriodOn } from "../../ledger/lines.ts";
 import { backlogOf } from "../../ledger/backlog.ts";
@@ -29,9 +27,9 @@ export function voidSkips(ledger: Ledger, current: Schedule | undefined): Planne
   return skips.filter(({ tick }) => schedule.lastFire(from, tick) !== tick);
 }
 
-export function voidSkipText({ metadata }: LockedCronJob, { tick }: PlannedSkip): string {
+export function voidSkipText({ tick }: PlannedSkip): string {
   const time = rfc3339(tick);
-  return `the skip of ${time} has no effect, because the edited schedule has no run then. If the run must still be skipped, skip it at its new scheduled time. To remove the old skip: ${commandFor(metadata, "skip", "--run", time, "--undo")}`;
+  return `the skip of ${time} has no effect, because the edited schedule has no run then. If the run must still be skipped, skip it at its new scheduled time`;
 }
 
 /**

@@ -1,6 +1,6 @@
-/** The commands that the operator's messages suggest. It knows no kubeconfig, so the command line and the page use client/text/reader.ts. */
-import { shellWord } from "../base/text.ts";
-import { PERSON_MANAGERS } from "./managers.ts";
+/** Commands without the flags of a reader, which reader.ts adds. */
+import { PERSON_MANAGERS } from "../../api/managers.ts";
+import { shellWord } from "../../base/text.ts";
 
 interface Place {
   readonly namespace: string;
@@ -10,9 +10,6 @@ interface Place {
 /** @param words flags and their values, each as one word */
 export const commandFor = ({ namespace, name }: Place, verb: string, ...words: string[]): string =>
   `lockedcron ${verb} ${[name, "-n", namespace, ...words].map(shellWord).join(" ")}`;
-
-export const kubectlIn = (namespace: string, ...words: string[]): string =>
-  `kubectl ${[...words, "-n", namespace].map(shellWord).join(" ")}`;
 
 /** Belongs to each kubectl command that sets a field, so that the next deploy neither removes it nor fails. */
 export const AS_PERSON = `--field-manager=${PERSON_MANAGERS.kubectl}`;
