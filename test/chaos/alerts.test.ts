@@ -61,7 +61,7 @@ test("a job that never starts, one that fails once and tells its team in Slack, 
   expect(alerts.messages).toMatchObject([
     {
       title: `Firing: LockedCronJobFailed for ${namespace}/broken`,
-      text: `The last run of ${namespace}/broken failed.\nCause: DeadlineExceeded. See \`lockedcron status broken -n ${namespace}\`.`,
+      text: `The last run of ${namespace}/broken failed.\nCause: it ran longer than activeDeadlineSeconds. See \`lockedcron status broken -n ${namespace}\`.`,
     },
   ]);
   await replica.kill();

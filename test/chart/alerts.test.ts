@@ -200,10 +200,9 @@ test("labels of the LockedCronJob decide the severity and the receiver", async (
 test.each([
   [
     {
-      [JOB("last_failure_info", ',run="report-1",cause="BackoffLimitExceeded, exit code 3"')]:
-        "1x9",
+      [JOB("last_failure_info", ',run="report-1",cause="exit code 3"')]: "1x9",
     },
-    "Cause: BackoffLimitExceeded, exit code 3. See `lockedcron status report -n team`.",
+    "Cause: exit code 3. See `lockedcron status report -n team`.",
   ],
   [{}, "See `lockedcron status report -n team`."],
 ])(

@@ -92,8 +92,8 @@ function inWords(object: LockedCronJob, found: Finding, now: number): Problem {
   const text = textOf(object, found, now);
   if (reason === ProblemReason.NotSeen) return { reason, text, actions: [] };
   if (message !== undefined) {
-    const told = { ...toldBy(object, { reason, message }, run?.job), text };
-    return isHolding === true ? { ...told, effect: "Held" } : told;
+    const told = toldBy(object, { reason, message }, run?.job);
+    return isHolding === true ? { ...told, effect: "Held" } : { ...told, text };
   }
   const its = run && {
     job: run.job,

@@ -1,5 +1,6 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
+import { causeOf } from "../history/cause.ts";
 import { activeOf } from "../job/active.ts";
 import { needsEachTime } from "../ledger/open-times.ts";
 import { isTemplate } from "../ledger/scheduled-runs.ts";
@@ -65,10 +66,8 @@ export const JOB_GAUGES: readonly JobGauge[] = [
     help: "1 while `consecutive_failures` is above 0. The label `run` is the Job that failed last, and `cause` says why.",
     of: (job) => (lastFailureOf(job) === undefined ? undefined : 1),
     labelsOf(job) {
-      const { job: run = "", reason = "", exitCode, exitReason } = lastFailureOf(job) ?? {};
-      const exit = exitCode === undefined ? [] : [`exit code ${exitCode}`];
-      const why = exitReason === "Error" ? undefined : exitReason;
-      return { run, cause: [reason || "Failed", ...exit, why].filter(Boolean).join(", ") };
+      const run = lastFailureOf(job);
+      return { run: run?.job ?? "", cause: run === undefined ? "" : causeOf(run) };
     },
   },
   {

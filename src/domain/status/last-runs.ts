@@ -9,7 +9,8 @@ import { kindOfMiss, LOST_RUN_MS } from "../ledger/misses.ts";
 import { countsForHealth } from "../ledger/health.ts";
 import { endOf, hasStarted, isResolution } from "../ledger/lines.ts";
 import { type PastRun, resultsIn } from "../formats/past-run.ts";
-import { needsEachTime } from "../ledger/open-times.ts";
+import { needsEachTime, openAt } from "../ledger/open-times.ts";
+import { listOfStatus } from "../requests/open-times-status.ts";
 import { isCreatedByOthers, providerOf } from "../job/provider.ts";
 import { provesSuccess } from "../job/job.ts";
 import { lastResult } from "../ledger/ledger.ts";
@@ -156,7 +157,7 @@ export function missedAt(owner: LockedCronJob, now: number): number | undefined 
     const kind = entry.decision === "Missed" ? kindOfMiss(entry, owner.spec) : "wanted";
     if (kind === "wanted") return false;
     const [at, tick] = [Date.parse(entry.time), Date.parse(entry.scheduledTime)];
-    if (hasStartedAgain(entry, decisions)) return false;
+    if (hasStartedAgain(entry, decisions) || isClosed(owner, entry, decisions)) return false;
     if (kind === "lost" && now < at + LOST_RUN_MS) return true;
     // A later run is in another cluster.
     if (conditionOf(owner, ConditionType.Ready)?.reason === Reason.OtherCluster) return false;
@@ -178,13 +179,29 @@ const hasStartedAgain = (entry: DecisionRecord, all: readonly DecisionRecord[]):
         (later.scheduledTime === entry.scheduledTime || entry.reason === Reason.AlreadyPast),
     );
 
+/** A person has confirmed or skipped the run. The entry of a range has only its last time. */
+function isClosed(
+  { status }: LockedCronJob,
+  entry: DecisionRecord,
+  all: readonly DecisionRecord[],
+): boolean {
+  const tick = parseTime(entry.scheduledTime);
+  const isOffList = (): boolean =>
+    status?.openTimes !== undefined && openAt(listOfStatus(status), tick) === undefined;
+  return all
+    .slice(all.indexOf(entry) + 1)
+    .filter(isResolution)
+    .map(({ scheduledTime }) => parseTime(scheduledTime))
+    .some((last) => last === tick || (last > tick && isOffList()));
+}
+
 /** Whether each trouble of the job needs a person, even if the next run succeeds. */
 export const alertsAtOnce = (owner: LockedCronJob): boolean =>
   owner.metadata.labels?.[SEVERITY_LABEL] !== undefined ||
   owner.spec.successDeadlineSeconds !== undefined ||
   needsEachTime(owner);
 
-/** Whether nothing has made up for this end of a run: no later start of it, and no success. A job that alerts at once also keeps it for LOST_RUN_MS. */
+/** Whether nothing has made up for this end of a run: no later start of it, no word of a person, and no success. A job that alerts at once also keeps it for LOST_RUN_MS. */
 export function isUnrepaired(
   owner: LockedCronJob,
   entry: DecisionRecord,
@@ -196,7 +213,8 @@ export function isUnrepaired(
   return (
     (isRecent || at > parseTime(owner.status?.lastSuccessfulTime)) &&
     !all.some(({ job }) => job === triggeredJob(owner.metadata.name, entry.job ?? "")) &&
-    !hasStartedAgain(entry, all)
+    !hasStartedAgain(entry, all) &&
+    !isClosed(owner, entry, all)
   );
 }
 

@@ -75,6 +75,19 @@ it("a Job that vanishes is a lost run until it is retried", () =>
     expect(w.alerts()).toEqual(["missed 12:03..12:06"]);
   }));
 
+it.each(["confirm", "skip"])("%s ends the alert of a missed run", (verb) =>
+  withAlerts(
+    { billing: { ...NIGHTLY, concurrencyPolicy: "Queue", startingDeadlineSeconds: 30 } },
+    async (w) => {
+      await w.ask("suspend billing --until 12:03");
+      await w.until("12:15:00");
+      await w.ask(`${verb} billing --run 2027-01-14T12:01:00Z --yes`);
+      await w.until("12:17:00");
+      expect([w.alerts(), await w.listed()]).toEqual([["missed 12:13..12:15"], undefined]);
+    },
+  ),
+);
+
 it("a run that a person stops raises no alert", () =>
   withAlerts({ backup: NIGHTLY }, async (w) => {
     w.pods("backup", { seconds: 3000 });

@@ -7,7 +7,7 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { isOpenState, outcomesOf, type TimeOutcome } from "../../history/outcome.ts";
 import { runsInStatus } from "../../history/status-runs.ts";
-import { endOf, isResolution } from "../../ledger/lines.ts";
+import { endOf } from "../../ledger/lines.ts";
 import { kindOfMiss } from "../../ledger/misses.ts";
 import { isManual } from "../../schedule/index.ts";
 import { isPaused } from "../../suspend/pause.ts";
@@ -54,15 +54,12 @@ export function missed(object: LockedCronJob, now: number): Candidate | undefine
 
 /** A run whose Job has vanished without `lockedcron stop`. People delete the Jobs that they have created themselves. */
 export function lost(object: LockedCronJob, now: number): Candidate | undefined {
-  const isClosed = (entry: Decided, later: readonly Decided[]): boolean =>
-    later.some((one) => one.scheduledTime === entry.scheduledTime && isResolution(one));
   const run = decisionsOf(object.status).findLast(
-    (entry, index, all) =>
+    (entry, _, all) =>
       entry.reason === Reason.JobGone &&
       entry.outcome === "Stopped" &&
       entry.replica !== FROM_CRON_JOB &&
-      isUnrepaired(object, entry, all, now) &&
-      !isClosed(entry, all.slice(index)),
+      isUnrepaired(object, entry, all, now),
   );
   const since = parseTime(run?.time);
   return run && { reason: ProblemReason.Lost, since, run, alert: "Missed", mayPass: true };
