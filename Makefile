@@ -148,7 +148,7 @@ bench-calendars: deps ## holiday calendars: time and memory for ten times the in
 	@node bench/calendars.ts
 
 .PHONY: bench-twin
-bench-twin: deps ## runs lost and doubled in a simulated month, as plain CronJobs and taken over: [BENCH="--seed 2 --details"]
+bench-twin: deps ## lost and doubled runs and needless alerts in a simulated month, as plain CronJobs and taken over: [BENCH="--seed 2 --details"]
 	@node test/simulation/twin/main.ts $(BENCH)
 
 .PHONY: bench-open-times

@@ -64,6 +64,7 @@ export default defineConfig({
           ...PATIENT,
           // A command that opens a cluster by itself must not find that of the developer.
           env: { ...PATIENT.env, [SIMULATED_VARIABLE]: "1", KUBECONFIG: "/nonexistent" },
+          runner: RUNNER,
           setupFiles: ["test/simulation/vitest-setup.ts", ...LOGS],
           include: ["test/**/*.sim.test.ts", "test/commands/*.test.ts"],
           // A long file of test/commands is left out only on the real API server.

@@ -12,6 +12,7 @@ export type Series = Record<string, string>;
 export interface Case {
   readonly name?: string;
   readonly series: Series;
+  /** A list shares one evaluation of the rules. */
   readonly asked: object;
   readonly kind?: string;
 }
@@ -28,7 +29,7 @@ export async function complaintOf(
     name,
     interval: "1m",
     input_series: Object.entries(series).map(([one, values]) => ({ series: one, values })),
-    [kind]: [asked],
+    [kind]: [asked].flat(),
   }));
   try {
     const files = rules.map((_, index) => path.join(dir, `${index}.yaml`));

@@ -54,7 +54,11 @@ export const NEEDS: readonly Need[] = [
   },
   {
     name: "Prometheus",
-    files: ["test/{chart,chaos}/alerts.test.ts", "test/chart/{installations,queries}.test.ts"],
+    files: [
+      "test/{chart,chaos}/alerts.test.ts",
+      "test/chart/{installations,queries}.test.ts",
+      "test/simulation/twin/*.sim.test.ts",
+    ],
     whyNot: () => whyMissing(PROGRAMS.alerts),
   },
   {

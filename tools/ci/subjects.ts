@@ -44,7 +44,7 @@ export const SUBJECTS: Readonly<Record<string, readonly string[]>> = {
   "examples/**": ["test/crd/{kubectl,kustomize}.*", "test/run-locks/{pods,stopped-examples}.*", "test/simulation/requests/recipes.*", DEMO],
   "{*.md,docs/**}": ["test/{docs,reference}/*", "test/house/{docs,text}.*"],
   "{README.md,docs/*.md}": ["test/e2e/docs.*", "test/simulation/requests/{chores,manual,questions,ran-twice,recipes,staging}.*"],
-  "README.md": ["test/simulation/twin/*"],
+  "{README.md,charts/lockedcron/files/alerts.yaml}": ["test/simulation/twin/*"],
   "docs/recipes.md": ["test/chart/recipes.*"],
   "{docs/quickstart.md,tools/demo/{alias,kept,played-pods}.ts}": ["test/e2e/quickstart.*"],
   "docs/install.md": ["test/lock/provider-setups.test.ts"],

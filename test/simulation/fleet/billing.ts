@@ -41,7 +41,8 @@ export async function releaseOf(commit: string): Promise<Release> {
   const { COMMANDS } = await load("cli/dispatch/table.ts", "cli/commands/index.ts");
   await loadAll(COMMANDS);
   const cli = await load("cli/dispatch/run.ts", "cli/framework/run.ts");
-  return { createController, createFleet, runCli: cli.runCli };
+  const { jobMetricsText } = await load("telemetry/job-metrics.ts");
+  return { createController, createFleet, runCli: cli.runCli, jobMetricsText };
 }
 
 function siteOf(world: ReturnType<typeof createWorld>, index: number, periods: string[]) {

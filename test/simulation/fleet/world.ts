@@ -4,6 +4,7 @@ import { runCli } from "../../../src/cli/dispatch/run.ts";
 import { createController } from "../../../src/controller/wiring/controller.ts";
 import { clusterNamed } from "../../../src/fleet/names.ts";
 import { createFleet } from "../../../src/fleet/member.ts";
+import { jobMetricsText } from "../../../src/telemetry/job-metrics.ts";
 import type { FleetSeen, SiteSeen } from "../judge/fleet/seen.ts";
 import type { Fault } from "../judge/seen.ts";
 import { createCluster } from "../world/cluster.ts";
@@ -18,7 +19,7 @@ import { createVotes, type Server } from "./votes.ts";
 const AGAIN_MS = 3_000;
 const ignore = (): void => undefined;
 
-export const THIS_RELEASE = { createController, createFleet, runCli };
+export const THIS_RELEASE = { createController, createFleet, runCli, jobMetricsText };
 
 interface Site extends Server, ReturnType<typeof createCluster> {
   orders: SiteSeen["orders"];

@@ -14,9 +14,24 @@ export interface Entry extends Run {
   pods: number[];
   /** When a program has done the whole work. */
   finished: number[];
-  hasFailedJob: boolean;
-  /** What `history --periods --check` says of it. Only a doubled run is asked. */
-  passesProof?: boolean;
+  /** When each of its Jobs has failed, by the Job's name. */
+  failures: Map<string, number>;
+}
+
+/** A program has done the whole work, and its pod was not disrupted meanwhile. So anybody can know that. */
+export interface Success {
+  job: string;
+  /** The scheduled time, which may lie after the counted days. */
+  time: number;
+  startedAt: number;
+}
+
+export interface Books {
+  entries: Entry[];
+  /** In the order of their ends. */
+  successes: Success[];
+  /** When a person has rolled a job back, or deleted a stuck Job of it. */
+  repairs: { job: string; at: number }[];
 }
 
 export const imageOf = ({ spec }: Job): string | undefined =>
@@ -24,36 +39,55 @@ export const imageOf = ({ spec }: Job): string | undefined =>
 
 export const jobOf = ({ metadata }: Job): string => metadata.ownerReferences![0]!.name;
 
+export const hasFailed = ({ status }: Job): boolean =>
+  status?.conditions?.some(({ type }) => type === "Failed") === true;
+
+export function disruptedAt({ incident, pods: [first] }: Entry): number | undefined {
+  const { disruption } = incident?.first ?? {};
+  return disruption && first !== undefined ? first + disruption.afterMs : undefined;
+}
+
 export function createBooks({ fleet, runs }: Plan) {
   const entries = runs.map((run): Entry => ({
     ...run,
     pods: [],
     finished: [],
-    hasFailedJob: false,
+    failures: new Map(),
   }));
+  const books: Books = { entries, successes: [], repairs: [] };
+  const memberOf = (job: string) => fleet.find(({ name }) => name === job)!;
   const byTime = new Map(entries.map((entry) => [`${entry.job} ${entry.time}`, entry]));
-  /** By the name of a Job. Those before and after the counted days have none. */
-  const byJob = new Map<string, Entry | undefined>();
+  /** By the name of a Job. Those before and after the counted days have no entry. */
+  const byJob = new Map<string, { job: string; time: number; entry: Entry | undefined }>();
+
+  function finish(name: string, now: number): void {
+    const { job, time, entry } = byJob.get(name)!;
+    entry?.finished.push(now);
+    const startedAt = now - memberOf(job).lastsMs;
+    const isInDoubt = startedAt <= ((entry && disruptedAt(entry)) ?? -Infinity);
+    if (!isInDoubt) books.successes.push({ job, time, startedAt });
+  }
 
   return {
-    entries,
+    books,
     open(stage: Stage): void {
       stage.api.on<Job>("jobs", ({ after: job }) => {
         if (job === undefined) return;
-        const time = Date.parse(job.metadata.annotations![SCHEDULED]!);
-        if (Number.isNaN(time)) throw new Error(`Job ${job.metadata.name} names no time`);
+        const { name, annotations } = job.metadata;
+        const time = Date.parse(annotations![SCHEDULED]!);
+        if (Number.isNaN(time)) throw new Error(`Job ${name} names no time`);
         const entry = byTime.get(`${jobOf(job)} ${time}`);
-        byJob.set(job.metadata.name, entry);
-        if (entry && job.status?.conditions?.some(({ type }) => type === "Failed"))
-          entry.hasFailedJob = true;
+        byJob.set(name, { job: jobOf(job), time, entry });
+        if (hasFailed(job) && entry?.failures.has(name) === false)
+          entry.failures.set(name, stage.time.now);
       });
-      stage.onProgramFinished = (job) => byJob.get(job)?.finished.push(stage.time.now);
+      stage.onProgramFinished = (name) => finish(name, stage.time.now);
     },
     /** What the next pod of this Job does. */
     workOf(job: Job): Work {
-      const member = fleet.find(({ name }) => name === jobOf(job))!;
+      const member = memberOf(jobOf(job));
       const { lastsMs, onTerm } = member;
-      const entry = byJob.get(job.metadata.name);
+      const { entry } = byJob.get(job.metadata.name)!;
       const isFirst = entry?.pods.push(Date.now()) === 1;
       return {
         waitsMs: POD_WAIT_MS,

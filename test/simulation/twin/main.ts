@@ -2,7 +2,7 @@
 import "../world/stand-ins.ts";
 import { parseArgs } from "node:util";
 
-const { avoidable, harmsOf } = await import("./judge.ts");
+const { judge } = await import("./judge.ts");
 const { drawPlan, RATES } = await import("./plan.ts");
 const { play } = await import("./play.ts");
 const { productOf } = await import("./product.ts");
@@ -34,10 +34,10 @@ const plan = drawPlan({
   roughness: 30 / days,
 });
 const product = await productOf(values.release, values["retry-all"]);
-const plain = harmsOf(plan, await play(plan));
-const taken = harmsOf(plan, await play(plan, product));
+const plain = judge(plan, await play(plan));
+const taken = judge(plan, await play(plan, product));
 console.log(reportOf(plan, { plain, taken }));
 if (values.details) {
-  console.log(`\nCronJob:\n${detailsOf(plan, avoidable(plain))}`);
-  console.log(`Takeover:\n${detailsOf(plan, avoidable(taken))}`);
+  console.log(`\nCronJob:\n${detailsOf(plan, plain)}`);
+  console.log(`Takeover:\n${detailsOf(plan, taken)}`);
 }

@@ -1,35 +1,32 @@
 /** Plays a plan on one side. Each side has a cluster of its own. */
-import { setTimeout as sleep } from "node:timers/promises";
 import type { Job } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { NAMESPACE as namespace, startCronController } from "../takeover/cron-controller.ts";
-import { personAt, withSimulated } from "../world/command-line.ts";
+import { withSimulated } from "../world/command-line.ts";
 import { MISSING_IMAGE } from "../world/kubelet.ts";
 import type { Stage, Tell } from "../world/stage.ts";
-import { stamp } from "../world/time.ts";
-import { createBooks, FAILING_IMAGE, imageOf, jobOf, type Entry } from "./books.ts";
+import { createBooks, FAILING_IMAGE, imageOf, jobOf, type Books } from "./books.ts";
 import { IMAGE } from "./fleet.ts";
-import { HOUR, MINUTE, type Deploy, type Plan } from "./plan.ts";
+import { HOUR, type Deploy, type Plan } from "./plan.ts";
 import type { Product } from "./product.ts";
+import { alertsOf, KUBE_RULES, type Alert } from "./prometheus.ts";
+import { scrapeEachMinute, type Scrapes } from "./scrapes.ts";
 
-export const LOOK_MS = 5 * MINUTE;
 /** After the counted days and the last event, for the last runs and their retries. */
 const AFTERMATH_MS = 2 * HOUR;
 /** After a rollback, a person deletes the Jobs that still wait for the missing image. With Forbid, a CronJob would wait for ever. */
 const CLEAN_UP_MS = HOUR;
-/** After the second end of a run, its proof is asked for. */
-const PROOF_MS = 30 * MINUTE;
 
-export interface Seen {
-  entries: Entry[];
-  /** Of a takeover: when `list --problems` had each job. */
-  listed?: Map<string, number[]>;
+export interface Seen extends Books {
+  isTakenOver: boolean;
+  /** In the order of their beginnings. */
+  alerts: Alert[];
 }
 
 /** @param product takes the CronJobs over. Without one, they stay plain */
 export async function play(plan: Plan, product?: Product, tell?: Tell): Promise<Seen> {
-  const { entries, open, workOf } = createBooks(plan);
-  const listed = new Map(plan.fleet.map(({ name }) => [name, [] as number[]]));
+  const { books, open, workOf } = createBooks(plan);
+  let scrapes: Scrapes | undefined;
   const options = { namespace, workOf, tell, seed: plan.seed, stepMs: HOUR, mostTimers: Infinity };
   await withSimulated(options, async ({ stage, replicas }) => {
     const { api, time } = stage;
@@ -44,45 +41,29 @@ export async function play(plan: Plan, product?: Product, tell?: Tell): Promise<
       const spec = product?.takeoverOf(member);
       if (spec) api.create(resources.lockedCronJobs, { metadata, spec } as never);
     }
-    for (const one of plan.deploys) planDeploy(stage, plan, one);
+    for (const one of plan.deploys) planDeploy(stage, plan, one, books);
     for (const { from, to } of plan.outages) {
       time.after(from - time.now, () => (product ? replicas.killAll(true) : cron.stop()));
       time.after(to - time.now, () => (product ? replicas.startAll() : cron.restart()));
     }
     const end =
       Math.max(plan.end, ...[...plan.deploys, ...plan.outages].map(({ to }) => to)) + AFTERMATH_MS;
-    if (product === undefined) return sleep(end - time.now);
-    Object.assign(replicas.release, product.release);
-    replicas.startAll();
-    const { command } = personAt(stage, namespace, product.release.runCli);
-    for (let at = time.now + LOOK_MS; at < end; at += LOOK_MS) {
-      await sleep(at - time.now);
-      for (const job of await problemsBy(command)) listed.get(job)!.push(at);
-      for (const entry of entries) {
-        const isDue = (entry.finished[1] ?? Infinity) + PROOF_MS < at;
-        if (isDue) entry.passesProof ??= await passesProof(command, entry);
-      }
+    if (product !== undefined) {
+      Object.assign(replicas.release, product.release);
+      replicas.startAll();
     }
+    scrapes = await scrapeEachMinute({ stage, replicas, plan, product }, end);
   });
-  return { entries, ...(product && { listed }) };
+  const rules = [KUBE_RULES, ...(product ? [product.rules] : [])];
+  return { ...books, isTakenOver: product !== undefined, alerts: await alertsOf(rules, scrapes!) };
 }
 
-type Command = ReturnType<typeof personAt>["command"];
-
-async function problemsBy(command: Command): Promise<string[]> {
-  const { code, out, error } = await command("list", "--problems", "-o", "name");
-  if (code !== 0) throw new Error(error);
-  return out.match(/(?<=\/)\S+/g) ?? [];
-}
-
-async function passesProof(command: Command, { job, time }: Entry): Promise<boolean> {
-  const range = ["--from", stamp(time), "--to", stamp(time)];
-  const { code, out, error } = await command("history", job, "--periods", "--check", ...range);
-  if (out === "") throw new Error(error);
-  return code === 0;
-}
-
-function planDeploy({ api, time }: Stage, { fleet }: Plan, deploy: Deploy): void {
+function planDeploy(
+  { api, time }: Stage,
+  { fleet }: Plan,
+  deploy: Deploy,
+  { repairs }: Books,
+): void {
   const { name, spec } = fleet.find((member) => member.name === deploy.job)!;
   function apply(image: string): void {
     const jobTemplate = structuredClone(spec.jobTemplate!);
@@ -92,10 +73,13 @@ function planDeploy({ api, time }: Stage, { fleet }: Plan, deploy: Deploy): void
   const badImage = deploy.fault === "missingImage" ? MISSING_IMAGE : FAILING_IMAGE;
   time.after(deploy.from - time.now, () => apply(badImage));
   time.after(deploy.to - time.now, () => apply(IMAGE));
+  repairs.push({ job: name, at: deploy.to });
   time.after(deploy.to + CLEAN_UP_MS - time.now, () => {
     for (const job of api.table("jobs").objects.values() as Iterable<Job>) {
       const isStuck = imageOf(job) === MISSING_IMAGE && job.status?.conditions === undefined;
-      if (isStuck && jobOf(job) === name) api.delete("jobs", job.metadata);
+      if (!isStuck || jobOf(job) !== name) continue;
+      api.delete("jobs", job.metadata);
+      repairs.push({ job: name, at: time.now });
     }
   });
 }

@@ -1,6 +1,6 @@
 /** The short variant of `make bench-twin`: a few hours in which most runs meet an event. */
 import { expect, it } from "vitest";
-import { avoidable, harmsOf, tallyOf } from "./judge.ts";
+import { avoidable, judge, needlessOf, tallyOf, untold } from "./judge.ts";
 import { drawPlan } from "./plan.ts";
 import { play } from "./play.ts";
 import { productOf } from "./product.ts";
@@ -18,23 +18,29 @@ const plan = drawPlan({
   },
 });
 
-/** Lower it when the product gets better. To raise it is to make a default worse. */
+/** Lower them when the product gets better. To raise one is to make a default worse. */
 const MOST_LOST = 13;
+const MOST_NEEDLESS = 19;
 
 it("the short plan has each event, and its plain CronJobs lose and double runs in silence", async () => {
   const causes = new Set(plan.runs.flatMap(({ incident }) => incident?.cause ?? []));
   expect(causes).toEqual(new Set(["short error", "refusal", "drain", "preemption", "lost node"]));
   expect(plan.deploys.map(({ fault }) => fault)).toEqual(["missingImage", "failingProgram"]);
   expect(plan.outages).toHaveLength(1);
-  const { silentlyLost, silentlyDoubled } = tallyOf(avoidable(harmsOf(plan, await play(plan))));
-  expect(silentlyLost).toBeGreaterThan(0);
-  expect(silentlyDoubled).toBeGreaterThan(0);
+  const { harms, alerts } = judge(plan, await play(plan));
+  const { lost, doubled } = tallyOf(untold(avoidable(harms)));
+  expect(lost).toBeGreaterThan(0);
+  expect(doubled).toBeGreaterThan(0);
+  expect(needlessOf(alerts).length).toBeGreaterThan(0);
 });
 
-it("taken-over jobs double no run, hide no loss, and lose no more runs than they did", async () => {
-  const harms = avoidable(harmsOf(plan, await play(plan, await productOf())));
-  const { lost, silentlyLost, doubled } = tallyOf(harms);
-  const details = detailsOf(plan, harms);
-  expect({ silentlyLost, doubled }, `\n${details}`).toEqual({ silentlyLost: 0, doubled: 0 });
-  expect(lost, `\n${details}`).toBeLessThanOrEqual(MOST_LOST);
+it("taken-over jobs double no run, hide no loss, and have no more losses and needless alerts than they had", async () => {
+  const verdict = judge(plan, await play(plan, await productOf()));
+  const harms = avoidable(verdict.harms);
+  const { lost, doubled } = tallyOf(harms);
+  const details = `\n${detailsOf(plan, verdict)}`;
+  expect({ untold: untold(harms).length, doubled }, details).toEqual({ untold: 0, doubled: 0 });
+  expect(lost, details).toBeLessThanOrEqual(MOST_LOST);
+  expect(needlessOf(verdict.alerts).length, details).toBeLessThanOrEqual(MOST_NEEDLESS);
+  expect(verdict.outageAlerts.map(({ name }) => name)).toEqual(["LockedCronNoReplica"]);
 });

@@ -258,6 +258,11 @@ export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
     /** What a scrape of this replica computes its gauges from. */
     factsOf: (slot: number) => slots[slot]!.controller.facts(),
     deletedJobsOf: (slot: number) => slots[slot]!.controller.deletedJobs(),
+    /** The same of each replica that answers a scrape. */
+    scraped: () =>
+      slots
+        .filter(({ host, isReady }) => isReady && host.state === "awake")
+        .map(({ controller }) => controller.facts()),
     crash(crash: Crash): void {
       if (crash.point === undefined) return hit(slots[crash.slot ?? lastWriter]!, crash);
       armed.add(crash);
