@@ -5,10 +5,17 @@ import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
 import { ALL_ROWS, familyOf, faultsInPlans, playAll, type Tally } from "./families.ts";
+import { LASTING_MS } from "./judge/alerts.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
-const { flags, draw, fixed, limits } = familyOf(process.argv);
+const { fixed, limits, ...family } = familyOf(process.argv);
+const isLong = process.argv.includes("--hour");
+const flags = [...family.flags, ...(isLong ? ["--hour"] : [])];
+const draw = (seed: number): AnyPlan => ({
+  ...family.draw(seed),
+  ...(isLong && { lingersMs: LASTING_MS + 5 * 60_000 }),
+});
 
 const USAGE = `node test/simulation/main.ts [options]
   --fleet            plans of fleets, and not of one cluster
@@ -19,6 +26,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --forecast         the next runs that the views show, compared with those that start
   --customers        one job for each customer, with overlapping pauses and renames
   --burst            plans with many jobs that are due at once
+  --hour             each history goes on for an hour, so that problems can last
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
   --brief            only count the violations
@@ -129,6 +137,7 @@ async function main(): Promise<boolean> {
       fleet: flag,
       takeover: flag,
       burst: flag,
+      hour: flag,
       quarter: flag,
       forecast: flag,
       customers: flag,

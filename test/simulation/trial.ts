@@ -6,6 +6,7 @@ import type { CustomerPlan } from "./customers/plan.ts";
 import { playCustomers } from "./customers/world.ts";
 import type { FleetPlan } from "./fleet/plan.ts";
 import { playFleet } from "./fleet/world.ts";
+import { alertsMatchProblems } from "./judge/alerts.ts";
 import { withExemptions } from "./judge/allows.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { judgeFleet } from "./judge/fleet/judge.ts";
@@ -80,25 +81,36 @@ export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
   if ("cronJob" in plan) {
     const seen = await playTakeover(plan, tell);
     const virtualMs = seen.end - seen.begin;
-    return { ...verdictOf(() => judgeTakeover(plan, seen)), runs: seen.runs.length, virtualMs };
+    return {
+      ...verdictOf(() => judgeTakeover(plan, seen), seen.sites),
+      runs: seen.runs.length,
+      virtualMs,
+    };
   }
   if ("sites" in plan) {
     const seen = await playFleet(plan, tell);
     return {
-      ...verdictOf(() => judgeFleet(seen)),
+      ...verdictOf(() => judgeFleet(seen), seen.sites),
       runs: runsIn(seen.sites),
       virtualMs: seen.end - BEGIN,
     };
   }
   const seen = await play(plan, tell);
   const check = plan.isCoordinated === true ? judgeCoordination : findingsIn;
-  return { ...verdictOf(() => check(seen)), runs: runsIn([seen]), virtualMs: seen.end - BEGIN };
+  return {
+    ...verdictOf(() => check(seen), [seen]),
+    runs: runsIn([seen]),
+    virtualMs: seen.end - BEGIN,
+  };
 }
 
-function verdictOf(check: () => Violation[]): Pick<Verdict, "violations" | "exemptions"> {
+function verdictOf(
+  check: () => Violation[],
+  clusters: readonly Pick<Seen, "scrapes" | "faults">[] = [],
+): Pick<Verdict, "violations" | "exemptions"> {
   const found = withExemptions(check);
   return {
-    violations: found.filter(isViolation),
+    violations: [...found.filter(isViolation), ...clusters.flatMap(alertsMatchProblems)],
     exemptions: [...new Set(found.flatMap(({ exemption }) => exemption ?? []))],
   };
 }

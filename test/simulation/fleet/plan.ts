@@ -13,6 +13,8 @@ export interface FleetPlan {
   jobs: JobPlan[];
   steps: FleetStep[];
   lastsMs: number;
+  /** The history goes on for at least so long after that. */
+  lingersMs?: number;
 }
 
 export type FleetStep = { site: number; at: number } & (

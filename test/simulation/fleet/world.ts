@@ -9,6 +9,7 @@ import type { FleetSeen, SiteSeen } from "../judge/fleet/seen.ts";
 import type { Fault } from "../judge/seen.ts";
 import { createCluster } from "../world/cluster.ts";
 import type { Connect } from "../world/replicas.ts";
+import { scrapeAlerts } from "../world/scrapes.ts";
 import { createStage, type Ongoing, type Tell } from "../world/stage.ts";
 import { BEGIN, createTime, runningClock, type Time } from "../world/time.ts";
 import { endOfHistory, noteErrors } from "../world/world.ts";
@@ -53,6 +54,7 @@ export async function playFleet(plan: FleetPlan, tell?: Tell): Promise<FleetSeen
     errors,
   });
 
+  for (const site of sites) scrapeAlerts(site);
   for (const [i, { isLater }] of plan.sites.entries()) if (isLater !== true) build(world, i);
   for (const step of plan.steps) {
     time.after(step.at, () => take(world, step));
@@ -68,7 +70,7 @@ export async function playFleet(plan: FleetPlan, tell?: Tell): Promise<FleetSeen
     await time.runUntil(BEGIN + plan.lastsMs);
     for (const { replicas } of sites) replicas.disarm();
     const ends = sites.map((site) => endOfHistory(time.now, site.seen.faults, plan.jobs[0]!));
-    await time.runUntil(Math.max(...ends));
+    await time.runUntil(Math.max(...ends, time.now + (plan.lingersMs ?? 0)));
   });
   giveBack();
   return { ...seen(), ...(beforeRestore && { beforeRestore }) };

@@ -2,6 +2,7 @@
  * What was seen of a cluster from outside. It is all that the judge gets, so real processes can be judged like simulated ones.
  * Times are ms since the epoch. Infinity means that it never happened.
  */
+import type { Scrape } from "./alerts.ts";
 import type { Exemption } from "./exemptions.ts";
 
 export interface Seen {
@@ -14,6 +15,8 @@ export interface Seen {
   programs?: { job: string; what: "finished" | "quit" | "lost"; at: number }[];
   /** All warning events, as `name reason: message`. Only for tests that ask for them. */
   warnings?: string[];
+  /** The alerts and the problems of all jobs. Only in the simulation. */
+  scrapes?: Scrape[];
   /** When an administrator had paused all runs. */
   clusterPauses?: Span[];
   /** What had been seen when etcd went down for a restore. */

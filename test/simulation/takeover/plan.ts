@@ -8,6 +8,8 @@ export interface TakeoverPlan {
   seed: number;
   replicas: number;
   hasPolicy: boolean;
+  /** The rest at the end of the history lasts at least so long. */
+  lingersMs?: number;
   /** Two clusters and a witness. */
   isFleet?: boolean;
   /** How far the cache of the CronJob controller is behind, when nothing is wrong. */

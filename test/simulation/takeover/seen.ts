@@ -4,7 +4,7 @@ import { PLACEHOLDER_ANNOTATION, TICK_ANNOTATION } from "../../../src/api/names.
 import type { Job, LockedCronJob, Pod, StoredRecord } from "../../../src/api/types.ts";
 import { healthOf } from "../../../src/domain/objects/conditions.ts";
 import type { Span } from "../judge/faults.ts";
-import { nothingSeen, type Fault, type Subject } from "../judge/seen.ts";
+import { nothingSeen, type Fault, type Seen, type Subject } from "../judge/seen.ts";
 import type { Stage } from "../world/stage.ts";
 import { SCHEDULED } from "./cron-controller.ts";
 import type { Act } from "./plan.ts";
@@ -33,7 +33,7 @@ export interface Scene {
   owners: LockedCronJob[];
 }
 
-export interface SiteSeen {
+export interface SiteSeen extends Pick<Seen, "scrapes"> {
   scenes: Scene[];
   /** Its LockedCronJobs, with their history, events and alerts. */
   subjects: Subject[];

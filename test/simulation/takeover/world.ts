@@ -4,6 +4,7 @@ import { build, createWorld } from "../fleet/world.ts";
 import { calmAt } from "../judge/faults.ts";
 import type { JobPlan } from "../plan.ts";
 import { createCluster } from "../world/cluster.ts";
+import { scrapeAlerts } from "../world/scrapes.ts";
 import { createStage, type Tell } from "../world/stage.ts";
 import { noteErrors } from "../world/world.ts";
 import { startCronController } from "./cron-controller.ts";
@@ -63,7 +64,7 @@ export async function playTakeover(plan: TakeoverPlan, tell?: Tell): Promise<Tak
       more = Math.max(...seen.sites.map(({ faults }) => calmAt(faults))) + RECOVERS_MS - time.now;
     }
     seen.restsAt = time.now;
-    await time.runUntil(time.now + RESTS_MS);
+    await time.runUntil(time.now + Math.max(RESTS_MS, plan.lingersMs ?? 0));
   });
   giveBack();
   seen.errors.push(...clusters.flatMap((cluster) => cluster.seen.errors));
@@ -75,13 +76,15 @@ function openSite(plan: TakeoverPlan, cluster: Cluster, all: TakeoverSeen) {
   const { time, say, requests } = stage;
   const controller = startCronController(stage, plan);
   const { state } = controller;
-  const { faults, subjects } = cluster.seen;
+  scrapeAlerts(cluster);
+  const { faults, subjects, scrapes = [] } = cluster.seen;
   watchSubjects(stage, subjects);
   const seen: SiteSeen = {
     scenes: [],
     subjects,
     acts: [],
     faults,
+    scrapes,
     refusals: state.refusals,
     collisions: state.collisions,
     writes: [],

@@ -5,6 +5,7 @@ import { calmAt, NOTICE_MS, STEP_MS } from "../judge/faults.ts";
 import { activeSpan, type Fault, type Seen } from "../judge/seen.ts";
 import type { JobPlan, Plan } from "../plan.ts";
 import { createCluster } from "./cluster.ts";
+import { scrapeAlerts } from "./scrapes.ts";
 import { createStage, type Tell } from "./stage.ts";
 import { BEGIN } from "./time.ts";
 
@@ -38,6 +39,7 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
   const stage = createStage(plan.seed, tell);
   const { time } = stage;
   const { seen, replicas, people, take } = createCluster(stage, plan.jobs);
+  scrapeAlerts({ stage, replicas, seen });
 
   for (let slot = 0; slot < plan.replicas; slot++) replicas.start(slot);
   for (const job of plan.jobs) time.after(CREATED_MS, () => people.create(job));
