@@ -55,7 +55,7 @@ export async function play(plan: Plan, tell?: Tell): Promise<Seen> {
     const end = endOfHistory(time.now, seen.faults, plan.jobs[0]!);
     const { endsMs, lingersMs = 0 } = plan;
     await time.runUntil(
-      endsMs === undefined ? Math.max(end, time.now + lingersMs) : BEGIN + endsMs,
+      endsMs === undefined ? Math.max(end, time.now + lingersMs) : BEGIN + endsMs + lingersMs,
     );
     const last = time.now + LONGEST_REST_MS;
     while (plan.isCoordinated === true && !isAtRest(seen, time.now) && time.now < last) {
