@@ -18,7 +18,7 @@ export interface ScrapedJob extends Shown {
   name: string;
   uid: string;
   after: string[];
-  /** If nothing happens for LASTING_MS. Only of a job that has a problem, and on which a replica reports. */
+  /** If nothing happens for LASTING_MS. Only of a job that has a problem, and of which a replica reports the stored version. */
   later?: Shown;
 }
 
@@ -45,7 +45,7 @@ function* disagreements(job: ScrapedJob, scrape: Scrape): Iterable<[kind: string
   for (const problem of untold(job, scrape, (one) => one))
     yield [`${problem} has lasted without an alert`, LASTING_MS];
   for (const problem of untold(job, scrape, (one) => one.later))
-    if (job.problems.includes(problem)) yield [`${problem} would last without an alert`, SCRAPE_MS];
+    if (job.problems.includes(problem)) yield [`${problem} would last without an alert`, 0];
 }
 
 /** While no replica runs, or one cannot read or write the jobs, the status and the scrape may both be old. */

@@ -30,7 +30,7 @@ it("a problem needs an alert once it has lasted, also on the moved clock", () =>
   const [real, moved] = [[job("report", shown)], [job("report", { ...shown, later: shown })]];
   expect(kindsIn(real, LASTING_MS - SCRAPE_MS)).toEqual([]);
   expect(kindsIn(real, LASTING_MS)).toEqual(["Failed has lasted without an alert"]);
-  expect(kindsIn(moved, SCRAPE_MS)).toEqual(["Failed would last without an alert"]);
+  expect(kindsIn(moved, 0)).toEqual(["Failed would last without an alert"]);
 });
 
 it("a job that waits for a failed one is told only by an alert of that one", () => {

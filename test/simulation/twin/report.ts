@@ -109,7 +109,7 @@ function alertTable({ fleet }: Plan, alerts: readonly JobAlert[]): string {
       minutes,
       `${cause.kind} of ${stamp(cause.from)}`,
       why,
-      schedule!,
+      schedule,
     ];
   });
   return table([

@@ -20,7 +20,7 @@ const plan = drawPlan({
 
 /** Lower them when the product gets better. To raise one is to make a default worse. */
 const MOST_LOST = 13;
-const MOST_NEEDLESS = 19;
+const MOST_NEEDLESS = 7;
 
 it("the short plan has each event, and its plain CronJobs lose and double runs in silence", async () => {
   const causes = new Set(plan.runs.flatMap(({ incident }) => incident?.cause ?? []));
@@ -38,9 +38,12 @@ it("taken-over jobs double no run, hide no loss, and have no more losses and nee
   const verdict = judge(plan, await play(plan, await productOf()));
   const harms = avoidable(verdict.harms);
   const { lost, doubled } = tallyOf(harms);
-  const details = `\n${detailsOf(plan, verdict)}`;
-  expect({ untold: untold(harms).length, doubled }, details).toEqual({ untold: 0, doubled: 0 });
-  expect(lost, details).toBeLessThanOrEqual(MOST_LOST);
-  expect(needlessOf(verdict.alerts).length, details).toBeLessThanOrEqual(MOST_NEEDLESS);
+  const details = detailsOf(plan, verdict);
+  expect({ untold: untold(harms).length, doubled }, `\n${details}`).toEqual({
+    untold: 0,
+    doubled: 0,
+  });
+  expect(lost, `\n${details}`).toBeLessThanOrEqual(MOST_LOST);
+  expect(needlessOf(verdict.alerts).length, `\n${details}`).toBeLessThanOrEqual(MOST_NEEDLESS);
   expect(verdict.outageAlerts.map(({ name }) => name)).toEqual(["LockedCronNoReplica"]);
 });

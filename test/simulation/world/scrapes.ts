@@ -37,7 +37,7 @@ export function scrapeAlerts(cluster: { stage: Stage; replicas: Replicas; seen: 
     const all = replicas.scraped().flatMap((facts) => [...facts]);
     const stored = [...api.table("lockedcronjobs").objects.values()] as LockedCronJob[];
     const jobs = stored.map((job) => {
-      const { name, uid } = job.metadata;
+      const { name, uid, resourceVersion } = job.metadata;
       const reports = all.filter(({ owner }) => owner.metadata.uid === uid);
       const shown = shownOf(job, reports, time.now);
       if (shown.problems.length + shown.alerts.length > 0)
@@ -49,8 +49,11 @@ export function scrapeAlerts(cluster: { stage: Stage; replicas: Replicas; seen: 
         return { ...facts, owner: withNothingDue(facts.owner), schedule: NO_TIMES, now };
       });
       const after = (job.spec.after ?? []).map((upstream) => upstream.name);
-      const hasProblem = shown.problems.length > 0 && reports.length > 0;
-      const later = hasProblem && { later: shownOf(withNothingDue(job), moved, now) };
+      const isKnown = reports.some(
+        ({ owner }) => owner.metadata.resourceVersion === resourceVersion,
+      );
+      const later = shown.problems.length > 0 &&
+        isKnown && { later: shownOf(withNothingDue(job), moved, now) };
       return { name, uid, after, ...shown, ...later };
     });
     scrapes.push({ at: time.now, jobs });
