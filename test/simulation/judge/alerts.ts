@@ -18,7 +18,9 @@ export interface ScrapedJob extends Shown {
   name: string;
   uid: string;
   after: string[];
-  /** If nothing happens for LASTING_MS. Only of a job that has a problem, and of which a replica reports the stored version. */
+  /** A person has suspended it, or a move has done so and holds up no run. Its alert comes after a week. */
+  isAtRest?: boolean;
+  /** If nothing happens for LASTING_MS. Only of a job that has a problem, whose stored version a replica reports, and whose waits have no earlier end. */
   later?: Shown;
 }
 
@@ -35,7 +37,7 @@ function untold(job: ScrapedJob, scrape: Scrape, of: (one: ScrapedJob) => Shown 
     const upstream = scrape.jobs.filter((up) => one.after.includes(up.name) && !path.includes(up));
     return problems.includes("UpstreamFailed") && upstream.some((up) => isTold(up, [...path, up]));
   }
-  return isTold(job, [job]) ? [] : (of(job)?.problems ?? []);
+  return job.isAtRest === true || isTold(job, [job]) ? [] : (of(job)?.problems ?? []);
 }
 
 /** What is wrong with one job in one scrape, and for how long that may be so. */

@@ -52,9 +52,15 @@ export function scrapeAlerts(cluster: { stage: Stage; replicas: Replicas; seen: 
       const isKnown = reports.some(
         ({ owner }) => owner.metadata.resourceVersion === resourceVersion,
       );
+      const { waiting = [], conditions = [] } = job.status ?? {};
+      const staysSo = waiting.every(({ until }) => until === undefined || Date.parse(until) > now);
+      const isAtRest = shown.problems.includes("MoveNotFinished")
+        ? waiting.length === 0
+        : conditions.some(({ type, status }) => type === "Suspended" && status === "True");
       const later = shown.problems.length > 0 &&
-        isKnown && { later: shownOf(withNothingDue(job), moved, now) };
-      return { name, uid, after, ...shown, ...later };
+        isKnown &&
+        staysSo && { later: shownOf(withNothingDue(job), moved, now) };
+      return { name, uid, after, isAtRest, ...shown, ...later };
     });
     scrapes.push({ at: time.now, jobs });
   });
