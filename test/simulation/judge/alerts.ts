@@ -46,8 +46,11 @@ function* disagreements(job: ScrapedJob, scrape: Scrape): Iterable<[kind: string
     yield [`the alert ${alert} is no listed problem`, SCRAPE_MS];
   for (const problem of untold(job, scrape, (one) => one))
     yield [`${problem} has lasted without an alert`, LASTING_MS];
-  for (const problem of untold(job, scrape, (one) => one.later))
-    if (job.problems.includes(problem)) yield [`${problem} would last without an alert`, 0];
+  for (const problem of untold(job, scrape, (one) => one.later)) {
+    // A follower can show a failure before the status of its upstream job does.
+    const lagMs = problem === "UpstreamFailed" ? SCRAPE_MS : 0;
+    if (job.problems.includes(problem)) yield [`${problem} would last without an alert`, lagMs];
+  }
 }
 
 /** While no replica runs, or one cannot read or write the jobs, the status and the scrape may both be old. */
