@@ -135,6 +135,16 @@ const ALL_ROWS: Row[] = [
     10,
     ["LockedCronJobFailed"],
   ],
+  ...[30, 41].map((minute): Row => [
+    `no operator runs from minute 10 to 40, and the alert of a failed job lasts in minute ${minute}`,
+    {
+      [`lockedcron_replicas_live{${POD}}`]: "1x9 stale _x29 1x9",
+      [ALERT("Failed")]: "0x9 stale _x30 0x9",
+      [ALERT("Slow")]: "0x4 stale",
+    },
+    minute,
+    ["LockedCronJobFailed", ...(minute === 30 ? ["LockedCronNoReplica"] : [])],
+  ]),
   ["a failed job has succeeded", { ...RUNNING, [ALERT("Failed")]: "1x9 stale" }, 13, []],
   [
     "the label of a failed job is removed, and its severity stays the same",

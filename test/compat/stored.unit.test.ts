@@ -158,7 +158,17 @@ describe.each(recordings())("what $release has stored", (stored) => {
       // Releases up to 0.5.0 take the moment of a confirmation for the last success.
       const isConfirmed = ["open-times", "confirmed-span"].includes(name);
       const success = isConfirmed && { lastSuccessfulTime: expect.any(String) as string };
-      expect(again).toMatchObject({ ...facts, ...success, ...(facts.lock && { lock: held }) });
+      // Their status has only the beginning of a request's message, and their ledger has a command behind it.
+      const requests = facts.requests?.map(({ message, ...request }) => ({
+        ...request,
+        ...(message !== undefined && { message: expect.stringContaining(message) as string }),
+      }));
+      expect(again).toMatchObject({
+        ...facts,
+        ...success,
+        ...(requests && { requests }),
+        ...(facts.lock && { lock: held }),
+      });
     },
   );
 

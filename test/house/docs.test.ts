@@ -79,7 +79,7 @@ it("every alert links to its section of the on-call page", () => {
   const { groups } = parse(textOf("charts/lockedcron/files/alerts.yaml")) as {
     groups: { rules: { alert: string; annotations: { runbook?: string } }[] }[];
   };
-  const alerts = groups.flatMap(({ rules }) => rules);
+  const alerts = groups.flatMap(({ rules }) => rules).filter((rule) => "alert" in rule);
   expect(alerts.length).toBeGreaterThan(10);
   for (const { alert, annotations } of alerts) {
     const section = alert.toLowerCase();

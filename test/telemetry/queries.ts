@@ -16,8 +16,10 @@ const read = (file: string): string => readFileSync(path.join(ROOT, file), "utf8
 export const PLAIN_RULES = read("charts/lockedcron/files/alerts.yaml");
 
 export function alertsIn(rules: string): Query[] {
-  const { groups } = parse(rules) as { groups: { rules: { alert: string; expr: string }[] }[] };
-  return groups.flatMap((group) => group.rules.map(({ alert, expr }) => ({ name: alert, expr })));
+  const { groups } = parse(rules) as { groups: { rules: { alert?: string; expr: string }[] }[] };
+  return groups.flatMap((group) =>
+    group.rules.map(({ alert = "a recording rule", expr }) => ({ name: alert, expr })),
+  );
 }
 
 export function panelQueries(): Query[] {

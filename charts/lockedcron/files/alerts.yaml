@@ -99,8 +99,18 @@ groups:
   # The labels lockedcron.io/severity and lockedcron.io/receiver of a LockedCronJob become labels of its alerts.
   - name: lockedcronjobs
     rules:
+      # While no replica runs, the alerts stay as they were. Otherwise each would be resolved, and would wake someone again afterwards.
+      - record: lockedcron_job:alert_timestamp_seconds
+        expr: |
+          max by (job_namespace, lockedcronjob, severity, receiver, alert) (
+            label_replace({__name__=~"lockedcron_job_alert_.+"}, "alert", "$1", "__name__", "lockedcron_job_alert_(.+)_timestamp_seconds")
+          ) or (
+            last_over_time(lockedcron_job:alert_timestamp_seconds[2m])
+              and on () ALERTS{alertname="LockedCronNoReplica"}
+              unless on (job_namespace, lockedcronjob) lockedcron_job_consecutive_failures
+          )
       - alert: LockedCronJobFailed
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_failed_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="failed"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
@@ -110,19 +120,17 @@ groups:
             Cause: {{ .Labels.cause }}. {{ end }}{{ end }}See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.
           runbook: docs/on-call.md#lockedcronjobfailed
       - alert: LockedCronJobFailing
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_consecutive_failures)
-            and on (job_namespace, lockedcronjob) lockedcron_job_alert_failing_timestamp_seconds
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="failing"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keeps failing, or is paused because it failed. Failed runs in a row: {{ $value }}."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keeps failing, or is paused because it failed."
           description: >-
             {{ with printf "lockedcron_job_last_failure_info{job_namespace='%s',lockedcronjob='%s'}" $labels.job_namespace $labels.lockedcronjob | query }}{{ with first . -}}
             Cause: {{ .Labels.cause }}. {{ end }}{{ end }}See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`.
           runbook: docs/on-call.md#lockedcronjobfailing
       - alert: LockedCronJobMayHaveFinished
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_may_have_finished_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="may_have_finished"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
@@ -131,7 +139,7 @@ groups:
             `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}` says why, and names the commands that confirm or retry the run.
           runbook: docs/on-call.md#lockedcronjobmayhavefinished
       - alert: LockedCronJobLate
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_late_timestamp_seconds)
+        expr: time() - max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="late"})
         for: 30s
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
@@ -139,7 +147,7 @@ groups:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have started {{ humanizeDuration $value }} ago. The condition Ready has the last error: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjoblate
       - alert: LockedCronJobMissed
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_missed_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="missed"})
         for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
@@ -147,7 +155,7 @@ groups:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} missed a run, or the Job of a run was deleted. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobmissed
       - alert: LockedCronJobSlow
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_slow_timestamp_seconds)
+        expr: time() - max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="slow"})
         for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
@@ -155,35 +163,35 @@ groups:
           summary: "A run of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} began {{ humanizeDuration $value }} ago, and has not succeeded. It may hang, wait for a mutex, or have been stopped."
           runbook: docs/on-call.md#lockedcronjobslow
       - alert: LockedCronJobFallingBehind
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_falling_behind_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="falling_behind"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The runs of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep needing more time than its schedule leaves them, so they start late or are missed. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobfallingbehind
       - alert: LockedCronJobSuccessOverdue
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_success_overdue_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="success_overdue"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "Runs of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} keep coming due, and none succeeds. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobsuccessoverdue
       - alert: LockedCronJobDeadlineMissed
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_deadline_missed_timestamp_seconds)
+        expr: time() - max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="deadline_missed"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "critical" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} should have succeeded {{ humanizeDuration $value }} ago, as its successDeadlineSeconds says."
           runbook: docs/on-call.md#lockedcronjobdeadlinemissed
       - alert: LockedCronJobNeverSucceeded
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_never_succeeded_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="never_succeeded"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has never succeeded, although runs were due. See `lockedcron history {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobneversucceeded
       - alert: LockedCronJobNotReady
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_not_ready_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="not_ready"})
         for: 1m
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
@@ -191,65 +199,63 @@ groups:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} cannot start or finish its runs as it should. `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}` says why."
           runbook: docs/on-call.md#lockedcronjobnotready
       - alert: LockedCronJobFleetOutOfSync
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_fleet_out_of_sync_timestamp_seconds)
+        expr: time() - max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="fleet_out_of_sync"})
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "The clusters of the fleet have not agreed on {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} for {{ humanizeDuration $value }}. The condition FleetInSync says why: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjobfleetoutofsync
       - alert: LockedCronJobSuspended
-        expr: time() - max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_suspended_timestamp_seconds)
+        expr: time() - max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="suspended"})
         keep_firing_for: 2m
         labels: {severity: info, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has been suspended for {{ humanizeDuration $value }}."
           runbook: docs/on-call.md#lockedcronjobsuspended
       - alert: LockedCronJobOpenTimes
-        expr: |
-          max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_open_times)
-            and on (job_namespace, lockedcronjob) lockedcron_job_alert_open_times_timestamp_seconds
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="open_times"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
-          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has not done {{ $value }} of its scheduled runs. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
+          summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has scheduled runs that are not done. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobopentimes
       - alert: LockedCronJobRepeated
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_repeated_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="repeated"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has done the same work twice, although nobody had asked for that. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobrepeated
       - alert: LockedCronJobUnknownSpan
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_unknown_span_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="unknown_span"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "No record shows that {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} has done the work of a range once. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobunknownspan
       - alert: LockedCronJobNeedsReview
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_needs_review_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="needs_review"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "{{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} was restored, and runs are in doubt or its backup had a problem. See `lockedcron restored {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobneedsreview
       - alert: LockedCronJobScheduleEdited
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_schedule_edited_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="schedule_edited"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "info" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "After an edit of its schedule, {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} gives a date two runs or none. See `lockedcron status {{ $labels.lockedcronjob }} -n {{ $labels.job_namespace }}`."
           runbook: docs/on-call.md#lockedcronjobscheduleedited
       - alert: LockedCronJobCalendarRunsOut
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_calendar_runs_out_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="calendar_runs_out"})
         keep_firing_for: 2m
         labels: {severity: warning, namespace: '{{ $labels.job_namespace }}'}
         annotations:
           summary: "A calendar of {{ $labels.job_namespace }}/{{ $labels.lockedcronjob }} ends within 30 days, or has ended. Later runs start on holidays too. The condition CalendarsHealthy names it: `kubectl -n {{ $labels.job_namespace }} describe lcj {{ $labels.lockedcronjob }}`."
           runbook: docs/on-call.md#lockedcronjobcalendarrunsout
       - alert: LockedCronJobDeleted
-        expr: max by (job_namespace, lockedcronjob, severity, receiver) (lockedcron_job_alert_deleted_timestamp_seconds)
+        expr: max without (alert) (lockedcron_job:alert_timestamp_seconds{alert="deleted"})
         keep_firing_for: 2m
         labels: {severity: '{{ or $labels.severity "warning" }}', namespace: '{{ $labels.job_namespace }}'}
         annotations:

@@ -109,8 +109,8 @@ describe("a run that never began names its cause, and fails at its limit", () =>
       "main: ImagePullBackOff",
       { pods: [aPod({ ...noImage, initContainerStatuses: [runs("mesh")] }, sidecar)] },
     ],
-    ["kubectl describe pod pod", { pods: [aPod({})], ageMs: 5 * MINUTE }],
-    ["kubectl describe job", { pods: [], ageMs: 5 * MINUTE }],
+    ["its pod pod is pending", { pods: [aPod({})], ageMs: 5 * MINUTE }],
+    ["it has no pod", { pods: [], ageMs: 5 * MINUTE }],
   ])("%s", async (cause, scene) => {
     const message = expect.stringContaining(cause);
     expect(await look(scene)).toMatchObject({ run: { pending: message }, told: ["PodsPending"] });

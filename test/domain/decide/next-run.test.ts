@@ -225,9 +225,7 @@ describe("the time of @at that had passed when the operator first saw the schedu
     tick: ELEVEN,
     count: 1,
     reason: "AlreadyPast",
-    message: saying(
-      "the operator first saw the schedule. If its work is still to do: lockedcron trigger",
-    ),
+    message: saying("the operator first saw the schedule"),
   };
   const rests = (reason: string): Want => ({ do: "nothing", reason });
   const owner: LockedCronJob = { ...aLockedCronJob(), spec: AFTER_LOAD };
@@ -243,7 +241,7 @@ describe("the time of @at that had passed when the operator first saw the schedu
     other: { schedule: "new" },
   });
   checkWhole([
-    ["is recorded as missed, with the command that does its work", { spec }, missed],
+    ["is recorded as missed", { spec }, missed],
     [
       "is recorded also if it is the very moment of the edit",
       { spec, stored: { anchor: ELEVEN } },

@@ -48,7 +48,12 @@ function valuesOf(name: string, values: (number | undefined)[], begin: number): 
 /** Each rule costs promtool time in each minute. So those go that read no series of this side, and so do all texts. */
 function trimmed(file: string, { series }: Scrapes): string {
   const names = new Set(series.keys().map((one) => one.split("{")[0]));
-  const isRead = (expr: string): boolean => expr.split(/\W/).some((word) => names.has(word));
+  const isRead = (expr: string): boolean => {
+    const recorded = /alert="(\w+)"/.exec(expr)?.[1];
+    if (recorded !== undefined)
+      return names.has(`lockedcron_job_alert_${recorded}_timestamp_seconds`);
+    return expr.split(/\W/).some((word) => names.has(word));
+  };
   const { groups } = parse(file) as { groups: { rules: { expr: string }[] }[] };
   for (const group of groups) {
     const read = group.rules.filter(({ expr }) => isRead(expr));

@@ -6,6 +6,7 @@ import { parseTime } from "../../../base/text.ts";
 import { kindOfMiss } from "../../ledger/misses.ts";
 import { openAt } from "../../ledger/open-times.ts";
 import { listOfStatus } from "../../requests/open-times-status.ts";
+import { alertsAtOnce } from "../last-runs.ts";
 import type { Candidate, JobAlert } from "./problem.ts";
 
 const WITHOUT_SUCCESS: readonly JobAlert[] = ["SuccessOverdue", "NeverSucceeded"];
@@ -24,14 +25,28 @@ const SYMPTOMS: { readonly [cause in JobAlert]?: readonly JobAlert[] } = {
   DeadlineMissed: ["Slow"],
 };
 
+/** A run in doubt counts as a failure too. undefined: each needs its own repair, and so its own alert. */
+function alertOfBoth(
+  object: LockedCronJob,
+  doubt: Candidate,
+  failure: Candidate,
+): Candidate | undefined {
+  const isOneRun = doubt.run?.job === failure.run?.job && object.status?.consecutiveFailures === 1;
+  if (isOneRun && failure.alert === "Failed") return doubt;
+  if (alertsAtOnce(object)) return undefined;
+  // The next success ends both, so the earlier one keeps its alert.
+  return failure.alert === "Failed" && doubt.since <= failure.since ? doubt : failure;
+}
+
 function explains(object: LockedCronJob, cause: Candidate, symptom: Candidate): boolean {
   const { alert, run } = symptom;
   if (cause.alert === undefined || alert === undefined || cause === symptom) return false;
   // A refused checkpoint or a dispute about slots holds up no run.
   if (cause.alert === "NotReady" && cause.isHolding !== true) return false;
-  // The last failure is the run in doubt, and no other run has failed.
-  if (cause.reason === Reason.MayHaveFinished && alert === "Failed")
-    return cause.run?.job === run?.job && object.status?.consecutiveFailures === 1;
+  if (cause.reason === Reason.MayHaveFinished && symptom.reason === ProblemReason.Failed)
+    return alertOfBoth(object, cause, symptom) === cause;
+  if (cause.reason === ProblemReason.Failed && symptom.reason === Reason.MayHaveFinished)
+    return alertOfBoth(object, symptom, cause) === cause;
   if (cause.reason === ProblemReason.Failed && symptom.reason === Reason.PodsPending)
     return cause.run?.reason === Reason.NeverStarted;
   if (symptom.reason === ProblemReason.Missed && run !== undefined) {

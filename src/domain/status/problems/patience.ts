@@ -36,33 +36,43 @@ export function troubledSince(object: LockedCronJob): number {
   return Math.min(told, Math.max(lastSuccess, overdue - intervals));
 }
 
-/**
- * Until when a later success may make up for a trouble, ms; -Infinity if none can, or if the job has to alert at once.
- * @param starts when the runs that may succeed have begun or are due
- */
-function patientUntil(object: LockedCronJob, since: number, starts: readonly number[]): number {
+/** A run that may still succeed. */
+interface Chance {
+  dueAt: number;
+  /** Default: when it is due. */
+  startedAt?: number;
+}
+
+/** Until when a later success may make up for a trouble, ms; -Infinity if none can, or if the job has to alert at once. */
+function patientUntil(object: LockedCronJob, since: number, chances: readonly Chance[]): number {
   const end = since + PATIENCE_MS;
-  const inTime = starts.filter((start) => start <= end);
-  if (alertsAtOnce(object) || inTime.length === 0) return -Infinity;
+  const starts = chances
+    .filter(({ dueAt }) => dueAt <= end)
+    .map((one) => one.startedAt ?? one.dueAt);
+  if (alertsAtOnce(object) || starts.length === 0) return -Infinity;
   // A half-hourly run has failed at 12:00:20. The run of 12:30 may take its usual time.
-  const lastEnd = Math.max(...inTime) + (object.status?.usualRunSeconds ?? 0) * 1000 + MINUTE_MS;
+  const lastEnd = Math.max(...starts) + (object.status?.usualRunSeconds ?? 0) * 1000 + MINUTE_MS;
   return Math.min(Math.max(end, lastEnd), since + MILD_MS);
 }
+
+const chancesAt = (...times: (number | undefined)[]): Chance[] =>
+  times.flatMap((dueAt) => (dueAt === undefined ? [] : { dueAt }));
 
 /** As `patientUntil`, with the runs that the status knows. A run that is stuck, as on a lost node, gives no hope. A late one does. */
 export function quietUntil(object: LockedCronJob, { since, alert, isHolding }: Finding): number {
   const { status } = object;
-  const launches = (isHolding === true ? [] : (status?.active ?? [])).map(({ name }) =>
-    parseTime(decisionsOf(status).findLast(({ job }) => job === name)?.time),
-  );
+  const active = (isHolding === true ? [] : (status?.active ?? [])).map(({ name }): Chance => {
+    const launch = decisionsOf(status).findLast(({ job }) => job === name);
+    return { dueAt: parseTime(launch?.scheduledTime), startedAt: parseTime(launch?.time) };
+  });
   const due = alert === "Late" ? since : oldestWaiting(object)?.since;
-  const starts = [nextTimesOf(object)[0], due, ...launches].filter((one) => one !== undefined);
-  return patientUntil(object, Math.min(since, troubledSince(object)), starts);
+  const chances = [...chancesAt(nextTimesOf(object)[0], due), ...active];
+  return patientUntil(object, Math.min(since, troubledSince(object)), chances);
 }
 
 /** Whether a run that has just gone wrong needs a person. The status does not show its end yet, and may not show its start. */
 export function needsPersonAt(object: LockedCronJob, now: number): boolean {
   const next = nextTimesOf(object).find((time) => time > now);
-  const starts = [next, oldestWaiting(object)?.since].filter((start) => start !== undefined);
-  return patientUntil(object, Math.min(now, troubledSince(object)), starts) <= now;
+  const chances = chancesAt(next, oldestWaiting(object)?.since);
+  return patientUntil(object, Math.min(now, troubledSince(object)), chances) <= now;
 }

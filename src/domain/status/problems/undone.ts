@@ -25,7 +25,7 @@ export function failed(object: LockedCronJob, now: number): Candidate | undefine
   const { consecutiveFailures: count = 0, lastFailureTime } = status ?? {};
   if (count === 0) return undefined;
   const run = decisionsOf(status).findLast((one) => one.outcome === "Failed" && isCountedEnd(one));
-  const since = Math.min(troubledSince(object), parseTime(lastFailureTime) || now);
+  const since = Math.min(troubledSince(object), parseTime(run?.time ?? lastFailureTime) || now);
   const isMild = !alertsAtOnce(object) && now < since + MILD_MS;
   const isFailing = (count >= FAILING_RUNS || isPaused(spec, status)) && !isMild;
   const alert = isFailing ? "Failing" : "Failed";

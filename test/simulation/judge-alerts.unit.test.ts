@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { alertsMatchProblems, LASTING_MS, SCRAPE_MS, type ScrapedJob } from "./alerts.ts";
-import type { Fault } from "./seen.ts";
+import { alertsMatchProblems, LASTING_MS, SCRAPE_MS, type ScrapedJob } from "./judge/alerts.ts";
+import type { Fault } from "./judge/seen.ts";
 
 const job = (name: string, shown: Partial<ScrapedJob>): ScrapedJob => ({
   name,
