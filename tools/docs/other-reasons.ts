@@ -36,7 +36,7 @@ export const PROBLEMS: Rows = {
     "Read its log, and [stop it](../on-call.md#a-run-hangs) if it makes no progress.",
   ],
   Stopped: [
-    "A run was stopped when it was slow, and no run has succeeded or failed since.",
+    "A run was stopped when it was slow or its pod had not started for 15 minutes, and no run has succeeded or failed since.",
     "Fix the cause, and run `lockedcron retry NAME`.",
   ],
   Deleted: [

@@ -31,10 +31,13 @@ const FAILURES: readonly Reason[] = [
 ];
 
 /** A run that was stopped or deleted has not failed, unless a time limit or the end of a pod has stopped it. */
-export function resultOfStop({ stop, jobName }: Run, at: number): Result {
+export function resultOfStop({ stop, jobName, pending }: Run, at: number): Result {
   const message = `Job ${jobName} was deleted before it finished`;
   const { isOutdated = false, ...told } = stop ?? { reason: Reason.JobGone, message };
-  if (!FAILURES.includes(told.reason)) return { ...told, outcome: "Stopped", why: told.reason };
+  // A stop does not mend a wrong image, so the status has to know that the alert of that run goes on.
+  const wasStuck = told.reason === Reason.StopRequested && pending !== undefined;
+  const reason = wasStuck ? Reason.PodsPending : told.reason;
+  if (!FAILURES.includes(reason)) return { ...told, reason, outcome: "Stopped", why: told.reason };
   const failed = { ...told, failure: at, outcome: "Failed", why: told.reason } as const;
   return isOutdated ? { ...failed, restart: "atOnce" } : failed;
 }

@@ -195,7 +195,12 @@ function judged(job: JobFacts): Judged {
   const known = judgements.get(job);
   if (known !== undefined) return known;
   const next = nextOrOverdue(job);
-  const dueSince = next !== undefined && next + OVERDUE_MS < job.now ? next : undefined;
+  // A run that waits for a mutex, or for another cluster, has a next time in the past and is in order.
+  const isLate =
+    next !== undefined &&
+    next + OVERDUE_MS < job.now &&
+    (healthOf(job.owner)?.status !== "True" || (awaitedRun(job)?.at ?? Infinity) <= job.now);
+  const dueSince = isLate ? next : undefined;
   const found = { next, problems: findProblems(job.owner, { now: job.now, dueSince }) };
   judgements.set(job, found);
   return found;

@@ -83,7 +83,7 @@ it.each(["confirm", "skip"])("%s ends the alert of a missed run", (verb) =>
       await w.until("12:15:00");
       await w.ask(`${verb} billing --run 2027-01-14T12:01:00Z --yes`);
       await w.until("12:17:00");
-      expect([w.alerts(), await w.listed()]).toEqual([["missed 12:13..12:15"], undefined]);
+      expect([w.alerts(), await w.listed()]).toEqual([["missed 12:03..12:15"], undefined]);
     },
   ),
 );

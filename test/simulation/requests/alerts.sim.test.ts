@@ -1,5 +1,6 @@
 /** What alerts for a job is a listed problem. test/chart/alerts.test.ts shows when each alert fires. */
 import { expect, it } from "vitest";
+import { findProblems } from "../../../src/domain/status/problems/find.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import { aCondition } from "../../builders/in-fleet.ts";
 import { alertsIn, PLAIN_RULES } from "../../telemetry/queries.ts";
@@ -15,7 +16,7 @@ import {
   withBackup,
   type Backup,
 } from "./everyday.ts";
-import { gaugeOf } from "./gauges.ts";
+import { factsOf, gaugeOf } from "./gauges.ts";
 import { MINUTELY, skipTo } from "./open-times.ts";
 import type { World } from "./world.ts";
 
@@ -133,7 +134,12 @@ const CASES: Record<string, Case> = {
     alert: "SuccessOverdue",
     problem: "NoRecentSuccess",
     native: WEEKLY,
-    play: stopFirstRun,
+    async play(w) {
+      await night(w, 15);
+      await night(w, 22, HANGS);
+      await stop(w);
+      await skipTo(w, "2027-01-23T02:06Z");
+    },
   },
   "a first day without a success": {
     alert: "NeverSucceeded",
@@ -191,6 +197,26 @@ const CASES: Record<string, Case> = {
     own: { concurrencyPolicy: "Queue" },
     play: (w) => night(w, 15, FAILS).then(() => night(w, 16)),
   },
+  "an edit that gives a date a second run": {
+    alert: "ScheduleEdited",
+    problem: "DateRepeated",
+    async play(w) {
+      await night(w, 15);
+      w.edit("backup", { schedule: "0 14 * * *" });
+      await w.wait();
+    },
+  },
+  "a range in doubt": {
+    alert: "UnknownSpan",
+    problem: "UnknownSpan",
+    own: { concurrencyPolicy: "Queue" },
+    // test/domain/ has the ways to such a range, so the case writes the status.
+    async play(w) {
+      w.replicas.killAll(true);
+      const unknownSpan = { from: "2027-01-12T02:00:00Z", to: "2027-01-13T02:00:00Z" };
+      w.api.patch("lockedcronjobs", w.keyOf("backup"), { status: { openTimes: { unknownSpan } } });
+    },
+  },
   "a restore": { alert: "NeedsReview", problem: "MayHaveRun", play: restore },
   "a calendar that ends soon": {
     alert: "CalendarRunsOut",
@@ -205,17 +231,32 @@ const CASES: Record<string, Case> = {
   },
 };
 
+/** These have their cases in ../alerts/ and in deleted.sim.test.ts. */
+const ELSEWHERE = ["Repeated", "Deleted"];
+
 it("each alert of the chart about a job has a case", () => {
-  const alerts = alertsIn(PLAIN_RULES).filter(({ expr }) => /\blockedcronjob\b/.test(expr));
-  expect(new Set(Object.values(CASES).map(({ alert }) => `LockedCronJob${alert}`))).toEqual(
+  const alerts = alertsIn(PLAIN_RULES).filter(({ expr }) => expr.includes('{alert="'));
+  const names = [...Object.values(CASES).map(({ alert }) => alert), ...ELSEWHERE];
+  expect(new Set(names.map((name) => `LockedCronJob${name}`))).toEqual(
     new Set(alerts.map(({ name }) => name)),
   );
 });
 
-it.each(Object.entries(CASES))("list --problems shows %s", (_, one) =>
+it.each(Object.entries(CASES))("list --problems shows %s, which has one alert", (_, one) =>
   withBackup("a LockedCronJob", one, async (w) => {
     await one.play(w);
     expect(await listedProblem(w)).toBe(one.problem);
+    // Each case ends when its problem has begun. The alerts are those of the same facts, when no wait is left.
+    const [facts = factsOf(w, "backup")] = [...w.replicas.factsOf(0)].filter(
+      ({ owner }) => owner.metadata.name === "backup",
+    );
+    const { nextScheduleTime: _next, ...status } = facts.owner.status!;
+    const isLate = one.alert === "Late";
+    const later = findProblems(
+      { ...facts.owner, status },
+      { now: facts.now + 61 * 60_000, dueSince: isLate ? facts.now : undefined },
+    );
+    expect(later.flatMap(({ alert }) => alert ?? [])).toEqual([one.alert]);
   }),
 );
 

@@ -16,10 +16,10 @@ import {
 import { isRetired } from "../../objects/retired.ts";
 import { isStopped } from "../../suspend/pause.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
-import { holding, NOT_READY_MS, notReady, toldBy, unattended, unfinishedMove } from "./held.ts";
+import { holding, notReady, toldBy, unattended, unfinishedMove } from "./held.ts";
 import { withOneAlert } from "./one-alert.ts";
 import { quietUntil } from "./patience.ts";
-import { DAY_MS, HOUR_MS, MINUTE_MS } from "./problem.ts";
+import { DAY_MS, HOUR_MS, MINUTE_MS, NOT_READY_MS } from "./problem.ts";
 import type { Candidate, Finding, JobAlert } from "./problem.ts";
 import { slowRun, stoppedLate } from "./slow.ts";
 import { failed, inDoubt, lastTimeNotDone, lost, missed, openRuns, unproven } from "./undone.ts";

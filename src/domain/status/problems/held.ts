@@ -8,11 +8,9 @@ import { isUnderWay } from "../../objects/move-mark.ts";
 import { isStopped } from "../../suspend/pause.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
 import { OVERDUE_MS } from "../overdue.ts";
-import { MINUTE_MS, type Candidate } from "./problem.ts";
+import { MINUTE_MS, NOT_READY_MS, type Candidate } from "./problem.ts";
 import { slowAt } from "./slow.ts";
 
-/** A deploy or a person may end a trouble within this time, ms. */
-export const NOT_READY_MS = 15 * MINUTE_MS;
 /** Even a replica that takes over from a dead one is faster, ms. */
 const UNATTENDED_MS = MINUTE_MS;
 

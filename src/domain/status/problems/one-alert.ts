@@ -42,7 +42,7 @@ function explains(object: LockedCronJob, cause: Candidate, symptom: Candidate): 
   const { alert, run } = symptom;
   if (cause.alert === undefined || alert === undefined || cause === symptom) return false;
   // A refused checkpoint or a dispute about slots holds up no run.
-  if (cause.alert === "NotReady" && cause.isHolding !== true) return false;
+  if (cause.alert === "NotReady" && cause.mayPass !== true) return false;
   if (cause.reason === Reason.MayHaveFinished && symptom.reason === ProblemReason.Failed)
     return alertOfBoth(object, cause, symptom) === cause;
   if (cause.reason === ProblemReason.Failed && symptom.reason === Reason.MayHaveFinished)

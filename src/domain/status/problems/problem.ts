@@ -53,3 +53,5 @@ export interface Candidate extends Finding {
 export const MINUTE_MS = 60_000;
 export const HOUR_MS = 60 * MINUTE_MS;
 export const DAY_MS = 24 * HOUR_MS;
+/** A deploy or a person may end a trouble within this time, ms. */
+export const NOT_READY_MS = 15 * MINUTE_MS;

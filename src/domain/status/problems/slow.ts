@@ -8,7 +8,7 @@ import { providerOf } from "../../job/provider.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
 import { isCountedEnd, slowAfterMs } from "../last-runs.ts";
 import { oldestWaiting } from "../oldest-waiting.ts";
-import { MINUTE_MS, type Candidate } from "./problem.ts";
+import { MINUTE_MS, NOT_READY_MS, type Candidate } from "./problem.ts";
 
 /** A run that has reached its time limit has this long to end. */
 const ENDING_MS = 5 * MINUTE_MS;
@@ -64,7 +64,7 @@ export function slowRun(object: LockedCronJob, now: number): Candidate | undefin
   return isSlow ? { ...slow, since, run: { job: on.name, scheduledTime, reason } } : undefined;
 }
 
-/** The last run was stopped when it was slow. Its alert lasts until a run succeeds or fails. */
+/** The last run was stopped when it was slow, or when its pod had not started for long. Its alert lasts until a run succeeds or fails. */
 export function stoppedLate(object: LockedCronJob, now: number): Candidate | undefined {
   const { status } = object;
   if (status?.lastResult !== "Stopped" || suspensionOf(object, now) !== undefined) return undefined;
@@ -73,10 +73,14 @@ export function stoppedLate(object: LockedCronJob, now: number): Candidate | und
   // A launch that later decisions have pushed out counts as long ago.
   const startOf = ({ job }: Decided): number =>
     parseTime(decisions.findLast((one) => one.decision === "Launched" && one.job === job)?.time);
+  const wasStuck = ({ reason }: Decided): boolean => reason === Reason.PodsPending;
+  const alertedAt = (end: Decided): number =>
+    wasStuck(end) ? startOf(end) + NOT_READY_MS : slowAt(object, startOf(end), end.scheduledTime);
   const late = ends
     .slice(ends.findLastIndex(({ outcome }) => outcome !== "Stopped") + 1)
-    .find((end) => parseTime(end.time) > slowAt(object, startOf(end), end.scheduledTime));
+    .find((end) => parseTime(end.time) > alertedAt(end));
   if (late === undefined) return undefined;
   const since = startOf(late) || parseTime(late.time);
-  return { reason: ProblemReason.Stopped, alert: "Slow", mayPass: true, since, run: ends.at(-1) };
+  const alert = wasStuck(late) ? "NotReady" : "Slow";
+  return { reason: ProblemReason.Stopped, alert, mayPass: true, since, run: ends.at(-1) };
 }

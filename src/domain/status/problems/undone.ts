@@ -9,6 +9,8 @@ import { isOpenState, outcomesOf, type TimeOutcome } from "../../history/outcome
 import { runsInStatus } from "../../history/status-runs.ts";
 import { endOf } from "../../ledger/lines.ts";
 import { kindOfMiss } from "../../ledger/misses.ts";
+import { openAt } from "../../ledger/open-times.ts";
+import { listOfStatus } from "../../requests/open-times-status.ts";
 import { isManual } from "../../schedule/index.ts";
 import { isPaused } from "../../suspend/pause.ts";
 import { alertsAtOnce, isCountedEnd, isUnrepaired, missedAt, runInDoubt } from "../last-runs.ts";
@@ -47,7 +49,8 @@ export function missed(object: LockedCronJob, now: number): Candidate | undefine
   if (at === undefined || run === undefined) return undefined;
   const since = Math.min(at, troubledSince(object));
   const isMadeUp = !alertsAtOnce(object) && at < parseTime(object.status?.lastSuccessfulTime);
-  const alertsAt = kindOfMiss(run, object.spec) === "lost" ? at : since + NEXT_START_MS;
+  const isOpen = openAt(listOfStatus(object.status), parseTime(run.scheduledTime)) !== undefined;
+  const alertsAt = isOpen || kindOfMiss(run, object.spec) === "lost" ? at : since + NEXT_START_MS;
   const alert = isMadeUp ? undefined : "Missed";
   return { reason: ProblemReason.Missed, since, run, alert, alertsAt, mayPass: true };
 }
