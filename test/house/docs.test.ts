@@ -20,6 +20,9 @@ it("every metric that a page, an alert or a dashboard names is one of ours", () 
   const manual = pages.filter((page) => page.path !== "CHANGELOG.md");
   const unknown = [...manual, ...files.filter(({ path: at }) => /^(charts|deploy)\//.test(at))]
     .flatMap((file) => namesIn(file.text).map((name) => ({ file: file.path, name })))
+    .filter(
+      ({ name }) => !name.endsWith("_") || !known.values().some((one) => one.startsWith(name)),
+    )
     .filter(({ name }) => !known.has(name) && !known.has(name.replace(/_(bucket|count|sum)$/, "")));
   expect(unknown).toEqual([]);
 });

@@ -1,6 +1,8 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { causeOf } from "../history/cause.ts";
+import { ProblemReason } from "../../api/problem-reasons.ts";
+import { jobsBefore } from "../after/upstream.ts";
 import { activeOf } from "../job/active.ts";
 import { needsEachTime } from "../ledger/open-times.ts";
 import { isTemplate } from "../ledger/scheduled-runs.ts";
@@ -201,10 +203,22 @@ function judged(job: JobFacts): Judged {
     next + OVERDUE_MS < job.now &&
     (healthOf(job.owner)?.status !== "True" || (awaitedRun(job)?.at ?? Infinity) <= job.now);
   const dueSince = isLate ? next : undefined;
-  const found = { next, problems: findProblems(job.owner, { now: job.now, dueSince }) };
+  const knowledge = { now: job.now, dueSince, isToldUpstream: isToldUpstream(job) };
+  const found = { next, problems: findProblems(job.owner, knowledge) };
   judgements.set(job, found);
   return found;
 }
+
+/** Also while the upstream job's next run may still make up for its failure, because its alert follows if that does not. */
+const isToldUpstream = ({ owner, upstream, now }: JobFacts): boolean =>
+  healthOf(owner)?.reason === Reason.UpstreamFailed &&
+  jobsBefore(upstream).some((job) =>
+    findProblems(job.owner, { now }).some(
+      ({ reason, alert }) =>
+        reason !== Reason.UpstreamFailed &&
+        (alert !== undefined || reason === ProblemReason.Failed),
+    ),
+  );
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {
   if ((facts.ledger?.consecutiveFailures ?? 0) === 0) return undefined;

@@ -33,6 +33,21 @@ it("a new failure has its alert beside that of an older open run", () =>
     expect(w.alerts()).toEqual(["failed 12:10..12:20", "open_times 12:20..", "failed 12:30.."]);
   }));
 
+it("a dependent job alerts for a failed upstream run only once the upstream job does not", () =>
+  withAlerts(
+    {
+      load: { schedule: "1,41 12 * * *" },
+      sum: { after: [{ name: "load" }], concurrencyPolicy: "Queue" },
+    },
+    async (w) => {
+      w.pods("load", { fails: true });
+      await w.until("12:05:00");
+      w.pods("load", {});
+      await w.until("12:43:00");
+      expect(w.alerts()).toEqual(["failed 12:01..12:41", "not_ready 12:41.."]);
+    },
+  ));
+
 it("a missed deadline is told beside the failure", () =>
   withAlerts({ billing: { ...NIGHTLY, successDeadlineSeconds: 300 } }, async (w) => {
     w.pods("billing", { fails: true });

@@ -16,7 +16,7 @@ import {
   withBackup,
   type Backup,
 } from "./everyday.ts";
-import { factsOf, gaugeOf } from "./gauges.ts";
+import { gaugeOf } from "./gauges.ts";
 import { MINUTELY, skipTo } from "./open-times.ts";
 import type { World } from "./world.ts";
 
@@ -24,6 +24,8 @@ interface Case extends Backup {
   /** Without `LockedCronJob`. */
   alert: string;
   problem: string;
+  /** Default: an hour, after which each wait for an alert is over. */
+  alertsAfterMinutes?: number;
   play(w: World): Promise<unknown>;
 }
 
@@ -124,6 +126,7 @@ const CASES: Record<string, Case> = {
   "runs that keep outlasting their interval": {
     alert: "FallingBehind",
     problem: "FallingBehind",
+    alertsAfterMinutes: 16,
     native: MINUTELY,
     async play(w) {
       w.pods("backup", { seconds: 90 });
@@ -246,15 +249,14 @@ it.each(Object.entries(CASES))("list --problems shows %s, which has one alert", 
   withBackup("a LockedCronJob", one, async (w) => {
     await one.play(w);
     expect(await listedProblem(w)).toBe(one.problem);
-    // Each case ends when its problem has begun. The alerts are those of the same facts, when no wait is left.
-    const [facts = factsOf(w, "backup")] = [...w.replicas.factsOf(0)].filter(
-      ({ owner }) => owner.metadata.name === "backup",
-    );
-    const { nextScheduleTime: _next, ...status } = facts.owner.status!;
+    // Each case ends when its problem has begun, so its status is judged on a later clock.
+    const object = w.get("backup");
+    const { nextScheduleTime: _next, ...status } = object.status!;
+    const { now } = w.stage.time;
     const isLate = one.alert === "Late";
     const later = findProblems(
-      { ...facts.owner, status },
-      { now: facts.now + 61 * 60_000, dueSince: isLate ? facts.now : undefined },
+      { ...object, status },
+      { now: now + (one.alertsAfterMinutes ?? 61) * 60_000, dueSince: isLate ? now : undefined },
     );
     expect(later.flatMap(({ alert }) => alert ?? [])).toEqual([one.alert]);
   }),

@@ -20,17 +20,11 @@ import { holding, notReady, toldBy, unattended, unfinishedMove } from "./held.ts
 import { withOneAlert } from "./one-alert.ts";
 import { quietUntil } from "./patience.ts";
 import { DAY_MS, HOUR_MS, MINUTE_MS, NOT_READY_MS } from "./problem.ts";
-import type { Candidate, Finding, JobAlert } from "./problem.ts";
+import type { Candidate, Finding, JobAlert, Knowledge } from "./problem.ts";
 import { slowRun, stoppedLate } from "./slow.ts";
 import { failed, inDoubt, lastTimeNotDone, lost, missed, openRuns, unproven } from "./undone.ts";
 
 const LONG_SUSPENSION_MS = 7 * DAY_MS;
-
-export interface Knowledge {
-  readonly now: number;
-  /** When the oldest run was due that should have a Job by now, ms. Only the operator knows that before the status does. */
-  readonly dueSince?: number | undefined;
-}
 
 /** The most important one first. */
 export function findProblems(object: LockedCronJob, knowledge: Knowledge): Finding[] {
@@ -39,15 +33,16 @@ export function findProblems(object: LockedCronJob, knowledge: Knowledge): Findi
     const at = Math.max(alertsAt, mayPass === true ? quietUntil(object, found) : -Infinity);
     return at <= knowledge.now ? found : { ...found, alert: undefined };
   });
-  return withOneAlert(object, due);
+  return withOneAlert(object, due, knowledge);
 }
 
-function candidatesOf(object: LockedCronJob, { now, dueSince }: Knowledge): Candidate[] {
+function candidatesOf(object: LockedCronJob, knowledge: Knowledge): Candidate[] {
+  const { now, dueSince } = knowledge;
   const health = healthOf(object);
   const first = [unfinishedMove(object), unattended(object, now, dueSince)];
   if (health === undefined) return first.filter((found) => found !== undefined);
   const ofRuns = [
-    ...holding(object, health, now, dueSince),
+    ...holding(object, health, knowledge),
     ...others(object, health, now),
     slowRun(object, now),
   ].filter((found) => found !== undefined);

@@ -7,8 +7,9 @@ import { conditionOf, healthOf } from "../../objects/conditions.ts";
 import { isUnderWay } from "../../objects/move-mark.ts";
 import { isStopped } from "../../suspend/pause.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
+import { oldestWaiting } from "../oldest-waiting.ts";
 import { OVERDUE_MS } from "../overdue.ts";
-import { MINUTE_MS, NOT_READY_MS, type Candidate } from "./problem.ts";
+import { MINUTE_MS, NOT_READY_MS, type Candidate, type Knowledge } from "./problem.ts";
 import { slowAt } from "./slow.ts";
 
 /** Even a replica that takes over from a dead one is faster, ms. */
@@ -72,18 +73,13 @@ export function unattended(
   return isLate ? late(found, dueSince, OVERDUE_MS) : notReady(found);
 }
 
-/** The run that is due waits for a person, who has the alert of the failures, of the pause or of the upstream job. */
-const FOR_A_PERSON: readonly string[] = [
-  Reason.PausedAfterFailures,
-  Reason.ClusterPaused,
-  Reason.UpstreamFailed,
-];
+/** The run that is due waits for a person, who has the alert of the failures or of the pause. */
+const PAUSES: readonly string[] = [Reason.PausedAfterFailures, Reason.ClusterPaused];
 
 export function holding(
   object: LockedCronJob,
   health: Condition,
-  now: number,
-  dueSince: number | undefined,
+  { now, dueSince }: Knowledge,
 ): Candidate[] {
   const { waiting = [] } = object.status ?? {};
   const mutexes = conditionOf(object, ConditionType.MutexesAvailable);
@@ -93,7 +89,8 @@ export function holding(
   return [
     health.status !== "True" && degraded(object, toldBy(health), now, dueSince),
     mutexes?.status === "False" && !isForSlot && behindMutex(object, toldBy(mutexes)),
-    FOR_A_PERSON.includes(health.reason) && toldBy(health),
+    PAUSES.includes(health.reason) && toldBy(health),
+    health.reason === Reason.UpstreamFailed && behindUpstream(object, toldBy(health)),
   ].flatMap((found) => (found ? { ...found, isHolding: true } : []));
 }
 
@@ -106,6 +103,12 @@ function degraded(
   if (dueSince !== undefined) return late(found, dueSince, OVERDUE_MS);
   // People suspend a job to mend it.
   return isStopped(object, object.status, now) ? found : { ...notReady(found), mayPass: true };
+}
+
+/** The upstream job's next success has ended its alert, and the run of this job still waits for the failed one. */
+function behindUpstream(object: LockedCronJob, found: Candidate): Candidate {
+  const since = oldestWaiting(object)?.since ?? found.since;
+  return { ...notReady({ ...found, since }), mayPass: true };
 }
 
 function behindMutex(object: LockedCronJob, found: Candidate): Candidate {

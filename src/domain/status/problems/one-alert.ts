@@ -7,7 +7,7 @@ import { kindOfMiss } from "../../ledger/misses.ts";
 import { openAt } from "../../ledger/open-times.ts";
 import { listOfStatus } from "../../requests/open-times-status.ts";
 import { alertsAtOnce } from "../last-runs.ts";
-import type { Candidate, JobAlert } from "./problem.ts";
+import type { Candidate, JobAlert, Knowledge } from "./problem.ts";
 
 const WITHOUT_SUCCESS: readonly JobAlert[] = ["SuccessOverdue", "NeverSucceeded"];
 const BEHIND: readonly JobAlert[] = ["FallingBehind", "Missed", ...WITHOUT_SUCCESS];
@@ -73,11 +73,19 @@ function areOpenRunsTold({ status }: LockedCronJob, causes: readonly Candidate[]
 }
 
 /** @param found with `alert` only where it is due */
-export function withOneAlert(object: LockedCronJob, found: readonly Candidate[]): Candidate[] {
+export function withOneAlert(
+  object: LockedCronJob,
+  found: readonly Candidate[],
+  { isToldUpstream = false }: Knowledge,
+): Candidate[] {
   const causes = found.filter(({ alert }) => alert !== undefined);
+  const isOfUpstream = ({ reason }: Candidate): boolean =>
+    isToldUpstream && (reason === Reason.UpstreamFailed || reason === Reason.NoRecentSuccess);
   const isTold = (one: Candidate): boolean =>
     one.reason === ProblemReason.OpenTimes
       ? areOpenRunsTold(object, causes)
       : causes.some((cause) => explains(object, cause, one));
-  return found.map((one) => (isTold(one) ? { ...one, alert: undefined } : one));
+  return found.map((one) =>
+    isOfUpstream(one) || isTold(one) ? { ...one, alert: undefined } : one,
+  );
 }

@@ -42,6 +42,15 @@ export interface Finding {
   readonly span?: TimeSpan;
 }
 
+/** What the object does not show. Only the operator has the optional facts, and they change no problem that lasts, only its alert. */
+export interface Knowledge {
+  readonly now: number;
+  /** When the oldest run was due that should have a Job by now, ms. */
+  readonly dueSince?: number | undefined;
+  /** A run waits for a failed upstream job, and an upstream job has an alert. */
+  readonly isToldUpstream?: boolean;
+}
+
 /** A finding before the alerts are decided. */
 export interface Candidate extends Finding {
   /** From when its alert fires, ms. Default: at once. */
