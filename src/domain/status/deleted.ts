@@ -1,4 +1,5 @@
 /** What a deleted job leaves undone, for how long that is a problem, and for how long its History stays. Pure. */
+import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { orNone, present } from "../../base/present.ts";
 import { parseTime } from "../../base/text.ts";
@@ -7,6 +8,7 @@ import type { Ledger } from "../formats/ledger.ts";
 import type { RemainingRange, Remains } from "../formats/remains.ts";
 import { countOf, needsEachTime, openAt } from "../ledger/open-times.ts";
 import { isOfSchedule, workUnderWay } from "../ledger/retries.ts";
+import { conditionOf } from "../objects/conditions.ts";
 import { allLabelsOf } from "../objects/labels.ts";
 import { isRetired } from "../objects/retired.ts";
 import type { Names } from "../restore/rename.ts";
@@ -59,7 +61,7 @@ function remainsWith(
   const { ranges = [], unknown } = ledger.openTimes ?? {};
   const hasOpenRuns =
     (ranges.length + cutOff.length > 0 || unknown !== undefined) && needsEachTime(owner);
-  const hasDeadline = owner.spec.successDeadlineSeconds !== undefined;
+  const hasDeadline = owner.spec.successDeadlineSeconds !== undefined && !awaitsNoRun(owner);
   if (!hasOpenRuns && !hasDeadline) return undefined;
   const isEnding = isOnWayBack || isRetired(owner);
   if (!hasOpenRuns && isEnding) return undefined;
@@ -77,6 +79,13 @@ function remainsWith(
     isEnding: isEnding || undefined,
     formerNames: ledger.formerNames && [...ledger.formerNames],
   });
+}
+
+/** An `@at` job that has succeeded, or a job that runs only on request, has no deadline left to miss. */
+function awaitsNoRun(owner: LockedCronJob): boolean {
+  const { reason } = conditionOf(owner, ConditionType.ScheduleValid) ?? {};
+  const isWithoutTimes = reason === Reason.RunsOnce || reason === Reason.OnRequest;
+  return isWithoutTimes && owner.status?.successDeadline === undefined;
 }
 
 const zoneOf = ({ spec, status }: LockedCronJob): string | undefined =>

@@ -137,6 +137,15 @@ it("a job that is created again ends the alert, and has the open run", () =>
     expect(await alerting(w)).toEqual(["bill"]);
   }));
 
+it("a one-time job with a deadline alerts only if it has not succeeded", () => {
+  const once = { ...DEADLINE, schedule: "@at 2027-01-14T12:05:00Z", concurrencyPolicy: "Forbid" };
+  return afterTheRun({ bill: once, fine: once }, async (w) => {
+    for (const name of ["bill", "fine"]) remove(w, name);
+    await w.wait(11 * MINUTE);
+    expect(await alerting(w)).toEqual(["bill"]);
+  });
+});
+
 it("a job with too many labels to keep belongs to each selection", () =>
   afterTheRun({ bill: DAILY }, async (w) => {
     const many = Array.from({ length: 40 }, (_, i) => [`label-${i}`, "x".repeat(60)]);
