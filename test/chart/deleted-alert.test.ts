@@ -17,7 +17,7 @@ function caseOf(labels: Record<string, string>, minute: number, firing?: string)
       ? [{ labels: `{lockedcronjob="bill",namespace="team",${firing}}`, value: 1 }]
       : [],
   };
-  return { series: { [series]: "1x10 stale" }, asked };
+  return { series: { [series]: "1x10 stale", lockedcron_replicas_live: "1x20" }, asked };
 }
 
 test("it has the severity and the receiver of the job, and ends with its gauge", async () => {

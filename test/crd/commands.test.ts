@@ -329,9 +329,7 @@ describe("lockedcron", () => {
     });
     const failed = await command("trigger", "failing", "-n", "team", "--wait");
     expect(failed.code).toBe(1);
-    expect(failed.error).toMatch(
-      /Job failing-m\w+ has failed\. Log: lockedcron logs failing -n team --kubeconfig \S+ --run failing-/,
-    );
+    expect(failed.error).toMatch(/^Job failing-m\w+ has failed\.\nReason: DeadlineExceeded$/m);
   });
 
   test.each([

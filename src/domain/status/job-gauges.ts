@@ -1,7 +1,6 @@
 /** What the metrics say of one LockedCronJob. They are computed at each scrape, from what the controller knows. */
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import { causeOf } from "../history/cause.ts";
-import { ProblemReason } from "../../api/problem-reasons.ts";
 import { jobsBefore } from "../after/upstream.ts";
 import { activeOf } from "../job/active.ts";
 import { needsEachTime } from "../ledger/open-times.ts";
@@ -33,6 +32,7 @@ import { isPaused, isStopped } from "../suspend/pause.ts";
 import { needsReview, restoreStatus } from "../restore/review.ts";
 import { cursorOfPeriods } from "../periods/cursor-record.ts";
 import { findProblems } from "./problems/find.ts";
+import { tellsOfUndoneRun } from "./problems/one-alert.ts";
 import { JOB_ALERTS, type Finding } from "./problems/problem.ts";
 
 export type JobFacts = RunFacts;
@@ -209,16 +209,9 @@ function judged(job: JobFacts): Judged {
   return found;
 }
 
-/** Also while the upstream job's next run may still make up for its failure, because its alert follows if that does not. */
 const isToldUpstream = ({ owner, upstream, now }: JobFacts): boolean =>
   healthOf(owner)?.reason === Reason.UpstreamFailed &&
-  jobsBefore(upstream).some((job) =>
-    findProblems(job.owner, { now }).some(
-      ({ reason, alert }) =>
-        reason !== Reason.UpstreamFailed &&
-        (alert !== undefined || reason === ProblemReason.Failed),
-    ),
-  );
+  jobsBefore(upstream).some((job) => tellsOfUndoneRun(findProblems(job.owner, { now })));
 
 function lastFailureOf(facts: JobFacts): PastRun | undefined {
   if ((facts.ledger?.consecutiveFailures ?? 0) === 0) return undefined;

@@ -1,4 +1,5 @@
 /** One cause shows as several problems. This file leaves the alert to the most exact of them. Pure. */
+import { decisionsOf } from "../../../api/decisions.ts";
 import { ProblemReason } from "../../../api/problem-reasons.ts";
 import { Reason } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
@@ -7,7 +8,7 @@ import { kindOfMiss } from "../../ledger/misses.ts";
 import { openAt } from "../../ledger/open-times.ts";
 import { listOfStatus } from "../../requests/open-times-status.ts";
 import { alertsAtOnce } from "../last-runs.ts";
-import type { Candidate, JobAlert, Knowledge } from "./problem.ts";
+import type { Candidate, Finding, JobAlert, Knowledge } from "./problem.ts";
 
 const WITHOUT_SUCCESS: readonly JobAlert[] = ["SuccessOverdue", "NeverSucceeded"];
 const BEHIND: readonly JobAlert[] = ["FallingBehind", "Missed", ...WITHOUT_SUCCESS];
@@ -35,7 +36,10 @@ function alertOfBoth(
   if (isOneRun && failure.alert === "Failed") return doubt;
   if (alertsAtOnce(object)) return undefined;
   // The next success ends both, so the earlier one keeps its alert.
-  return failure.alert === "Failed" && doubt.since <= failure.since ? doubt : failure;
+  const first = decisionsOf(object.status).find(
+    ({ time, outcome }) => outcome === "Failed" && parseTime(time) >= failure.since,
+  );
+  return failure.alert === "Failed" && first?.reason === Reason.MayHaveFinished ? doubt : failure;
 }
 
 function explains(object: LockedCronJob, cause: Candidate, symptom: Candidate): boolean {
@@ -87,5 +91,18 @@ export function withOneAlert(
       : causes.some((cause) => explains(object, cause, one));
   return found.map((one) =>
     isOfUpstream(one) || isTold(one) ? { ...one, alert: undefined } : one,
+  );
+}
+
+/** Whether a job alerts, and has a run that is not done. A failure that its next run may still make up for counts too. */
+export function tellsOfUndoneRun(found: readonly Finding[]): boolean {
+  const isUndone = ({ run, alert }: Finding): boolean =>
+    run !== undefined ||
+    alert === "OpenTimes" ||
+    alert === "MayHaveFinished" ||
+    alert === "NeedsReview";
+  return (
+    found.some(({ reason }) => reason === ProblemReason.Failed) ||
+    (found.some(isUndone) && found.some(({ alert }) => alert !== undefined))
   );
 }

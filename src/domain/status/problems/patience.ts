@@ -1,6 +1,6 @@
 /** How long a job that does not need every run may go without a success before a person is told. Pure. */
 import { decisionsOf, type Decided } from "../../../api/decisions.ts";
-import { ConditionType, Reason } from "../../../api/reasons.ts";
+import { ConditionType } from "../../../api/reasons.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { parseTime } from "../../../base/text.ts";
 import { kindOfMiss } from "../../ledger/misses.ts";
@@ -66,13 +66,7 @@ export function quietUntil(object: LockedCronJob, { since, alert, isHolding }: F
     return { dueAt: parseTime(launch?.scheduledTime), startedAt: parseTime(launch?.time) };
   });
   const due = alert === "Late" ? since : oldestWaiting(object)?.since;
-  const retries = (status?.waiting ?? [])
-    .filter(({ reason }) => reason === Reason.RetryDelay)
-    .map((one): Chance => ({
-      dueAt: parseTime(one.scheduledTime),
-      startedAt: parseTime(one.until),
-    }));
-  const chances = [...chancesAt(nextTimesOf(object)[0], due), ...active, ...retries];
+  const chances = [...chancesAt(nextTimesOf(object)[0], due), ...active];
   return patientUntil(object, Math.min(since, troubledSince(object)), chances);
 }
 
