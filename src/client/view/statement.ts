@@ -87,6 +87,12 @@ export function problemStatement(facts: JobFacts, problem: Problem): Statement {
   if (run !== undefined) {
     const { sentence, ...end } = endStatement(facts, run);
     const isSeries = reason === "Failed" && (object.status?.consecutiveFailures ?? 0) > 1;
+    // The doubt has its own statement.
+    if (
+      isSeries &&
+      state.problems.some((one) => one.reason === Reason.MayHaveFinished && one.job === job)
+    )
+      return { reason, actions, sentence: asSentence(text) };
     return {
       ...end,
       reason,

@@ -1,4 +1,5 @@
 /** This file tells how far one job in spec.after is with its own times. upstream.ts chooses the times that a follower needs. Pure. */
+import { RETRY_LIMITS } from "../job/pods.ts";
 import { rfc3339 } from "../../base/text.ts";
 import { MAX_NEEDED_RUNS } from "../history/history.ts";
 import { kindOfMiss } from "../ledger/misses.ts";
@@ -194,7 +195,7 @@ export function resultAt(
   const text =
     isOpenState(reason) && line.replica === ""
       ? `has ${run} open (${reason})`
-      : `has ${outcome.toLowerCase()} ${run} (${reason})`;
+      : `has ${outcome.toLowerCase()} ${run}${RETRY_LIMITS.includes(reason) ? "" : ` (${reason})`}`;
   return { ...progressAt(upstream, time, is, text), endedAt };
 }
 

@@ -220,14 +220,14 @@ export function whyPodsAreGone({ spec, status = {} }: Job): string {
   if (reason !== "BackoffLimitExceeded") return "its pods are gone";
   return valueAt(spec, "template.spec.restartPolicy") === "OnFailure"
     ? "its pods were deleted, because restartPolicy is OnFailure"
-    : "its pods were deleted, for example by an eviction";
+    : "its pods were deleted, for example by an eviction or a preemption";
 }
 
 /** After these ends, the message of a container is what its program has left. */
 const PROGRAM_ENDS: readonly string[] = ["Completed", "Error", "OOMKilled"];
 
-/** Characters. With `FallbackToLogsOnError` it is the end of the log, whose last words count. */
-const MOST_TERMINATION = 400;
+/** So many characters stay of each end. A stack trace has its cause first, and a log, as with `FallbackToLogsOnError`, has it last. */
+const TERMINATION_END = 200;
 
 /** The termination message of a pod, in one line, and that of a failed container first. It may hold a secret, so never store it. */
 export function terminationMessageOf({ status = {} }: Pod): string | undefined {
@@ -238,9 +238,9 @@ export function terminationMessageOf({ status = {} }: Pod): string | undefined {
     );
   const end = ends.find(({ exitCode }) => exitCode !== 0) ?? ends[0];
   const line = end?.message?.replaceAll(/\s+/g, " ").trim();
-  return line === undefined || line.length <= MOST_TERMINATION
+  return line === undefined || line.length <= 2 * TERMINATION_END
     ? line
-    : `…${line.slice(-MOST_TERMINATION).toWellFormed()}`;
+    : `${line.slice(0, TERMINATION_END)} … ${line.slice(-TERMINATION_END)}`.toWellFormed();
 }
 
 /** That of the newest pod of this Job that has one. */

@@ -3,6 +3,7 @@ import type { LockedCronJob } from "../../api/types.ts";
 import { duration, rfc3339 } from "../../base/text.ts";
 import { shownJobTime, timeZoneOf } from "../../client/time/local.ts";
 import { changesText, requesterText } from "../../client/text/requested.ts";
+import { RETRY_LIMITS } from "../../domain/job/pods.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { dueAtOf } from "../../client/facts/due.ts";
 import { writtenTimes } from "../../client/facts/schedule.ts";
@@ -63,7 +64,10 @@ export function factsOf({ object, run, now, timeZone, isPending = false }: Asked
       lasts === undefined ? undefined : duration(lasts),
     ),
     ...text("Took", seconds === undefined ? undefined : duration(seconds * 1000)),
-    ...codeFact("Reason", state === "Running" ? undefined : reason),
+    ...codeFact(
+      "Reason",
+      state === "Running" || RETRY_LIMITS.includes(reason ?? "") ? undefined : reason,
+    ),
     ...codeFact("Operator replica", isExternal(run) ? undefined : replica),
     ...text("Attempt", attempt === undefined || attempt === 1 ? undefined : `${attempt}`),
     ...codeFact("Token", token),

@@ -59,6 +59,13 @@ it("status shows the termination message in one harmless line, and nothing store
     expect(JSON.stringify(stored)).not.toContain("disk full");
   }));
 
+it("a long termination message keeps its first and its last words", () =>
+  withBackup("a LockedCronJob", {}, async (w) => {
+    const terminationMessage = `FATAL ${"at a frame ".repeat(200)}LAST`;
+    await night(w, 15, { ...FAILS, terminationMessage });
+    expect(await status(w, "wide")).toMatch(/"FATAL .{150,200} … .{150,200}LAST"/);
+  }));
+
 it.each([{}, { concurrencyPolicy: "Queue" }])(
   "with %j, a run in doubt gets each choice once, and one row after its confirmation",
   (own) =>

@@ -15,16 +15,16 @@ it("has one row for each job, with the sum of yesterday and today, and troubles 
       await w.withoutOperator(() => w.wait(23.9 * 3600));
       await w.wait(600);
       expect(cellsOf(await w.ask("history -A --days"))).toEqual([
-        "NAMESPACE|NAME|SUCCEEDED|FAILED|STOPPED|MISSED|SKIPPED|TOTAL TIME|LAST",
-        expect.stringMatching(/^team\|bob\|5\|1\|0\|0\|0\|\d+s\|Succeeded$/),
-        expect.stringMatching(/^team\|ada\|6\|0\|0\|0\|0\|\d+s\|Succeeded$/),
-        "team|idle|0|0|0|0|0|0s|-",
+        "NAMESPACE|NAME|SUCCEEDED|FAILED|STOPPED|MISSED|SKIPPED|TOTAL TIME|LAST|PROBLEM",
+        expect.stringMatching(/^team\|bob\|5\|1\|0\|0\|0\|\d+s\|Succeeded\|OpenTimes$/),
+        expect.stringMatching(/^team\|ada\|6\|0\|0\|0\|0\|\d+s\|Succeeded\|-$/),
+        "team|idle|0|0|0|0|0|0s|-|-",
         "These are the days from 2027-01-14 to 2027-01-15, in UTC.",
       ]);
       expect(cellsOf(await w.ask("history ada bob --days --from today"))).toEqual([
         expect.stringMatching(/^NAME\|/),
-        expect.stringMatching(/^ada\|3\|0\|/),
         expect.stringMatching(/^bob\|3\|0\|/),
+        expect.stringMatching(/^ada\|3\|0\|/),
         "These are the days from 2027-01-15, in UTC.",
       ]);
       expect(JSON.parse(await w.ask("history -A --days -o json"))).toMatchObject([

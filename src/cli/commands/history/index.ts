@@ -23,7 +23,7 @@ The run that ended last comes last. Several missed runs in a row are one line, w
 
 The table shows who requested or stopped a run, whether the API server has verified that name, and what a manual run changed. JSON has these names too, and CSV has them only with --periods.
 
-With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC. With several names, --selector or --all-namespaces, the table has one row for each job, with the sum of yesterday and today, or of the days that --from and --to choose. Jobs with a failed, stopped or missed run come first. CSV and JSON always have a row for each job and day, by default of the whole year.
+With --days, it shows how many runs each day of the last year had. A day begins at midnight UTC. With several names, --selector or --all-namespaces, the table has one row for each job, with the sum of yesterday and today, or of the days that --from and --to choose. Jobs with a problem come first, and then those with a failed, stopped or missed run. CSV and JSON always have a row for each job and day, by default of the whole year.
 
 With --periods, it shows what has become of the period of each scheduled run, how often it has succeeded, and who has repeated, stopped, confirmed or skipped it. It also shows when the Job started, and how many of its pods failed or restarted. If the job needs every run, the record of what is done outlasts the history, and one row then stands for a range of runs. The table shows each run in doubt as InDoubt, while CSV and JSON also have the states MayHaveRun and Unknown.
 

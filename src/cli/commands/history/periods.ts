@@ -39,6 +39,7 @@ import {
 import { spanOf, within } from "../../../domain/formats/span.ts";
 import { mayBeDouble } from "../../../domain/periods/repeats.ts";
 import { coverageOf, isEarlyUnknown } from "../../../client/periods/row.ts";
+import { RETRY_LIMITS } from "../../../domain/job/pods.ts";
 import { table } from "../../cluster/cluster.ts";
 import type { Call, ExitCode, Io } from "../../framework/command.ts";
 import { isOpenState } from "../../../domain/history/outcome.ts";
@@ -85,7 +86,7 @@ export function periodsTable(object: LockedCronJob, rows: readonly PeriodRow[]):
           local(periodStart),
           shownState(state),
           String(successes),
-          reason,
+          RETRY_LIMITS.includes(reason) ? "-" : reason,
           verified === false ? `${person} (unverified)` : person,
           note,
           local(started),

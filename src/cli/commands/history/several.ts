@@ -70,7 +70,9 @@ export function showSeveral(cluster: Cluster, call: Call, io: Io): Promise<ExitC
 
 async function showSummary(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
   const days = summarySpan(call, io.now());
-  const { results, count } = await readEach(cluster, call, io, (kept) => summaryOf(kept, days));
+  const { results, count } = await readEach(cluster, call, io, (kept) =>
+    summaryOf(kept, days, io.now()),
+  );
   if (results.length > 0) await io.out(summaryTable(results, call) + spanText(days));
   return results.length < count ? 1 : 0;
 }

@@ -3,6 +3,7 @@ import { rfc3339, span } from "../../../base/text.ts";
 import type { Seen } from "../../../client/facts/records.ts";
 import { readSpan } from "../../../client/time/local.ts";
 import type { TypedSpan } from "../../../client/time/read.ts";
+import { problemOf } from "../../../client/view/problem.ts";
 import type { HistoryContents } from "../../../domain/formats/history.ts";
 import { OUTCOMES, runOfLine, type Outcome } from "../../../domain/formats/past-run.ts";
 import { isResolution } from "../../../domain/ledger/lines.ts";
@@ -19,6 +20,8 @@ export interface JobSummary {
   seconds: number;
   /** It tells whether an automatic retry or a later run has followed a failure. */
   last: Outcome | undefined;
+  /** As in `list`. A job whose run still waits has no counts. */
+  problem: string | undefined;
 }
 
 const TROUBLES: readonly Outcome[] = ["Failed", "Stopped", "Missed"];
@@ -32,6 +35,7 @@ export function summarySpan({ values }: Call, now: number): TypedSpan {
 export function summaryOf(
   { object, days, runs }: HistoryContents & Seen,
   chosen: TypedSpan,
+  now: number,
 ): JobSummary {
   const { namespace, name } = object.metadata;
   const cells = days
@@ -49,22 +53,24 @@ export function summaryOf(
     counts: OUTCOMES.map((_, column) => sum(column)),
     seconds: sum(OUTCOMES.length),
     last: runOfLine(last ?? "")?.outcome,
+    problem: object.status && problemOf(object, now),
   };
 }
 
-const hasTrouble = ({ counts }: JobSummary): boolean =>
-  TROUBLES.some((outcome) => counts[OUTCOMES.indexOf(outcome)] !== 0);
+const rankOf = ({ counts, problem }: JobSummary): number =>
+  problem ? 0 : TROUBLES.some((outcome) => counts[OUTCOMES.indexOf(outcome)] !== 0) ? 1 : 2;
 
 export function summaryTable(jobs: readonly JobSummary[], { switches }: Call): string {
-  const head = ["namespace", "name", ...OUTCOMES, "total time", "last"];
+  const head = ["namespace", "name", ...OUTCOMES, "total time", "last", "problem"];
   const rows = jobs
-    .toSorted((a, b) => Number(hasTrouble(b)) - Number(hasTrouble(a)))
-    .map(({ namespace, name, counts, seconds, last = "-" }) => [
+    .toSorted((a, b) => rankOf(a) - rankOf(b))
+    .map(({ namespace, name, counts, seconds, last = "-", problem = "-" }) => [
       namespace,
       name,
       ...counts.map(String),
       span(seconds * 1000),
       last,
+      problem,
     ]);
   const all = [head.map((one) => one.toUpperCase()), ...rows];
   return table(switches.has("all-namespaces") ? all : all.map((row) => row.slice(1)));
