@@ -71,7 +71,9 @@ export function lost(object: LockedCronJob, now: number): Candidate | undefined 
 export function openRuns({ status }: LockedCronJob): Candidate | undefined {
   const { count = 0, oldest, ranges = [] } = status?.openTimes ?? {};
   if (count === 0) return undefined;
-  const inDoubt = ranges.filter(({ state }) => state === "InDoubt");
+  const inDoubt = ranges.filter(
+    ({ state, manualJob }) => state === "InDoubt" && manualJob === undefined,
+  );
   // The alert of Saturday's doubt goes on under its name when the status has lost that decision.
   const isAllInDoubt = inDoubt.reduce((sum, range) => sum + range.count, 0) === count;
   const alert = isAllInDoubt ? "MayHaveFinished" : "OpenTimes";
