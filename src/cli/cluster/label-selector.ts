@@ -26,7 +26,7 @@ const TERM = /(!?)\s*([\w./-]+)\s*(?:(==?|!=|[<>])\s*([\w.-]*)|(in|notin)\s*\(([
 
 /** For labels that the API server no longer has. @param text a `--selector` that it has accepted */
 export function matchesSelector(text: string, labels: Labels): boolean {
-  return text.matchAll(TERM).every(([, not, key = "", sign, value = "", word, set]) => {
+  return [...text.matchAll(TERM)].every(([, not, key = "", sign, value = "", word, set]) => {
     const own = Object.hasOwn(labels, key) ? labels[key] : undefined;
     if (sign === ">") return Number(own || NaN) > Number(value);
     if (sign === "<") return Number(own || NaN) < Number(value);

@@ -106,8 +106,7 @@ export function createRemainsKeeper(o: Options, parts: Parts): RemainsKeeper {
       const may = await maySweep(o, namespace ?? "").catch(() => undefined);
       if (may !== undefined) rights.set(namespace, may);
       if (may === false) compared.add(namespace);
-    } else if (!state.gone.entries().some(([key, one]) => isHere(key) && awaitsEnd(one, now)))
-      return;
+    } else if (![...state.gone].some(([key, one]) => isHere(key) && awaitsEnd(one, now))) return;
     if (rights.get(namespace) !== true) return forgetGone(parts, state, isHere);
     const labelSelector = isRound ? REMAINS_LABEL : OF_DELETED_JOBS;
     const where = { namespace, labelSelector, metadataOnly: true, ...LOW };
