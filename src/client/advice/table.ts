@@ -15,7 +15,7 @@ import { listOfStatus } from "../../domain/requests/open-times-status.ts";
 import { namedBackfill, periodsLeft, remainingOf } from "../../domain/requests/open.ts";
 import { isManual } from "../../domain/schedule/index.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
-import { isCountedEnd } from "../../domain/status/last-runs.ts";
+import { lastFailedRun } from "../../domain/status/last-runs.ts";
 import { storedPauses } from "../../domain/suspend/commanded.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
@@ -186,9 +186,7 @@ function ofEnd(object: LockedCronJob, cause: Cause, log: Action[] = []): Action[
 }
 
 function ofLastFailure(object: LockedCronJob): Action[] {
-  const run = decisionsOf(object.status).findLast(
-    (one) => one.outcome === "Failed" && isCountedEnd(one),
-  );
+  const run = lastFailedRun(object);
   if (run === undefined) return [];
   const [job, tick] = [run.job, Date.parse(run.scheduledTime)];
   return actionsFor(object, { reason: "Failed", job, tick, endReason: run.reason });

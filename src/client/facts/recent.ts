@@ -1,9 +1,8 @@
 /** The newest runs of a job, without its History: from the ledger, or else from the decisions in the status. */
-import { decisionsOf, type Decided } from "../../api/decisions.ts";
-import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { withConfirmation } from "../../domain/history/doubt.ts";
 import { type PastRun, resultsIn } from "../../domain/formats/past-run.ts";
+import { launchOf } from "../../domain/status/last-runs.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { openRuns, type OpenRun } from "./runs.ts";
 import type { Seen } from "./records.ts";
@@ -14,9 +13,6 @@ export function recentRuns({ object, ledger }: Seen): PastRun[] {
   if (!ledger?.past) return runsInStatus(object);
   return resultsIn(ledger.past).map((run) => withConfirmation(object, run));
 }
-
-export const launchOf = ({ status }: LockedCronJob, job: string | undefined): Decided | undefined =>
-  decisionsOf(status).findLast((one) => one.decision === "Launched" && one.job === job);
 
 export interface StartedRun extends OpenRun {
   startedAt?: number;

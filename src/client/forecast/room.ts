@@ -5,7 +5,7 @@ import { activeLimit } from "../../domain/ledger/ledger.ts";
 import { isExternal } from "../../domain/ledger/run-kind.ts";
 import { dueAtOf } from "../facts/due.ts";
 import { lastDueTime } from "../facts/moved.ts";
-import { launchOf } from "../facts/recent.ts";
+import { launchOf } from "../../domain/status/last-runs.ts";
 import { hasPendingPod, openRuns, type OpenRun } from "../facts/runs.ts";
 import {
   afterPlannedPause,

@@ -82,6 +82,12 @@ export const isCountedEnd = ({
 }: Pick<DecisionRecord, "outcome" | "reason">): boolean =>
   outcome !== undefined && reason !== Reason.UnknownWork;
 
+export const launchOf = ({ status }: LockedCronJob, job: string | undefined): Decided | undefined =>
+  decisionsOf(status).findLast((one) => one.decision === "Launched" && one.job === job);
+
+export const lastFailedRun = ({ status }: LockedCronJob): Decided | undefined =>
+  decisionsOf(status).findLast((one) => one.outcome === "Failed" && isCountedEnd(one));
+
 /** How the newest run that had a Job has ended. A failure that a person has confirmed is a success. */
 export function lastResultOf({ owner, ledger }: Facts): LockedCronJobStatus["lastResult"] {
   const stored = owner.status ?? {};

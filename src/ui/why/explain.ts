@@ -9,7 +9,7 @@ import { goesOnElsewhere, isInFleet, standsBack, withoutUs } from "../../client/
 import { forecastText } from "../../client/forecast/forecast.ts";
 import { clauseOf } from "../../client/text/meaning.ts";
 import { problemsOf, type Facts, type Problem } from "../../client/view/problem.ts";
-import { launchOf } from "../../client/facts/recent.ts";
+import { launchOf } from "../../domain/status/last-runs.ts";
 import { endCause, endSentence, runName } from "../../client/view/run-text.ts";
 import { waitCause, waitEnd, type WaitFacts } from "../../client/view/wait-text.ts";
 import { waitOf } from "../../client/view/waiting.ts";

@@ -6,7 +6,7 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { parseTime } from "../../../base/text.ts";
 import { providerOf } from "../../job/provider.ts";
 import { suspensionOf } from "../../suspend/suspension.ts";
-import { isCountedEnd, slowAfterMs } from "../last-runs.ts";
+import { isCountedEnd, launchOf, slowAfterMs } from "../last-runs.ts";
 import { oldestWaiting } from "../oldest-waiting.ts";
 import { MINUTE_MS, NOT_READY_MS, type Candidate } from "./problem.ts";
 
@@ -53,14 +53,16 @@ function beginsOf({ status }: LockedCronJob): Decided[] {
 /** The oldest slow run. It has no `job` while it waits for a slot. */
 export function slowRun(object: LockedCronJob, now: number): Candidate | undefined {
   const slow = { reason: ProblemReason.Slow, alert: "Slow", mayPass: true } as const;
-  const begins = beginsOf(object);
-  const run = begins.find((one) => slowAt(object, parseTime(one.time), one.scheduledTime) < now);
+  const run = beginsOf(object).find(
+    (one) => slowAt(object, parseTime(one.time), one.scheduledTime) < now,
+  );
   if (run !== undefined) return { ...slow, since: parseTime(run.time), run };
   // The status has no launch of a Job that the CronJob controller has started.
-  const { wait, since = now } = (begins.length === 0 && oldestWaiting(object)) || {};
+  if (object.status?.active?.length) return undefined;
+  const { wait, since = now } = oldestWaiting(object) ?? {};
   if (wait?.on.kind !== "Job" || wait.reason === Reason.AtLeastKept) return undefined;
   const { scheduledTime = "", reason, on } = wait;
-  const isSlow = !object.status?.active?.length && slowAt(object, since) < now;
+  const isSlow = slowAt(object, since) < now;
   return isSlow ? { ...slow, since, run: { job: on.name, scheduledTime, reason } } : undefined;
 }
 
@@ -68,11 +70,9 @@ export function slowRun(object: LockedCronJob, now: number): Candidate | undefin
 export function stoppedLate(object: LockedCronJob, now: number): Candidate | undefined {
   const { status } = object;
   if (status?.lastResult !== "Stopped" || suspensionOf(object, now) !== undefined) return undefined;
-  const decisions = decisionsOf(status);
-  const ends = decisions.filter(isCountedEnd);
+  const ends = decisionsOf(status).filter(isCountedEnd);
   // A launch that later decisions have pushed out counts as long ago.
-  const startOf = ({ job }: Decided): number =>
-    parseTime(decisions.findLast((one) => one.decision === "Launched" && one.job === job)?.time);
+  const startOf = ({ job }: Decided): number => parseTime(launchOf(object, job)?.time);
   const wasStuck = ({ reason }: Decided): boolean => reason === Reason.PodsPending;
   const alertedAt = (end: Decided): number =>
     wasStuck(end) ? startOf(end) + NOT_READY_MS : slowAt(object, startOf(end), end.scheduledTime);

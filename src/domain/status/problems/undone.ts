@@ -13,7 +13,7 @@ import { openAt } from "../../ledger/open-times.ts";
 import { listOfStatus } from "../../requests/open-times-status.ts";
 import { isManual } from "../../schedule/index.ts";
 import { isPaused } from "../../suspend/pause.ts";
-import { alertsAtOnce, isCountedEnd, isUnrepaired, missedAt, runInDoubt } from "../last-runs.ts";
+import { alertsAtOnce, isUnrepaired, lastFailedRun, missedAt, runInDoubt } from "../last-runs.ts";
 import { MILD_MS, troubledSince } from "./patience.ts";
 import { MINUTE_MS, type Candidate } from "./problem.ts";
 
@@ -26,7 +26,7 @@ export function failed(object: LockedCronJob, now: number): Candidate | undefine
   const { spec, status } = object;
   const { consecutiveFailures: count = 0, lastFailureTime } = status ?? {};
   if (count === 0) return undefined;
-  const run = decisionsOf(status).findLast((one) => one.outcome === "Failed" && isCountedEnd(one));
+  const run = lastFailedRun(object);
   const since = Math.min(troubledSince(object), parseTime(run?.time ?? lastFailureTime) || now);
   const isMild = !alertsAtOnce(object) && now < since + MILD_MS;
   const isFailing = (count >= FAILING_RUNS || isPaused(spec, status)) && !isMild;
