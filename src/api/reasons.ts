@@ -62,6 +62,7 @@ export const EventReason = {
   CronJobNotFound: "CronJobNotFound",
   CronJobInUse: "CronJobInUse",
   CronJobActive: "CronJobActive",
+  CronJobChanged: "CronJobChanged",
   SlotsDiffer: "SlotsDiffer",
   FieldsConflict: "FieldsConflict",
 } as const;
@@ -208,6 +209,7 @@ export const Reason = {
   CronJobGivenBack: "CronJobGivenBack",
   StartedByCronJob: "StartedByCronJob",
   CronJobActive: "CronJobActive",
+  CronJobChanged: "CronJobChanged",
 
   // Why a run was missed.
   TooLate: "TooLate",

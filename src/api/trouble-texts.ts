@@ -40,8 +40,12 @@ export const TROUBLE: Rows = {
     "Correct what the message names.",
   ],
   CronJobActive: [
-    "A CronJob with the same name is not suspended. Unless the admission policy refuses its Jobs, a run can start twice.",
-    "Run `lockedcron migrate NAME` to suspend it. If you have never moved it, run `lockedcron suspend NAME` first. If a tool deploys the CronJob, [take it over with `cronJobRef`](../migrate.md#take-over-a-cronjob).",
+    "A CronJob with the same name is active. A job that has never run leaves the runs to it. Beside any other job, a run can start twice, unless the admission policy refuses the CronJob's Jobs.",
+    "Run `lockedcron migrate NAME`, or suspend or delete the CronJob. If a tool deploys the CronJob, [take it over with `cronJobRef`](../migrate.md#take-over-a-cronjob).",
+  ],
+  CronJobChanged: [
+    "The schedule or the template of a CronJob has changed since it was copied, and the copy still runs the old one.",
+    "Make the same change in the copy, and [change the kind in your manifests](../migrate.md#change-your-manifests). Or [go back](../migrate.md#back-to-cronjob), deploy again, and take the CronJob over.",
   ],
   CronJobGivenBack: [
     "The job was migrated back, so its CronJob starts the runs, and the LockedCronJob does not.",

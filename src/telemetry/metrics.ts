@@ -218,7 +218,7 @@ function defineController({ calls, counter, duration, gauge }: Meters) {
     ),
     cronJobsNotTaken: gauge(
       "cronjobs_not_taken_over",
-      "CronJobs that no LockedCronJob has taken over, except those whose label `lockedcron.io/takeover` is `false`. It may be five minutes old. `lockedcron list -A` names them.",
+      "CronJobs that no LockedCronJob has taken over, except those whose label `lockedcron.io/takeover` is `false`. `lockedcron list -A` names them.",
     ),
     queueDepth: gauge("workqueue_depth", "LockedCronJobs that wait for a worker."),
     queueAdd: calls(

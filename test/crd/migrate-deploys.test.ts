@@ -6,6 +6,9 @@ import { afterAll, beforeAll, describe, expect, inject, test, vi } from "vitest"
 import { FIELD_MANAGER } from "../../src/cli/cluster/cluster.ts";
 import { planOf } from "../../src/cli/commands/migrate/plan.ts";
 import { select } from "../../src/cli/commands/migrate/select.ts";
+import { conditionOf } from "../../src/domain/objects/conditions.ts";
+import { resources } from "../../src/kube/kinds.ts";
+import { until } from "../../tools/until.ts";
 import { openHelm } from "../../tools/chart/helm.ts";
 import { openCluster } from "../../tools/cluster/cluster.ts";
 import { WAITING } from "../../tools/lab/minutes.ts";
@@ -101,6 +104,13 @@ async function deployed(kind: Kind, name: string) {
   };
 }
 
+async function isReady(name: string, reason: string): Promise<void> {
+  await until(`${name} reports ${reason}`, async () => {
+    const job = await site.admin.get(resources.lockedCronJobs, { namespace: NAMESPACE, name });
+    return conditionOf(job, "Ready")?.reason === reason;
+  });
+}
+
 const running = (version: string) => ({
   image: `busybox:${version}`,
   labels: [version],
@@ -114,7 +124,7 @@ describe.concurrent("after a copy", () => {
     async (tool) => {
       const name = `kind-${tool}`;
       await deploy(tool, name, cronJobs, "v1");
-      expect(await migrate(name)).toMatch(/Warning: (Helm|kubectl apply) owns .*--by reference/s);
+      await migrate(name, "--by=copy");
       await deploy(tool, name, lockedCronJobs, "v2");
       expect(await deployed(lockedCronJobs, name)).toEqual(running("v2"));
 
@@ -131,7 +141,7 @@ describe.concurrent("after a copy", () => {
 
   test("Helm 3 adopts the copy as it is, and its later deploys change it", async () => {
     await deploy("helm3", "adopted", cronJobs, "v1");
-    await migrate("adopted");
+    await migrate("adopted", "--by=copy");
     await deploy("helm3", "adopted", lockedCronJobs, "v2");
     expect(await deployed(lockedCronJobs, "adopted")).toEqual(running("v1"));
     await deploy("helm3", "adopted", lockedCronJobs, "v3");
@@ -143,13 +153,14 @@ describe.concurrent("after a copy", () => {
     async (tool) => {
       const name = `twin-${tool}`;
       await deploy(tool, name, cronJobs, "v1");
-      await migrate(name);
+      await migrate(name, "--by=copy");
       await deploy(tool, name, cronJobs, "v2");
       expect(await deployed(cronJobs, name)).toEqual(running("v2"));
 
       expect(await migrate(name)).toContain("is active again. Suspend it.");
       expect(await deployed(cronJobs, name)).toEqual({ ...running("v2"), suspend: true });
       expect(await deployed(lockedCronJobs, name)).toEqual(running("v1"));
+      await isReady(name, "CronJobChanged");
 
       await deploy(tool, name, cronJobs, "v3");
       await migrate(name, "--back");
@@ -158,6 +169,27 @@ describe.concurrent("after a copy", () => {
       expect(await deployed(cronJobs, name)).toMatchObject({ image: "busybox:v4", suspend: false });
     },
   );
+
+  test("a changed CronJob is a problem until the copy has the same, and new labels are none", async () => {
+    const name = "stale";
+    const key = { namespace: NAMESPACE, name };
+    const change = (kind: Kind, body: object) =>
+      site.admin.patch(kind, key, { type: "merge", body }, { fieldManager: "helm" });
+    await deploy("helm3", name, cronJobs, "v1");
+    await migrate(name, "--by=copy");
+    await change(cronJobs, { spec: { timeZone: "Europe/Berlin" } });
+    await isReady(name, "CronJobChanged");
+    expect((await site.command("list", "--problems", "-n", NAMESPACE)).out).toMatch(
+      /^stale .*CronJobChanged/m,
+    );
+    // Now the CronJob is newer than the copy, and has the same schedule and template.
+    await change(cronJobs, { metadata: { labels: { version: "v2" } }, spec: { timeZone: null } });
+    await isReady(name, "Scheduled");
+    await change(cronJobs, { spec: { timeZone: "Europe/Berlin" } });
+    await isReady(name, "CronJobChanged");
+    await change(lockedCronJobs, { spec: { timeZone: "Asia/Tokyo" } });
+    await isReady(name, "Scheduled");
+  });
 
   test("no step of either direction leaves a conflict", async () => {
     const name = "steps";
@@ -168,7 +200,10 @@ describe.concurrent("after a copy", () => {
     const applied: string[] = [];
     for (const isBack of [false, true]) {
       const { subjects } = await select(site.admin, { ...move, isBack });
-      for (const { act } of await planOf(move, subjects[0]!, { isBack })) {
+      for (const { act } of await planOf(move, subjects[0]!, {
+        isBack,
+        ...(!isBack && { by: "copy" }),
+      })) {
         await act();
         for (const kind of [cronJobs, lockedCronJobs]) {
           applied.push(await deploy("kubectl", name, kind, "v2", "--dry-run=server"));
@@ -200,7 +235,7 @@ test.concurrent.for(["helm", "helm3"] as const)(
   async (tool) => {
     const name = `refers-${tool}`;
     await deploy(tool, name, cronJobs, "v1");
-    await migrate(name, "--by=reference");
+    await migrate(name);
     await expect(deploy(tool, name, cronJobs, "v2", "--set=refers=true")).rejects.toThrow(
       /cannot be imported/,
     );

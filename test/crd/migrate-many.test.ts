@@ -100,7 +100,7 @@ describe.concurrent("migrate", () => {
       retry: RETRY,
     });
     const reference = await locked("all-of-helm");
-    expect(reference?.spec.cronJobRef).toEqual({ name: "all-of-helm", fallback: true });
+    expect(reference?.spec.cronJobRef).toEqual({ name: "all-of-helm" });
     expect(reference?.metadata.labels).toEqual(team);
     expect((await site.admin.get(resources.takeovers, keyOf("all-of-helm"))).spec.holder).toBe(
       "all-of-helm",
@@ -144,7 +144,7 @@ describe.concurrent("migrate", () => {
         apiVersion: lockedCronJobs.apiVersion,
         kind: lockedCronJobs.kind,
         metadata: { ...keyOf("git"), labels: { team: "git", answer: "no" } },
-        spec: { cronJobRef: { name: "git", fallback: true }, retry: RETRY },
+        spec: { cronJobRef: { name: "git" }, retry: RETRY },
       },
     ]);
     await migrate("git", "--by=reference");

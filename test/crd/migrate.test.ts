@@ -7,7 +7,9 @@ import { DONE_UNTIL_ANNOTATION } from "../../src/api/names.ts";
 import type { LockedCronJob } from "../../src/api/types.ts";
 import { UNTRACKED } from "../../src/controller/caches/untracked.ts";
 import { conditionOf } from "../../src/domain/objects/conditions.ts";
-import { markOf } from "../../src/domain/objects/move-mark.ts";
+import { isUnderWay, markOf } from "../../src/domain/objects/move-mark.ts";
+import { doneUntilOf } from "../../src/domain/takeover/move.ts";
+import { itInAll } from "../harness/long.ts";
 import { undefinedIfGone, type ResourceType } from "../../src/kube/index.ts";
 import { resources } from "../../src/kube/kinds.ts";
 import { WAITING, FAR_MONTH } from "../../tools/lab/minutes.ts";
@@ -87,6 +89,35 @@ test("does nothing to a job that was paused after its move", async () => {
   expect(await command("migrate", "paused")).toMatchObject({ code: 0, error: "" });
   expect(await specOf("paused")).toMatchObject({ schedule: "0 0 * * *", suspend: true });
 });
+
+itInAll(
+  "the operator ends a copy that was cut short, and leaves no conflict for a deploy",
+  async () => {
+    const key = { namespace: NAMESPACE, name: "cut" };
+    const apply = (suspend: boolean) => {
+      const object = manifest((m) => Object.assign(m.spec, { schedule: WAITING, suspend }));
+      const body = objectOf(lockedCronJobs, { ...object, metadata: key }, NAMESPACE);
+      return site.admin.patch(
+        lockedCronJobs,
+        key,
+        { type: "apply", body },
+        { fieldManager: "helm" },
+      );
+    };
+    await apply(true);
+    await create(cronJobs, "cut", WAITING, markOf("over"));
+    const body = { metadata: { annotations: markOf("over") } };
+    await site.admin.patch(lockedCronJobs, key, { type: "merge", body });
+    await until("the copy is started, and neither has a mark", async () => {
+      const [copy, cronJob] = await Promise.all(
+        [lockedCronJobs, cronJobs].map((type) => site.admin.get(type, key)),
+      );
+      const isReleased = !JSON.stringify(copy!.metadata.managedFields).includes("f:suspend");
+      return doneUntilOf(copy!) > 0 && !copy!.spec.suspend && !isUnderWay(cronJob) && isReleased;
+    });
+    expect((await apply(true)).spec.suspend).toBe(true);
+  },
+);
 
 test("ends a move whose CronJob was deleted meanwhile", async () => {
   await create(lockedCronJobs, "alone", "0 0 * * *", markOf("over"));

@@ -54,13 +54,10 @@ export async function resumedAfterCopy(site: Site): Promise<void> {
 export async function twinWithoutMove(site: Site): Promise<void> {
   const spec = { schedule: WAITING, jobTemplate: templateOf("app:1") };
   await site.create(cronJob("twin", spec), locked("twin", spec));
-  expect(await site.says("twin", "Ready", "CronJobActive")).toContain("a run can start twice");
-  // After the first step, the two are no problem any more, so both come from one output.
+  expect(await site.says("twin", "Ready", "CronJobActive")).toContain("no scheduled run starts");
   const { out } = await site.command("status", "twin", "-o", "short");
-  for (const [, advice] of out.matchAll(
-    /^ +To (?:stop the double runs|go on)[^:]*:\s+lockedcron (\w+)/gm,
-  ))
-    expect(await site.command(advice!, "twin")).toMatchObject({ code: 0 });
+  const [, advice] = /To go on without the CronJob:\s+lockedcron (\w+)/.exec(out)!;
+  expect(await site.command(advice!, "twin")).toMatchObject({ code: 0 });
   expect((await site.cronJob("twin")).spec.suspend).toBe(true);
   await site.says("twin", "Ready", "Scheduled");
 }

@@ -31,7 +31,7 @@ export async function lifeOfLabel(site: Site): Promise<void> {
   await isTaken(site, "in");
   expect(await site.get("in")).toMatchObject({
     metadata: { labels: { "lockedcron.io/severity": "page" } },
-    spec: { cronJobRef: { name: "in", fallback: true } },
+    spec: { cronJobRef: { name: "in" } },
   });
   expect((await site.command("list")).error).toContain("1 CronJob is not taken over: plain.");
   await counts(1);

@@ -7,3 +7,6 @@
 # - why: Why no program that follows the manual is harmed.
 #   entries:
 #     - "the old line"
+- step: Add `--by copy` where a script relies on `lockedcron migrate NAME` to copy.
+  entries:
+    - "lockedcron migrate --by default = copy; without NAME, reference for each CronJob that a tool owns"

@@ -18,6 +18,7 @@ import { timesFrom } from "../../domain/schedule/spec.ts";
 import { lastFailedRun } from "../../domain/status/last-runs.ts";
 import { storedPauses } from "../../domain/suspend/commanded.ts";
 import { asWritten } from "../../domain/takeover/reference.ts";
+import { givesWay } from "../../domain/takeover/move.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import type { Seen } from "../facts/records.ts";
 import { writtenTimes } from "../facts/schedule.ts";
@@ -89,6 +90,13 @@ const TABLE: Readonly<Record<string, Row>> = {
   [Reason.CronJobGivenBack]: () => [{ purpose: "use this copy again", verb: "migrate" }],
   [Reason.UpstreamFailed]: ofUpstreamFailure,
   [Reason.CronJobActive]: (object) => (object.spec.cronJobRef ? [] : besideCronJob(object)),
+  [Reason.CronJobChanged]: () => [
+    {
+      purpose: "go back to the CronJob, before you deploy it again",
+      verb: "migrate",
+      words: ["--back"],
+    },
+  ],
   // The Job that such a run waits on does not exist, or is not a run.
   [Reason.CreateRefused]: () => [],
   [Reason.ForeignJob]: () => [],
@@ -278,6 +286,7 @@ function besideCronJob(object: LockedCronJob): Action[] {
       { purpose: "suspend the CronJob", verb: "migrate" },
       { purpose: "let the CronJob run instead", verb: "migrate", words: ["--back"] },
     ];
+  if (givesWay(object)) return [{ purpose: "go on without the CronJob", verb: "migrate" }];
   return [
     { purpose: "stop the double runs", verb: "suspend" },
     { purpose: "go on without the CronJob after that", verb: "migrate" },

@@ -143,7 +143,7 @@ function whyStill(
   if (cronJob !== undefined)
     return `still suspended, because CronJob ${cronJob} is. Set suspend to false there.${actionsText(object, resumeCronJob(object))}`;
   return isHeldBack(object)
-    ? `still suspended, because it was moved back to its CronJob, which is active. To use it again: ${commandFor(metadata, "migrate")}`
+    ? `still suspended, because the CronJob of its name is active. To go on without that: ${commandFor(metadata, "migrate")}`
     : undefined;
 }
 

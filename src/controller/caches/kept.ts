@@ -31,6 +31,7 @@ import {
 import { JOB_LABEL, mainOf } from "../../domain/job/pods.ts";
 import { present } from "../../base/present.ts";
 import { labelFacts } from "../../domain/objects/labels.ts";
+import { workOf } from "../../domain/objects/work.ts";
 import { deployFacts } from "../../domain/requests/deploys.ts";
 import { queuedNames } from "../../domain/requests/annotations.ts";
 import { requestNames } from "../../domain/requests/queued-request.ts";
@@ -71,6 +72,7 @@ export function keptOfLockedCronJob(
     ...rest,
     ...deployFacts({ ...rest, spec }),
     ...labelFacts(rest.metadata),
+    ...(NAMES.DONE_UNTIL_ANNOTATION in annotations && { work: workOf({ ...rest, spec }) }),
     metadata,
   };
   const keptSpec = isSame ? known.spec : packed(withImplied(spec));

@@ -6,6 +6,7 @@ import type { EventSink } from "../ports/interfaces.ts";
 /** Runs start, so no decision tells of these. */
 const DOUBTS = [
   EventReason.CronJobActive,
+  EventReason.CronJobChanged,
   EventReason.CalendarRunsOut,
   EventReason.CalendarDoubtful,
   EventReason.ScheduleDoubtful,

@@ -1,8 +1,9 @@
 /** CronJobs that LockedCronJobs take over (docs/design/extensions.md#takeovers). The rest of the controller uses only this file. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Job } from "../../api/types.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { ranUntil } from "../../domain/takeover/hold.ts";
-import { isMovedBack } from "../../domain/takeover/move.ts";
+import { givesWay } from "../../domain/takeover/move.ts";
 import type { Reference } from "../../domain/takeover/reference.ts";
 import { isCopy } from "../../domain/takeover/takeover.ts";
 import { undefinedIfGone } from "../../kube/errors.ts";
@@ -14,7 +15,6 @@ import { createKeeper, type KeeperParts } from "./keeper.ts";
 import { createLabelTakeovers, type LabelOptions } from "./labels.ts";
 import { createBeforePost } from "./post-hooks.ts";
 import { createReferences } from "./references.ts";
-import { createTwinSearch } from "./twins.ts";
 
 type TakeoverOptions = LabelOptions & Pick<SharedOptions, "takeoverByLabel">;
 
@@ -53,11 +53,10 @@ export function createTakeovers(
   const keeper = createKeeper(o, { ledgers, jobs, members, calendars, clusterPause, references });
   const labels =
     o.takeoverByLabel === true ? createLabelTakeovers(o, references, members) : undefined;
-  const twins = createTwinSearch(o, references);
   const refers = (key: Key): boolean => watches.owners.cached(key)?.spec.cronJobRef !== undefined;
   const needsCronJob = (key: Key): boolean => {
     const owner = watches.owners.cached(key);
-    return refers(key) || (owner !== undefined && isMovedBack(owner));
+    return refers(key) || (owner !== undefined && givesWay(owner));
   };
   /** The CronJob that a LockedCronJob names, or else the one with its name. */
   const cronJobOf = (key: Key): Key => {
@@ -78,12 +77,9 @@ export function createTakeovers(
         ]);
       },
     },
-    ownerChanged(key) {
-      references.observe(key);
-      if (watches.owners.cached(key)?.status?.observedGeneration === 0) twins.soon();
-    },
+    ownerChanged: references.observe,
     ledgerChanged(key) {
-      if (refers(key)) references.observe(key);
+      if (refers(key) || isUnderWay(watches.owners.cached(key))) references.observe(key);
     },
     jobChanged(key) {
       const cronJob = cronJobOf(key);
@@ -91,11 +87,10 @@ export function createTakeovers(
     },
     clusterPaused: () =>
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),
-    uncovered: () => twins.uncovered() + references.uncovered(),
+    uncovered: references.uncovered,
     beforePost: createBeforePost(o, references, keeper),
     originalRanUntil(key, owner) {
       if (!isCopy(owner) || owner.spec.cronJobRef !== undefined) return 0;
-      references.watchTwin(key);
       if (references.isLoading(key)) return undefined;
       const cronJob = references.twinOf(key)?.cronJob;
       return cronJob === undefined ? 0 : ranUntil(owner, cronJob);
@@ -104,7 +99,7 @@ export function createTakeovers(
       undefinedIfGone(o.client.get(resources.jobs, { namespace, name })),
     twinOf: references.twinOf,
     isLoading: (key) => references.isLoading(key),
-    start: () => [keeper, labels].forEach((part) => part?.start()),
-    beat: () => [keeper, twins].forEach((part) => part.beat()),
+    start: () => [references, keeper, labels].forEach((part) => part?.start()),
+    beat: keeper.beat,
   };
 }

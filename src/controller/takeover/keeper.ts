@@ -3,6 +3,7 @@ import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import { isClockWrong } from "../../domain/replicas/clock.ts";
+import { CUT_SHORT_MS } from "../../domain/takeover/cut-short.ts";
 import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { holdIn } from "../../domain/takeover/hold.ts";
 import { decideTakeover } from "../../domain/takeover/takeover.ts";
@@ -50,17 +51,20 @@ const REFUSED_MS = 30_000;
 /** The admission policy reads Takeovers from a cache. A controller that is woken sooner would be refused once more, ms. */
 const WAKE_MS = 1_000;
 
-/** Since when this replica leaves a step to the ranks before it, and since when that step is `wake`. */
+const DELAYS_MS: Partial<Record<Write["do"], number>> = { wake: WAKE_MS, endMove: CUT_SHORT_MS };
+
+/** Since when this replica leaves a step to the ranks before it, and when the delay of that step ends. */
 function createTurns(members: KeeperParts["members"]) {
-  const waiting = new Map<Key, { since: number; wakeAt: number }>();
+  const waiting = new Map<Key, { since: number; kind: Write["do"]; readyAt: number }>();
   return {
     forget: (key: Key): void => void waiting.delete(key),
     at(key: Key, step: Write, now: number): number {
-      const { since = now, wakeAt: known = 0 } = waiting.get(key) ?? {};
-      const wakeAt = step.do === "wake" ? known || now + WAKE_MS : 0;
-      waiting.set(key, { since, wakeAt });
+      const known = waiting.get(key);
+      const since = known?.since ?? now;
+      const readyAt = known?.kind === step.do ? known.readyAt : now + (DELAYS_MS[step.do] ?? 0);
+      waiting.set(key, { since, kind: step.do, readyAt });
       const rank = members.rank(keyOf(splitKey(key).namespace, step.by));
-      return Math.max(since + Math.min(rank, RANKS) * HEAD_START_MS, wakeAt);
+      return Math.max(since + Math.min(rank, RANKS) * HEAD_START_MS, readyAt);
     },
   };
 }
@@ -161,7 +165,7 @@ function factsOf(
     name,
     cronJob: objects.cronJob,
     takeover: objects.takeover,
-    lastStarted: references.lastStartedOf(key),
+    ...references.jobsOf(key),
     users: references.usersOf(key).map(cached).filter(isAlive),
     lives(by, uid) {
       const owner = cached(keyOf(namespace, by));

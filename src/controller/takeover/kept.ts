@@ -1,9 +1,10 @@
 /** What is kept of a CronJob. */
 import { IGNORE_HEALTH_ANNOTATION, isToCover, type CronJob } from "../../api/cron-job.ts";
-import { HOLD_ANNOTATION, TAKEOVER_LABEL } from "../../api/names.ts";
+import { TAKEOVER_LABEL } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { clipped, cut } from "../../base/text.ts";
+import { workOf } from "../../domain/objects/work.ts";
 import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
@@ -28,12 +29,13 @@ export function keptOfCronJob(
   const { lastScheduleTime, lastSuccessfulTime } = status;
   const active = status.active?.map(({ name, uid }) => ({ name, uid }));
   const ttlSeconds = spec.jobTemplate?.spec["ttlSecondsAfterFinished"] as number | undefined;
+  const wish = isToCover({ metadata } as KubeObject) ? metadata.labels?.[TAKEOVER_LABEL] : "false";
   const kept = {
     apiVersion,
     kind,
     metadata: {
       ...keptMetadata(metadata),
-      labels: keptOfCronJobName({ metadata }).metadata.labels ?? {},
+      labels: { ...identityOf(metadata).labels, ...present({ [TAKEOVER_LABEL]: wish }) },
     },
     spec:
       before && before.metadata.generation === metadata.generation
@@ -42,6 +44,7 @@ export function keptOfCronJob(
     status: present({ lastScheduleTime, lastSuccessfulTime, active }),
     ...present({ ttlSeconds, retryOfMove: retryOfMove(spec) }),
     ...(metadata.annotations?.[IGNORE_HEALTH_ANNOTATION] && { hasHealthAnnotation: true as const }),
+    ...(spec.suspend === true && { work: workOf({ metadata, spec }) }),
     images: cut(imagesOf({ spec })),
   };
   const fits = (hold: Hold | undefined): boolean => hold?.until === lastTimeOf(kept);
@@ -50,21 +53,4 @@ export function keptOfCronJob(
   const lostHold =
     before && !isListed && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
   return { ...kept, ...sizeFacts(metadata, kept.spec), ...(lostHold && { lostHold }) };
-}
-
-/** Whether it is to be taken over, and whether it has a hold. */
-export function keptOfCronJobName({ metadata }: Pick<KubeObject, "metadata">): KubeObject {
-  const kept = identityOf(metadata);
-  const isDeclined = !isToCover({ metadata } as KubeObject);
-  const wish = isDeclined ? "false" : metadata.labels?.[TAKEOVER_LABEL];
-  const hasHold = metadata.annotations?.[HOLD_ANNOTATION] !== undefined;
-  return {
-    apiVersion: "batch/v1",
-    kind: "CronJob",
-    metadata: {
-      ...kept,
-      labels: { ...kept.labels, ...present({ [TAKEOVER_LABEL]: wish }) },
-      ...(hasHold && { annotations: { [HOLD_ANNOTATION]: "" } }),
-    },
-  };
 }

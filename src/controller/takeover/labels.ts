@@ -4,7 +4,6 @@ import { OPERATOR_MANAGER } from "../../api/managers.ts";
 import {
   scopesOf,
   API_VERSION,
-  keyOf,
   KIND,
   splitKey,
   TAKEOVER_LABEL,
@@ -81,7 +80,6 @@ export function createLabelTakeovers(
   return {
     changed: queue.add,
     start() {
-      for (const scope of scopesOf(o.watchNamespaces)) references.watchTwin(keyOf(scope ?? "", ""));
       for (const watch of namespaces.all) watch.start();
       queue.start();
     },

@@ -5,7 +5,6 @@ import { parseTime } from "../../base/text.ts";
 import { skipTo, ticksFrom } from "../../domain/ledger/ledger.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
 import { withCursorAt, withPeriodsDoneUntil } from "../../domain/periods/cursor-record.ts";
-import { isMovedBack } from "../../domain/takeover/move.ts";
 import { specText } from "../../domain/schedule/index.ts";
 import { startedDespiteSkip } from "../../domain/takeover/follow.ts";
 import { continuesPredecessor } from "../../domain/takeover/guard.ts";
@@ -22,7 +21,7 @@ import type { PastRun } from "../../domain/formats/past-run.ts";
 export const follow: Step<"follow", Writes> = async (context, input, { tick, message }) => {
   const owner = input.owner as LockedCronJob;
   const { metadata, spec } = owner;
-  if (isMovedBack(owner))
+  if (spec.cronJobRef === undefined)
     return commit(context, input, keptUp(owner, input, tick), "follows the CronJob");
   // No earlier time is open. So the schedule counts from there, also if it is another one.
   const schedule = tick >= ticksFrom(input.ledger) ? specText(spec) : input.ledger.schedule;

@@ -1,22 +1,25 @@
 /**
- * The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. A copy that
- * was moved back gets its CronJob here, too.
+ * The one place where spec.cronJobRef is resolved. All other parts see a LockedCronJob with a schedule and a template. One that
+ * gives way to the CronJob of its name gets that CronJob here, too.
  */
 import { isToCover, type CronJob, type Takeover } from "../../api/cron-job.ts";
 import { scopesOf, keyOf, splitKey, type Key } from "../../api/names.ts";
-import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
-import { conditionOf } from "../../domain/objects/conditions.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { present } from "../../base/present.ts";
 import { statesPolicy } from "../../domain/requests/deploys.ts";
 import type { HeldCronJob } from "../../domain/takeover/hold.ts";
 import { leaseIn } from "../../domain/takeover/lease.ts";
-import { isMovedBack } from "../../domain/takeover/move.ts";
-import { isActive, type MovedBack } from "../../domain/takeover/moved-back.ts";
+import { isActive, type GivingWay } from "../../domain/takeover/give-way.ts";
+import { givesWay, isMovedBack } from "../../domain/takeover/move.ts";
 import { resolved } from "../../domain/takeover/provider.ts";
-import { specWith, type Reference, type Resolved } from "../../domain/takeover/reference.ts";
-import { isCopy } from "../../domain/takeover/takeover.ts";
+import {
+  isHeldBack,
+  specWith,
+  type Reference,
+  type Resolved,
+} from "../../domain/takeover/reference.ts";
 import { resources, undefinedIfGone } from "../../kube/index.ts";
 import { createUsers } from "../caches/users.ts";
 import type { Watches } from "../caches/watches.ts";
@@ -33,17 +36,15 @@ export interface References {
   unresolved: Watches["owners"];
   /** A LockedCronJob is new, different or gone. */
   observe(owner: Key): void;
-  /** There is a CronJob with the name of this LockedCronJob. */
-  watchTwin(owner: Key): void;
-  isWatched(namespace: string | undefined): boolean;
+  /** Begins to watch the CronJobs, unless a LockedCronJob has needed them sooner. */
+  start(): void;
   /** A watch that this LockedCronJob needs has not answered yet. */
   isLoading(owner: Key): boolean;
   /** The CronJob with the name of this LockedCronJob. */
   twinOf(owner: Key): Reference | undefined;
   /** undefined while it is not known. */
   objectsOf(cronJob: Key): { cronJob?: HeldCronJob; takeover?: Takeover } | undefined;
-  /** As in a Reference. */
-  lastStartedOf(cronJob: Key): number | undefined;
+  jobsOf(cronJob: Key): Pick<Reference, "jobs" | "lastStarted">;
   usersOf(cronJob: Key): Key[];
   /** Those that are watched. */
   cronJobKeys(): Key[];
@@ -65,9 +66,6 @@ interface Hooks {
   cronJobChanged(cronJob: Key): void;
 }
 
-/** A replica that was restarted learns from these that there may be a twin. */
-const TWIN_SIGNS: readonly unknown[] = [Reason.CronJobActive, Reason.ForeignJob];
-
 export function createReferences(
   o: ReferenceOptions,
   raw: Watches["owners"],
@@ -77,6 +75,7 @@ export function createReferences(
   const users = createNamers(raw);
   const errors = new Map<Key, string>();
   const changed = (key: Key): void => {
+    watchFor(key);
     users.of(key).forEach(on.ownerChanged);
     on.cronJobChanged(key);
   };
@@ -96,9 +95,15 @@ export function createReferences(
     };
   }
 
-  function watchTwin(key: Key): void {
-    areaOf(key).cronJobs.start();
-    areaOf(key).takeovers.start();
+  /** Starts the watches that this name needs. Where no CronJob exists, that is only the watch of the CronJobs. */
+  function watchFor(key: Key): void {
+    const { cronJobs, takeovers, jobs } = areaOf(key);
+    const [owner, hasCronJob] = [raw.cached(key), cronJobs.store.has(key)];
+    const isMoving = owner !== undefined && (isUnderWay(owner) || (hasCronJob && givesWay(owner)));
+    const needsJobs = isMoving || targetOf(owner) !== undefined;
+    cronJobs.start();
+    if (needsJobs || hasCronJob) takeovers.start();
+    if (needsJobs) jobs.start();
   }
 
   const watches = all.flatMap(({ cronJobs, takeovers, jobs }) => [cronJobs, takeovers, jobs]);
@@ -113,23 +118,20 @@ export function createReferences(
     observe(key) {
       const owner = raw.cached(key);
       const [before, target] = [users.move(key, targetOf(owner)), targetOf(owner)];
-      const isSign = owner && TWIN_SIGNS.includes(conditionOf(owner, "Ready")?.reason);
-      if (target !== undefined) areaOf(key).jobs.start();
-      if (target !== undefined || (owner && (isCopy(owner) || isMovedBack(owner) || isSign)))
-        watchTwin(key);
+      watchFor(key);
       const { cronJobs, takeovers } = areaOf(key);
-      const twin = cronJobs.store.has(key) || takeovers.store.has(key) ? key : undefined;
+      const hasTwin = cronJobs.store.has(key) || takeovers.store.has(key) || isUnderWay(owner);
+      const twin = hasTwin ? key : undefined;
       for (const one of [before, target, twin]) if (one !== undefined) on.cronJobChanged(one);
     },
-    watchTwin,
-    isWatched: (namespace = "") => areaOf(keyOf(namespace, "")).cronJobs.isStarted(),
+    start: () => all.forEach(({ cronJobs }) => cronJobs.start()),
     isLoading(key) {
       const { cronJobs, takeovers, jobs } = areaOf(key);
       return [cronJobs, takeovers, jobs].some((watch) => watch.isLoading());
     },
     twinOf: (key) => (areaOf(key).cronJobs.store.has(key) ? referenceTo(key) : undefined),
     objectsOf: (key) => objectsIn(areaOf(key), key),
-    lastStartedOf: (key) => areaOf(key).jobsOf(key).lastStarted,
+    jobsOf: (key) => areaOf(key).jobsOf(key),
     usersOf: users.of,
     cronJobKeys: () => all.flatMap(({ cronJobs }) => [...cronJobs.store.keys()]),
     uncovered: () => all.flatMap(withoutTakeover).filter(isToCover).length,
@@ -220,15 +222,20 @@ function createNamers(raw: Watches["owners"]) {
 /** A spec stays the same object until it is edited. */
 const suspendedSpecs = new WeakMap<LockedCronJobSpec, LockedCronJobSpec>();
 
-/** The CronJob suspends the copy by being active, as it suspends a reference by its `suspend`. */
-function movedBack(owner: LockedCronJob, movedTo: CronJob | undefined): MovedBack {
-  if (movedTo === undefined) return owner;
+/**
+ * The CronJob suspends the job by being active, as it suspends a reference by its `suspend`.
+ * @param isKnown false: the CronJobs cannot be read, so the status tells whether one was active
+ */
+function givingWay(owner: LockedCronJob, twin: Reference, isKnown: boolean): GivingWay {
+  const isTaken = twin.holder !== undefined && !isMovedBack(owner);
+  if (isKnown && (twin.cronJob === undefined || isTaken)) return owner;
   const { spec: written } = owner;
-  if (!isActive(movedTo) || written.suspend === true) return { ...owner, movedTo };
+  const isSuspended = isKnown ? isActive(twin) : isHeldBack(owner);
+  if (!isSuspended || written.suspend === true) return isKnown ? { ...owner, twin } : owner;
   const spec =
     suspendedSpecs.get(written) ?? withTemplateOf(written, { ...written, suspend: true });
   suspendedSpecs.set(written, spec);
-  return { ...owner, movedTo, spec, written };
+  return { ...owner, twin, spec, written };
 }
 
 function resolving(
@@ -264,15 +271,17 @@ function resolving(
     ...raw,
     cached(key) {
       const owner = raw.cached(key);
-      if (owner !== undefined && isMovedBack(owner))
-        return movedBack(owner, referenceTo(key, owner).cronJob);
+      if (owner !== undefined && givesWay(owner))
+        return givingWay(owner, referenceTo(key, owner), isReadable(key));
       const target = targetOf(owner);
       return owner && target !== undefined ? resolve(owner, referenceTo(target, owner)) : owner;
     },
     async read(key) {
       const owner = await raw.read(key);
-      if (isAlive(owner) && isMovedBack(owner)) {
-        return movedBack(owner, isReadable(key) ? await liveCronJob(key) : undefined);
+      if (isAlive(owner) && givesWay(owner)) {
+        const twin = referenceTo(key, owner);
+        const cronJob = twin.cronJob && (await liveCronJob(key));
+        return givingWay(owner, { ...twin, cronJob }, isReadable(key));
       }
       const target = targetOf(owner);
       if (!isAlive(owner) || target === undefined) return owner;

@@ -1,10 +1,12 @@
 /** The writes for a CronJob that is taken over. */
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
-import { keyOf, splitKey, type Key } from "../../api/names.ts";
+import { PERSON_MANAGERS } from "../../api/managers.ts";
+import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { trialJob } from "../../domain/job/trial.ts";
+import { isUnderWay } from "../../domain/objects/move-mark.ts";
 import type { TakeoverFacts, TakeoverStep } from "../../domain/takeover/facts.ts";
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
 import { ownership } from "../../domain/takeover/jobs.ts";
@@ -143,8 +145,28 @@ export async function carryOut(
       break;
     case "wake":
       await patchStatus(client, cronJob, {}, null);
+      break;
+    case "endMove":
+      await endMove(client, place, step, f.cronJob);
   }
   return undefined;
+}
+
+/** It writes in the name of the command, whose fields the operator releases, so that no deploy conflicts with them. */
+async function endMove(
+  client: KubeClient,
+  place: ObjectKey,
+  { owner, annotations, resumes }: Extract<Write, { do: "endMove" }>,
+  cronJob: CronJob | undefined,
+): Promise<void> {
+  const metadata = { resourceVersion: owner.metadata.resourceVersion, annotations };
+  const body = { metadata, ...(resumes && { spec: { suspend: false } }) };
+  const how = { fieldManager: PERSON_MANAGERS.commandLine, metadataOnly: true } as const;
+  await client.patch(resources.lockedCronJobs, place, { type: "merge", body }, how);
+  if (!isUnderWay(cronJob)) return;
+  const unmarked = { metadata: { annotations: { [DONE_UNTIL_ANNOTATION]: null } } };
+  const inStatus = { subresource: "status", metadataOnly: true } as const;
+  await client.patch(resources.cronJobs, place, { type: "merge", body: unmarked }, inStatus);
 }
 
 async function take(

@@ -1,4 +1,4 @@
-/** The watches of CronJobs, of their Takeovers and of their Jobs. Each begins when a LockedCronJob needs it. */
+/** The watches of CronJobs, of their Takeovers and of their Jobs. Each begins when it is needed. */
 import type { Takeover } from "../../api/cron-job.ts";
 import { keyOf, NAME_LABEL, type Key } from "../../api/names.ts";
 import type { Job, KubeObject } from "../../api/types.ts";
@@ -11,7 +11,6 @@ import type { SharedOptions } from "../context/options.ts";
 export interface Watch<T> {
   readonly store: ReadonlyMap<Key, T>;
   start(): void;
-  isStarted(): boolean;
   /** It has all objects. */
   isKnown(): boolean;
   /** It has started, and has neither all objects nor an error. */
@@ -89,6 +88,7 @@ export function lazily<T extends KubeObject>(
     timers: o.timers,
     random: o.random,
     ...watched,
+    mayBeForbidden: true,
     onAll() {
       isKnown = true;
       on.stateChanged();
@@ -109,7 +109,6 @@ export function lazily<T extends KubeObject>(
       isStarted = true;
       reflector.start();
     },
-    isStarted: () => isStarted,
     isKnown: () => isKnown,
     isLoading: () => isStarted && !isKnown && error() === undefined,
     error,

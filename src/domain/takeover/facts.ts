@@ -14,6 +14,8 @@ export interface TakeoverFacts {
   takeover: Takeover | undefined;
   /** The newest scheduled time for which the CronJob controller has created a Job, ms. */
   lastStarted?: number | undefined;
+  /** Its Jobs that the operator has not created. */
+  jobs: readonly JobView[];
   /** The LockedCronJobs that name it or have its name, and are not being deleted. Their references are not resolved. */
   users: readonly LockedCronJob[];
   /** Whether this LockedCronJob lives, whatever it names. */
@@ -48,7 +50,15 @@ export type TakeoverStep =
   /** Deletes the Takeover. */
   | { do: "drop"; by: string }
   /** Removes the ended hold. This write wakes a controller that backs off after refusals. */
-  | { do: "wake"; by: string };
+  | { do: "wake"; by: string }
+  /** Does the last write of a `lockedcron migrate` that was cut short. null removes an annotation. */
+  | {
+      do: "endMove";
+      by: string;
+      owner: LockedCronJob;
+      annotations: Record<string, string | null>;
+      resumes?: true;
+    };
 
 export const refers = ({ name, cronJob }: TakeoverFacts, owner: LockedCronJob): boolean =>
   owner.spec.cronJobRef?.name === name && (cronJob === undefined || isMadeFor(owner, cronJob));

@@ -13,8 +13,7 @@ import { continuesPredecessor, startedByController } from "./guard.ts";
 import { holdOf, SETTLE_MS } from "./hold.ts";
 import { ticksFrom } from "../ledger/ledger.ts";
 import { activeOf } from "../job/active.ts";
-import { isMovedBack } from "./move.ts";
-import { decideKeepUp } from "./moved-back.ts";
+import { decideKeepUp, type GivingWay } from "./give-way.ts";
 import { referenceOf, type Resolved } from "./reference.ts";
 import { specText } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
@@ -29,7 +28,8 @@ const notHeld = (name: string): Decision => nothing(Reason.CronJobNotHeld, notHe
 /** The ledger continues after the last time of the CronJob controller. */
 export function decideFollow(known: PolicyInput): Decision | undefined {
   const { input, owner, ledger } = known;
-  if (isMovedBack(owner)) return decideKeepUp(known);
+  const { twin }: GivingWay = owner;
+  if (twin !== undefined) return decideKeepUp(known);
   const { cronJob, lastStarted = 0, name = "" } = referenceOf(owner) ?? {};
   if (cronJob === undefined || known.standsBack !== undefined || isClockWrong(input))
     return undefined;

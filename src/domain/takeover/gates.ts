@@ -3,7 +3,7 @@ import { Reason } from "../../api/reasons.ts";
 import { catchUpOf } from "../gates/lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput } from "../gates/types.ts";
 import { isGuarded, settledOf, startedByController } from "./guard.ts";
-import { startedSinceMove } from "./moved-back.ts";
+import { startedBy, type GivingWay } from "./give-way.ts";
 import { referenceOf } from "./reference.ts";
 
 /** The controller has started a later time. A job that wants each time has lost a run, and Superseded would raise no alert. */
@@ -16,7 +16,8 @@ export function startedByCronJob(
   { owner, ledger }: GateInput,
 ): Answer {
   if (source !== "Schedule" || claim === undefined) return OPEN;
-  const started = Math.max(startedByController(owner, ledger), startedSinceMove(owner));
+  const { twin }: GivingWay = owner;
+  const started = Math.max(startedByController(owner, ledger), startedBy(twin));
   if (claim.tick > started) return OPEN;
   const { name = owner.metadata.name, jobs = [] } = referenceOf(owner) ?? {};
   const isSame = claim.tick === started || jobs.some(({ tick }) => tick === claim.tick);

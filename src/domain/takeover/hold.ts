@@ -10,6 +10,7 @@ import { HOLD_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { isRecord } from "../../base/is-record.ts";
 import { present } from "../../base/present.ts";
+import type { Work } from "../objects/work.ts";
 import { parseSpec, type Schedule } from "../schedule/index.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import type { RetrySpec } from "./retry.ts";
@@ -48,6 +49,8 @@ export interface HeldCronJob extends CronJob {
   ttlSeconds?: number;
   /** The answer of `retryOfMove`, because a large template is not kept. */
   retryOfMove?: RetrySpec;
+  /** Only while it is suspended, as beside a copy. */
+  work?: Work;
   /** It has Argo CD's annotation `ignore-healthcheck`, with any value. */
   hasHealthAnnotation?: true;
 }

@@ -10,7 +10,6 @@ import { deploysOf } from "../requests/deploys.ts";
 import { pausesOf } from "../suspend/suspension.ts";
 import type { HeldCronJob } from "./hold.ts";
 import { labelledUidOf } from "./reference.ts";
-import { cronJobRefTo } from "./rules.ts";
 import { isGoingBack } from "./takeover.ts";
 
 export interface LabelFacts {
@@ -48,7 +47,10 @@ const hasOutdatedRetry = (reference: LockedCronJob, cronJob: HeldCronJob): boole
   deploysOf(reference).hasOperatorsRetry === true;
 
 function creation(cronJob: HeldCronJob): LabelStep {
-  const spec = { cronJobRef: cronJobRefTo(cronJob), ...present({ retry: cronJob.retryOfMove }) };
+  const spec = {
+    cronJobRef: { name: cronJob.metadata.name },
+    ...present({ retry: cronJob.retryOfMove }),
+  };
   return { do: "create", spec };
 }
 

@@ -2,7 +2,11 @@
 import { DONE_UNTIL_ANNOTATION, MOVED_BACK_ANNOTATION } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
+import { isManual } from "../schedule/spec.ts";
 import { markIn, type Marked } from "../objects/move-mark.ts";
+
+/** What the way back leaves on a copy. */
+export const MOVED_BACK = { [DONE_UNTIL_ANNOTATION]: null, [MOVED_BACK_ANNOTATION]: "true" };
 
 /** A copy whose last move went back to its CronJob, or is on that way. A later move to it has the other mark. */
 export function isMovedBack({ metadata, spec }: LockedCronJob): boolean {
@@ -10,6 +14,18 @@ export function isMovedBack({ metadata, spec }: LockedCronJob): boolean {
     metadata.annotations ?? {};
   if (spec.cronJobRef !== undefined) return false;
   return mark === undefined ? back !== undefined : mark === "back";
+}
+
+/**
+ * Whether it leaves the runs to an active CronJob of its name: it was moved back, or it has started no scheduled run yet, and no move
+ * has handed the runs over. The runs of a predecessor do not count, because that may be a takeover that was given back.
+ */
+export function givesWay(object: LockedCronJob): boolean {
+  const { metadata, spec, status } = object;
+  if (isMovedBack(object)) return true;
+  if (spec.cronJobRef !== undefined || isManual(spec) || doneUntilOf(object) > 0) return false;
+  const last = status?.lastScheduleTime;
+  return last === undefined || parseTime(last) < parseTime(metadata.creationTimestamp);
 }
 
 /** A takeover that is given back, or a copy that is moved back. */

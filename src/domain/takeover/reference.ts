@@ -9,7 +9,7 @@ import type { JobView } from "../job/job.ts";
 import { present } from "../../base/present.ts";
 import type { Provided, Provider } from "../job/provider.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { isMovedBack } from "./move.ts";
+import { givesWay } from "./move.ts";
 import { statesPolicy, withStatedPolicy } from "../requests/deploys.ts";
 
 /** Until when the admission policy refuses the CronJob controller: see lease.ts. Both in ms. */
@@ -84,9 +84,13 @@ export function specWith(
   };
 }
 
-/** The status says that this copy starts no run, because it was moved back and its CronJob is active. */
+const GIVING_WAY: readonly unknown[] = [Reason.CronJobGivenBack, Reason.CronJobActive];
+
+/** The status says that it starts no scheduled run, because the CronJob of its name is active. */
 export const isHeldBack = (object: LockedCronJob): boolean =>
-  isMovedBack(object) && conditionOf(object, "Ready")?.reason === Reason.CronJobGivenBack;
+  GIVING_WAY.includes(conditionOf(object, "Ready")?.reason) &&
+  conditionOf(object, "Suspended")?.status === "True" &&
+  givesWay(object);
 
 /** For the command line and the page: with what the status says of its CronJob. Never write the result back. */
 export function withReference(object: LockedCronJob): Provided {

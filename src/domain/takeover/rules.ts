@@ -61,12 +61,6 @@ export function overridesPolicy(written: LockedCronJob, cronJob: CronJob | undef
 const namesVariables = (cronJob: CronJob | undefined): boolean =>
   cronJob !== undefined && variablesOf(cronJob.spec).length > 0;
 
-/** What `lockedcron migrate` and the label write. */
-export function cronJobRefTo(cronJob: CronJob): NonNullable<LockedCronJobSpec["cronJobRef"]> {
-  const { name } = cronJob.metadata;
-  return namesVariables(cronJob) ? { name } : { name, fallback: true };
-}
-
 /** The lasting rules that do not depend on the CronJob. */
 export function ruleOfSpec(spec: LockedCronJobSpec): string | undefined {
   const { lock = {}, concurrencyPolicy = "Forbid" } = spec;

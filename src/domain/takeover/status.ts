@@ -3,10 +3,19 @@ import { isSuspendedForGood } from "../suspend/suspension.ts";
 import { Reason } from "../../api/reasons.ts";
 import { isGuarded } from "./guard.ts";
 import { holdOf } from "./hold.ts";
-import type { MovedBack } from "./moved-back.ts";
-import { lastError, referenceOf, referenceTrouble, type Reference } from "./reference.ts";
+import type { GivingWay } from "./give-way.ts";
+import { isMovedBack } from "./move.ts";
+import { dueIn } from "../ledger/backlog.ts";
+import { isBehind } from "../objects/work.ts";
+import {
+  asWritten,
+  lastError,
+  referenceOf,
+  referenceTrouble,
+  type Reference,
+} from "./reference.ts";
 import { ownRuleOf } from "./rules.ts";
-import { isGoingBack } from "./takeover.ts";
+import { isCopy, isGoingBack } from "./takeover.ts";
 import { zoneRefusal } from "./zone.ts";
 import type { RunFacts } from "../status/overdue.ts";
 import type { Verdict } from "../status/verdict.ts";
@@ -57,23 +66,17 @@ function inOutage({ owner, ledger, clusterPause, now }: RunFacts): string {
 }
 
 /** @param twin the CronJob with the name of this LockedCronJob */
-export function twinVerdict(
-  { owner, ledger, now }: RunFacts,
-  twin: Reference | undefined,
-): Verdict | undefined {
-  const {
-    metadata: { name },
-    spec,
-    movedTo,
-    written,
-  }: MovedBack = owner;
-  if (movedTo !== undefined && written !== undefined) {
-    const message =
-      `no scheduled run starts, because this copy was moved back to CronJob ${name}, which is active. ` +
-      "Delete this LockedCronJob, and remove it from your manifests";
-    return { ok: false, reason: Reason.CronJobGivenBack, message };
+export function twinVerdict(facts: RunFacts, twin: Reference | undefined): Verdict | undefined {
+  const { owner, ledger, now } = facts;
+  const { metadata, spec, written }: GivingWay = owner;
+  const { name } = metadata;
+  if (spec.cronJobRef === undefined && written !== undefined) return givingWay(facts, twin);
+  if (twin?.cronJob === undefined) return undefined;
+  if (twin.cronJob.spec.suspend === true) {
+    const message = `CronJob ${name} has changed since it was copied, and the runs keep the old schedule and Job template. Make the same change in this LockedCronJob, and change the kind in your manifests`;
+    const isStale = isCopy(owner) && isBehind(owner, twin.cronJob);
+    return isStale ? { ok: false, reason: Reason.CronJobChanged, message } : undefined;
   }
-  if (twin?.cronJob === undefined || twin.cronJob.spec.suspend === true) return undefined;
   if (spec.cronJobRef !== undefined) {
     if (spec.cronJobRef.name === name || twin.holder !== undefined) return undefined;
     const message = `the Jobs of CronJob ${name} get the same names as these, so a run of either can be lost. Give this LockedCronJob another name, or suspend that CronJob`;
@@ -86,4 +89,24 @@ export function twinVerdict(
     : "a run can start twice";
   const message = `CronJob ${name} is not suspended, so ${risk}. If a tool deploys it, use spec.cronJobRef`;
   return { ok: false, reason: Reason.CronJobActive, message };
+}
+
+function givingWay(facts: RunFacts, twin: Reference | undefined): Verdict | undefined {
+  const { owner, ledger, schedule, now } = facts;
+  const { name } = owner.metadata;
+  if (isMovedBack(owner)) {
+    const message =
+      `no scheduled run starts, because this copy was moved back to CronJob ${name}, which is active. ` +
+      "Delete this LockedCronJob, and remove it from your manifests";
+    return { ok: false, reason: Reason.CronJobGivenBack, message };
+  }
+  if (isSuspendedForGood(asWritten(owner), now, ledger)) return undefined;
+  if (twin?.cronJob?.spec.suspend !== true) {
+    const message = `no scheduled run starts while CronJob ${name} is active, because both would do it. Suspend or delete that CronJob. If the two do different work, give this LockedCronJob another name`;
+    return { ok: false, reason: Reason.CronJobActive, message };
+  }
+  // A backup may go on for hours after its CronJob was suspended, and that is no trouble until a run is due.
+  const isDue = ledger !== undefined && schedule.ok && dueIn(ledger, schedule.schedule, now);
+  const message = `a run is due, and waits for the last Job of CronJob ${name}`;
+  return isDue ? { ok: false, reason: Reason.CronJobActive, message } : undefined;
 }

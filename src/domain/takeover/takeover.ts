@@ -6,6 +6,7 @@ import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
+import { endMove } from "./cut-short.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
 import { holdIn, lastTimeOf, openAfter, SETTLE_MS, timeUpTo, type Hold } from "./hold.ts";
 import { fallsBack, keep, statusStep } from "./keep.ts";
@@ -42,7 +43,7 @@ export function decideTakeover(f: TakeoverFacts): TakeoverStep {
   const release = cronJob && hold && hold.uid !== "" ? releaseOf(f, cronJob, hold) : undefined;
   if (release !== undefined) return release;
   const wake = hold?.uid === "" ? ({ do: "wake", by: hold.by } as const) : undefined;
-  if (takeover === undefined) return take(f) ?? wake ?? IDLE;
+  if (takeover === undefined) return take(f) ?? wake ?? endMove(f) ?? IDLE;
   const { holder: by = "" } = takeover.spec;
   const owner = f.users.find(({ metadata }) => metadata.name === by);
   const isOwned = takeover.metadata.ownerReferences?.[0]?.uid === owner?.metadata.uid;

@@ -46,6 +46,8 @@ export interface ReflectorOptions<T extends KubeObject>
   clock?: Clock;
   timers?: Timers;
   random?: () => number;
+  /** An installation may lack the right for good, so a refusal is tried again ever more slowly. */
+  mayBeForbidden?: boolean;
   /** Called when the store has all objects of this version. What another cache still has from before is deleted. */
   onAll?: (all: ReadonlyMap<string, T>, resourceVersion: string) => void;
   /** Called after each failure, and after the first success that follows. The normal end of a watch is no failure. */
@@ -72,6 +74,7 @@ const ALL_SENT = "k8s.io/initial-events-end";
 /** For each page, and for the start of a watch that begins with all objects. */
 const LIST_TIMEOUT_MS = 15_000;
 const BACKOFF = { baseMs: 200, maxMs: 5000 };
+const REFUSED_BACKOFF = { ...BACKOFF, maxMs: 300_000 };
 /** A watch that the server ends sooner, without an event, is a failure. Otherwise we would open one after the other. */
 const SHORT_WATCH_MS = 1000;
 /** Only a watch that lasted this long, or delivered something, ends the back-off. An open watch alone proves little. */
@@ -132,7 +135,9 @@ export function createReflector<T extends KubeObject>(options: ReflectorOptions<
         if (isExpired(error) && isRenewal) continue;
         state.isInDoubt = options.rewound !== undefined;
         reportFailure(state, error);
-        await pause(retryDelayMs(error, state.failures, BACKOFF, state.random), timers, signal);
+        const isRefused = options.mayBeForbidden === true && hasReason(error, "Forbidden");
+        const backoff = isRefused ? REFUSED_BACKOFF : BACKOFF;
+        await pause(retryDelayMs(error, state.failures, backoff, state.random), timers, signal);
       }
     }
   }

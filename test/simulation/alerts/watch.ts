@@ -9,7 +9,7 @@ export interface Watched extends World {
   listed(): Promise<string | undefined>;
 }
 
-function watch(w: World): Watched {
+export function watch<W extends World>(w: W): W & Watched {
   const fired: { name: string; from: string; to?: string }[] = [];
   function scrape(): void {
     const clock = new Date(w.stage.time.now).toISOString().slice(11, 16);

@@ -48,16 +48,13 @@ describe("during an outage", () => {
   );
 });
 
-it.each([
-  [jobTemplate, { name: "bill", fallback: true }],
-  [DATED, { name: "bill" }],
-])("migrate turns fallback on only for a template without variables", (template, cronJobRef) =>
+it("after migrate, a run that is due in an outage waits for the operator", () =>
   withSite(async (s) => {
-    s.deploy({ jobTemplate: template });
+    s.deploy({});
     await s.ask("migrate bill --by reference");
-    expect(s.get("bill").spec).toEqual({ cronJobRef });
-  }),
-);
+    await outage(s);
+    expect(s.runs).toEqual(["12:01 operator", "12:02 operator", "12:03 operator"]);
+  }));
 
 describe("Forbid in a reference", () => {
   const FORBID = { concurrencyPolicy: "Forbid" };
@@ -185,7 +182,7 @@ describe("a copy that was moved back", () => {
       expect(s.runs).toEqual([...SO_FAR, "12:04 cronjob", "12:05 cronjob"]);
       expect(s.says("Degraded")).toMatchObject({ reason: "CronJobGivenBack" });
       expect(await s.ask("status bill -o short")).toContain("was moved back");
-      expect(await s.ask("resume bill")).toContain("was moved back");
+      expect(await s.ask("resume bill")).toContain("the CronJob of its name is active");
       expect(await s.ask("list")).toMatch(/suspended +CronJobGivenBack/);
     }),
   );

@@ -160,6 +160,7 @@ it("fallback starts a run during an outage beside the retry, which then repeats 
     s.pods("bill", { fails: true });
     s.deploy({ jobTemplate: PLAIN });
     await s.ask("migrate bill --by reference");
+    s.edit("bill", { cronJobRef: { fallback: true } });
     await s.until("12:01:05");
     s.pods("bill", { fails: false });
     await s.withoutOperator(() => s.until("12:02:35"));
@@ -210,7 +211,7 @@ describe("the label", () => {
       await label(s, ONCE);
       s.editCronJob({ jobTemplate: { spec: { backoffLimit: null } } });
       await s.wait();
-      expect(s.get("bill").spec).toEqual({ cronJobRef: { name: "bill", fallback: true } });
+      expect(s.get("bill").spec).toEqual({ cronJobRef: { name: "bill" } });
     }));
 
   it("gives the CronJob back as it was", () =>

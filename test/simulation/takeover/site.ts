@@ -12,6 +12,7 @@ function siteOf(w: World) {
   w.api.on<Job>("jobs", ({ before, after }) => {
     if (before !== undefined || after === undefined) return;
     const { labels = {}, annotations = {} } = after.metadata;
+    if (annotations[SCHEDULED] === undefined) return;
     const by = labels["lockedcron.io/name"] === undefined ? "cronjob" : "operator";
     runs.push(`${new Date(annotations[SCHEDULED]!).toISOString().slice(11, 16)} ${by}`);
   });
@@ -38,8 +39,15 @@ function siteOf(w: World) {
 
 export type Site = ReturnType<typeof siteOf>;
 
-export const withSite = (play: (site: Site) => Promise<unknown>): Promise<void> =>
-  withJobs({}, (w) => {
-    startCronController(w.stage, { lagMs: 3, hasPolicy: true });
-    return play(siteOf(w));
-  });
+export const withSite = (
+  play: (site: Site) => Promise<unknown>,
+  options?: Parameters<typeof withJobs>[2],
+): Promise<void> =>
+  withJobs(
+    {},
+    (w) => {
+      startCronController(w.stage, { lagMs: 3, hasPolicy: true });
+      return play(siteOf(w));
+    },
+    options,
+  );

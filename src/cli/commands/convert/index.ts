@@ -14,7 +14,7 @@ const UNSCANNED = `note: scanners and admission policies that match the kind Cro
 
 export const convert: CommandSpec = {
   example: "lockedcron convert cronjob.yaml > lockedcronjob.yaml",
-  details: `Prints the manifests with each CronJob replaced by a LockedCronJob. All other text stays as it is, with its comments. Fields that the cluster added, such as status and uid, are removed. Standard error lists the runs that change because the kinds treat clock changes differently. It also names each CronJob that was passed over.
+  details: `Prints the manifests with each CronJob replaced by a LockedCronJob. All other text stays as it is, with its comments. Fields that the cluster added, such as status and uid, are removed. Standard error lists the runs that change because the kinds treat clock changes differently. It also names each CronJob that was passed over. A converted job starts no scheduled run until its CronJob is deleted, suspended or migrated.
 
 A CronJob whose template relies on Kubernetes' six retries gets ${RETRY_LINE} in their place, unless it names its date or period. Standard error names both cases.
 

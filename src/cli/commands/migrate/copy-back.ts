@@ -4,12 +4,12 @@ import type { LockedCronJob } from "../../../api/types.ts";
 import { isSuspendedForGood, suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { clustersText, runners } from "../../../client/advice/fleet.ts";
-import { doneUntilOf, isMovedBack } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, givesWay, isMovedBack, MOVED_BACK } from "../../../domain/takeover/move.ts";
 import { isUnderWay, markIn, markOf } from "../../../domain/objects/move-mark.ts";
 import { cronJobs, ledgers, lockedCronJobs } from "../../cluster/cluster.ts";
 import { lostVariables } from "../convert/fields.ts";
 import { lostOpenTimes, lostTimes } from "./consent.ts";
-import { asOther, createFrom, handOver, MOVED_BACK, startAgain, unmark } from "./hand-over.ts";
+import { asOther, createFrom, handOver, startAgain, unmark } from "./hand-over.ts";
 import { edit, resumeCronJob } from "./managers.ts";
 import { ownerOf } from "./owner.ts";
 import { activeRunsOf, decidedUntil, haveEnded, isSuspended, may } from "./state.ts";
@@ -35,7 +35,7 @@ export async function copyBack(move: Move, { cronJob, locked: found }: Pair): Pr
     return isMovedBack(locked) && locked.spec.suspend === true ? [] : [keepBack(move)];
   }
   // The CronJob may have a newer template by now.
-  if (cronJob !== undefined && cronJob.spec.suspend !== true && isMovedBack(locked))
+  if (cronJob !== undefined && cronJob.spec.suspend !== true && givesWay(locked))
     return [keepBack(move)];
   const isActive = suspensionOf(locked, move.io.now()) === undefined || isUnderWay(locked);
   const others = runners(locked);
@@ -67,7 +67,6 @@ function wholeMove(
       // ORDER: people see what a CronJob cannot do before anything changes.
       notes: [...times.map(({ message }) => message), ...native.notes],
       lost: [...times, ...native.lost],
-      stopsRuns: true,
       check: () => mayHandBack(move),
       async act() {
         // ORDER: from the mark on, nothing refuses the Jobs of the CronJob. It may be active, or a deploy may resume it.
@@ -111,6 +110,11 @@ function wholeMove(
         : `Leave CronJob ${name} suspended, like the LockedCronJob.`,
       effect: isActive ? "start it" : "leave it suspended",
       async act() {
+        if (isActive && !isUnderWay(await sourceNow())) {
+          throw new Error(
+            `this command was silent for a minute, so the operator has started LockedCronJob ${name} again. Repeat it`,
+          );
+        }
         // ORDER: without its last time, the CronJob would repeat the last run as soon as it is resumed.
         await continueAfter(move, await decidedUntil(move));
         await handOver(move, await sourceNow(), cronJobs, { suspend: true });
@@ -121,7 +125,7 @@ function wholeMove(
   ];
 }
 
-/** A deploy has resumed the copy, or it has no mark: a person has moved it back by hand. */
+/** A deploy has resumed the copy, it has never run, or a person has moved it back by hand. */
 const keepBack = (move: Move): Step => ({
   text: `CronJob ${move.name} is active, and stays as it is. Suspend LockedCronJob ${move.name}, and mark it as moved back.`,
   effect: "mark the LockedCronJob as moved back",

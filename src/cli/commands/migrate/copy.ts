@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { DONE_UNTIL_ANNOTATION } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
-import { rfc3339 } from "../../../base/text.ts";
-import { doneUntilOf, isMovedBack } from "../../../domain/takeover/move.ts";
+import { parseTime, rfc3339 } from "../../../base/text.ts";
+import { doneUntilOf, givesWay, isMovedBack } from "../../../domain/takeover/move.ts";
 import { isUnderWay, markIn, markOf } from "../../../domain/objects/move-mark.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
@@ -12,7 +12,6 @@ import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
 import { noteOnExisting, noteOnNew } from "../convert/retries.ts";
 import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
 import { edit } from "./managers.ts";
-import { ownerOf } from "./owner.ts";
 import {
   activeJobsOf,
   haveEnded,
@@ -53,7 +52,11 @@ export async function copy(move: Move, { cronJob: found, locked }: Pair): Promis
   const runs = locked !== undefined && !isSuspendedForGood(locked, move.io.now()) && !standsBack;
   const hasMoved = locked !== undefined && doneUntilOf(locked) > 0;
   if (isStopped && (runs || hasMoved)) return isUnderWay(cronJob) ? [unmark(move, cronJobs)] : [];
-  if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, cronJob, locked)];
+  if (hasMoved && (runs || (await isRefused(move)))) return [suspendAgain(move, locked)];
+  if (runs && givesWay(locked)) {
+    refuseOtherZone(cronJob);
+    return [leaveTo(move, cronJob, locked)];
+  }
   if (runs) {
     throw new Error(
       `both CronJob ${name} and LockedCronJob ${name} start runs in namespace ${namespace}. To move to the LockedCronJob, run ${commandFor(move, "suspend")}, and repeat this command`,
@@ -95,7 +98,7 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
           ? `Create LockedCronJob ${name} from the CronJob. It is suspended at first.`
           : `Use LockedCronJob ${name}, which exists and is suspended.`,
       effect: existing === undefined ? "create a LockedCronJob" : "update the LockedCronJob",
-      notes: [...deployWarning(move, cronJob), ...notes],
+      notes,
       retries,
       async check() {
         await may(move, [...(existing ? [] : ["create"]), "patch", "update"], lockedCronJobs);
@@ -115,6 +118,9 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
         const spec = { suspend: true, suspendUntil: null };
         await edit(move, lockedCronJobs, { metadata: { annotations }, spec });
         await isSuspended(move);
+        // ORDER: before the CronJob stops. If this command ends there, the operator starts the LockedCronJob as it is.
+        if (existing !== undefined && isActive)
+          await handOver(move, cronJob, lockedCronJobs, { suspend: true, doneUntil: "over" });
         // The spec holds it now. Any other pause has a reason of its own, and stays.
         const ends = pauses.filter(isForMove).flatMap(({ id }) => id ?? []);
         if (existing !== undefined && ends.length > 0)
@@ -129,13 +135,8 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
     {
       text: `Suspend CronJob ${name}, and wait until its last run has ended.`,
       effect: isActive ? "suspend the CronJob" : "leave both suspended",
-      stopsRuns: true,
       check: () => may(move, ["patch"], cronJobs),
-      async act() {
-        await edit(move, cronJobs, { metadata: { annotations }, spec: { suspend: true } });
-        await sleep(SETTLE_MS);
-        await haveEnded(move, () => activeJobsOf(move, cronJob));
-      },
+      act: () => stopCronJob(move, cronJob, annotations),
     },
     {
       text: isActive
@@ -151,27 +152,41 @@ function wholeMove(move: Move, cronJob: CronJob, existing: LockedCronJob | undef
   ];
 }
 
-function deployWarning({ namespace, name }: Move, cronJob: CronJob): string[] {
-  const owner = ownerOf(cronJob);
-  if (owner === undefined) return [];
-  return [
-    `Warning: ${owner} owns CronJob ${name}. Its next deploy does not change the copy, so runs keep the old image.`,
-    "A deploy may also resume the CronJob, which shows as a problem. After an uninstall, the copy keeps running.",
-    `Change the kind in your manifests, or take the CronJob over instead: ${commandFor({ namespace, name }, "migrate", "--by", "reference")}`,
-  ];
+/** Its manifest was applied beside the CronJob, and may be newer. The operator starts it as soon as the CronJob is at rest. */
+function leaveTo(move: Move, cronJob: CronJob, locked: LockedCronJob): Step {
+  const { name } = move;
+  return {
+    text: `Suspend CronJob ${name}, and wait until its last run has ended. LockedCronJob ${name} continues after that run, with its own schedule and Job template.`,
+    effect: "suspend the CronJob",
+    async check() {
+      await may(move, ["patch"], cronJobs);
+      await may(move, ["patch"], lockedCronJobs);
+    },
+    async act() {
+      await failIfRefused(move, await move.client.get(lockedCronJobs, move), false);
+      await stopCronJob(move, cronJob, {});
+      // With this time it is a copy, whose CronJob the operator guards. Its schedule may be another one, and counts from its creation.
+      const last = Math.max(await lastTimeOf(move), parseTime(locked.metadata.creationTimestamp));
+      const annotations = { [DONE_UNTIL_ANNOTATION]: rfc3339(last) };
+      await edit(move, lockedCronJobs, { metadata: { annotations } });
+    },
+  };
+}
+
+async function stopCronJob(move: Move, cronJob: CronJob, annotations: object): Promise<void> {
+  await edit(move, cronJobs, { metadata: { annotations }, spec: { suspend: true } });
+  await sleep(SETTLE_MS);
+  await haveEnded(move, () => activeJobsOf(move, cronJob));
 }
 
 /** A deploy or a person has resumed the CronJob after the move. */
-function suspendAgain(move: Move, cronJob: CronJob, locked: LockedCronJob): Step {
+function suspendAgain(move: Move, locked: LockedCronJob): Step {
   const { name } = move;
   const stays = `LockedCronJob ${name} stays suspended. To start it: ${commandFor(move, "resume")}`;
   return {
     text: `CronJob ${name} is active again. Suspend it. The LockedCronJob keeps its own schedule and Job template.`,
     effect: "suspend the CronJob again",
-    notes: [
-      ...deployWarning(move, cronJob),
-      ...(isSuspendedForGood(locked, move.io.now()) ? [stays] : []),
-    ],
+    notes: isSuspendedForGood(locked, move.io.now()) ? [stays] : [],
     check: () => may(move, ["patch"], cronJobs),
     async act() {
       await edit(move, cronJobs, { metadata: { annotations: UNMARKED }, spec: { suspend: true } });

@@ -1,5 +1,6 @@
 /** The writes that both directions of a copy have. */
 import { DONE_UNTIL_ANNOTATION, KIND, MOVED_BACK_ANNOTATION } from "../../../api/names.ts";
+import { MOVED_BACK } from "../../../domain/takeover/move.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
 import { retryConflicts } from "../../../client/cluster/ask.ts";
 import { FIELD_MANAGER } from "../../cluster/cluster.ts";
@@ -10,8 +11,6 @@ import type { Move, Step } from "./state.ts";
 import { commandFor } from "../../../client/text/reader.ts";
 
 export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
-/** What the way back leaves on a copy. */
-export const MOVED_BACK = { ...UNMARKED, [MOVED_BACK_ANNOTATION]: "true" };
 
 /** An object of the cluster as the other kind, and what people should know about it. */
 export function asOther(

@@ -16,14 +16,11 @@ import { select, type Subject } from "./select.ts";
 import type { Move, Step } from "./state.ts";
 import { ALL_NAMESPACES, CLUSTER, SELECTOR } from "../../framework/flags.ts";
 
-const UNTIL_THE_END =
-  "Do not stop this command. If it stops, repeat it: until it is done, no run starts.";
-
 export const migrate: CommandSpec = {
   example: "lockedcron migrate --all --namespace team --dry-run",
-  details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No run starts twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. So it does if the CronJob has no timeZone, and its last run does not fit its schedule in UTC. If you stop the command, repeat it with the same flags.
+  details: `Creates a LockedCronJob with the name of the CronJob, which continues after the last run of the CronJob. No run starts twice. If the API server refuses a dry run of the Job, the command fails and the CronJob continues. So it does if the CronJob has no timeZone, and its last run does not fit its schedule in UTC. If the command is cut short, one of the two goes on, and you can repeat it.
 
-By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. While the operator is down, the CronJob controller may start the runs without a lock; see docs/migrate.md. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
+By reference, the LockedCronJob only names the CronJob. Helm and other tools keep changing the CronJob. By copy, the LockedCronJob gets the schedule and the Job template, and the CronJob stays, suspended. No run starts while the command is copying.
 
 If the template relies on Kubernetes' six retries, a new LockedCronJob gets ${RETRY_LINE} in their place, unless the template names its date or period. A LockedCronJob that exists gets none. Each dry run names the retry that is written, or the retries that are lost.
 
@@ -37,7 +34,7 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
       value: "WAY",
       help: "Refer to the CronJob, or copy it.",
       oneOf: ["reference", "copy"],
-      fallback: "copy; without NAME, reference for each CronJob that a tool owns",
+      fallback: "reference if a tool such as Helm owns the CronJob, and otherwise copy",
     },
     { name: "back", help: "Move from the LockedCronJob to the CronJob." },
     {
@@ -70,7 +67,6 @@ With --all, --all-namespaces or --selector, a failure does not stop the others, 
     const wish = {
       isBack,
       by: values.by as Way | undefined,
-      followsOwner: name === undefined,
       isConfirmed: switches.has("yes"),
     };
     const found = await select(client, { namespace, name, labelSelector, isBack, isTrial });
@@ -120,9 +116,8 @@ async function moveOne({ io }: Move, steps: readonly Step[], ifNone: string): Pr
   return 0;
 }
 
-function textOf({ text, notes = [], stopsRuns }: Step, index: number): string {
-  const all = stopsRuns ? [...notes, UNTIL_THE_END] : notes;
-  return [`${index + 1}. ${text}\n`, ...all.map((note) => `   ${note}\n`)].join("");
+function textOf({ text, notes = [] }: Step, index: number): string {
+  return [`${index + 1}. ${text}\n`, ...notes.map((note) => `   ${note}\n`)].join("");
 }
 
 function problems({ operands, values, switches }: Call): Mistake[] {

@@ -31,11 +31,6 @@ export async function printManifests(
         if (retries !== undefined && retries.isInManifest !== true)
           io.error(`${keyOf(namespace, name)}: ${retries.text}\n`);
       }
-      if (wayOf(subject, wish) === "copy" && steps.some(({ stopsRuns }) => stopsRuns)) {
-        io.error(
-          `${keyOf(namespace, name)}: move it before you apply this copy. Otherwise both start runs.\n`,
-        );
-      }
     } catch (error) {
       io.error(`${keyOf(namespace, name)}: ${explain(error)}\n`);
       code = 1;

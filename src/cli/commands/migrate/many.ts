@@ -12,7 +12,7 @@ import { risksOf } from "./risks.ts";
 import { readAgain, type Found, type Subject } from "./select.ts";
 import type { Step } from "./state.ts";
 
-/** A move waits most of the time. But an interruption leaves so many copies without runs. */
+/** A move waits most of the time. */
 const AT_ONCE = 100;
 
 /** The results are in the order of the subjects. */
@@ -42,9 +42,7 @@ export async function moveMany(
   let ended = 0;
   let hasRemoved = false;
   const counter = (): string => `[${++ended}/${subjects.length}]`;
-  await io.out(
-    `Moving ${subjects.length}. If this command stops, repeat it: a job that is half moved may start no runs.\n`,
-  );
+  await io.out(`Moving ${subjects.length}.\n`);
   const outcomes = await each(subjects, async (listed): Promise<Outcome> => {
     const { namespace, name } = listed;
     const key = keyOf(namespace, name);

@@ -3,7 +3,7 @@ import { keyOf, MAX_NAME_LENGTH } from "../../../api/names.ts";
 import type { CronJob } from "../../../api/cron-job.ts";
 import { parseSpec } from "../../../domain/schedule/index.ts";
 import { messageOf } from "../../../base/text.ts";
-import { doneUntilOf } from "../../../domain/takeover/move.ts";
+import { doneUntilOf, isMovedBack } from "../../../domain/takeover/move.ts";
 import { isUnderWay } from "../../../domain/objects/move-mark.ts";
 import { hasReason } from "../../../kube/errors.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -21,21 +21,19 @@ export type Way = "reference" | "copy";
 /** What the flags ask for. */
 export interface Wish {
   isBack: boolean;
+  /** Default: a reference for what a tool owns. */
   by?: Way | undefined;
-  /** Without `by`: a reference for what a tool owns. */
-  followsOwner?: boolean;
   /** --yes */
   isConfirmed?: boolean;
 }
 
-export function wayOf({ cronJob, locked }: Pair, { isBack, by, followsOwner }: Wish): Way {
+export function wayOf({ cronJob, locked }: Pair, { isBack, by }: Wish): Way {
   if (by !== undefined) return by;
   if (referenceIn(locked) !== undefined) return "reference";
-  if (isBack || followsOwner !== true || cronJob === undefined) return "copy";
-  // A copy that has begun stays one.
-  const isCopy =
-    locked !== undefined &&
-    (isUnderWay(locked) || doneUntilOf(locked) > 0 || locked.spec.suspend !== true);
+  if (isBack || cronJob === undefined) return "copy";
+  // A LockedCronJob with its own template is a copy, unless it is only left from the way back.
+  const isLeftOver = locked?.spec.suspend === true && isMovedBack(locked) && !isUnderWay(locked);
+  const isCopy = locked !== undefined && !isLeftOver;
   return isCopy || ownerOf(cronJob) === undefined ? "copy" : "reference";
 }
 

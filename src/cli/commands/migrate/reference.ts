@@ -10,7 +10,7 @@ import { suspensionOf } from "../../../domain/suspend/suspension.ts";
 import { isUnderWay, markOf } from "../../../domain/objects/move-mark.ts";
 import { labelledUidOf } from "../../../domain/takeover/reference.ts";
 import { retryOfMove } from "../../../domain/takeover/retry.ts";
-import { cronJobRefTo, overridesPolicy } from "../../../domain/takeover/rules.ts";
+import { overridesPolicy } from "../../../domain/takeover/rules.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import type { KubeObject } from "../../../kube/index.ts";
 import { cronJobs, FIELD_MANAGER, lockedCronJobs } from "../../cluster/cluster.ts";
@@ -47,7 +47,7 @@ export function referenceTo(cronJob: CronJob): KubeObject & { spec: object } {
     apiVersion: API_VERSION,
     kind: KIND,
     metadata,
-    spec: { cronJobRef: cronJobRefTo(cronJob), ...present({ retry: retryOfMove(cronJob.spec) }) },
+    spec: { cronJobRef: { name }, ...present({ retry: retryOfMove(cronJob.spec) }) },
   };
 }
 
@@ -63,17 +63,11 @@ export function refer(move: Move, cronJob: CronJob): Step[] {
     cronJob.spec.suspend === true
       ? [`CronJob ${name} is suspended. No run starts until you resume it.`]
       : [];
-  const waits =
-    cronJobRefTo(cronJob).fallback === true
-      ? []
-      : [
-          "Its template names a LOCKEDCRON_ variable, so it gets no fallback: while the operator is down, its runs wait.",
-        ];
   return [
     {
       text: `Create LockedCronJob ${name}, which refers to the CronJob. The spec of the CronJob stays as it is.`,
       effect: "create a LockedCronJob",
-      notes: [...stays, ...waits, ...asOther(cronJob, io.now()).notes],
+      notes: [...stays, ...asOther(cronJob, io.now()).notes],
       retries: noteOnNew(cronJob.spec),
       async check() {
         await may(move, ["create", "patch"], lockedCronJobs);

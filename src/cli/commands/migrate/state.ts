@@ -36,8 +36,6 @@ export interface Step {
   lost?: readonly Loss[];
   /** What becomes of Kubernetes' retries. The notes say it, too. */
   retries?: RetryNote | undefined;
-  /** Until a later step, neither of the two objects starts runs. */
-  stopsRuns?: true;
   /** Throws what would keep the move from ending. All checks come before the first act, and change nothing. */
   check?(): Promise<unknown>;
   /** Only for --dry-run: throws what the operator would probably find. */

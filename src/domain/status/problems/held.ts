@@ -3,6 +3,7 @@ import { ProblemReason } from "../../../api/problem-reasons.ts";
 import { ConditionType, Reason } from "../../../api/reasons.ts";
 import type { Condition, LockedCronJob } from "../../../api/types.ts";
 import { parseTime } from "../../../base/text.ts";
+import type { Provided } from "../../job/provider.ts";
 import { conditionOf, healthOf } from "../../objects/conditions.ts";
 import { isUnderWay } from "../../objects/move-mark.ts";
 import { isStopped } from "../../suspend/pause.ts";
@@ -101,8 +102,10 @@ function degraded(
   dueSince: number | undefined,
 ): Candidate {
   if (dueSince !== undefined) return late(found, dueSince, OVERDUE_MS);
-  // People suspend a job to mend it.
-  return isStopped(object, object.status, now) ? found : { ...notReady(found), mayPass: true };
+  // People suspend a job to mend it. A job that the CronJob of its name suspends waits for them.
+  const { written = object.spec }: Provided = object;
+  const own = found.reason === Reason.CronJobActive ? { ...object, spec: written } : object;
+  return isStopped(own, object.status, now) ? found : { ...notReady(found), mayPass: true };
 }
 
 /** The upstream job's next success has ended its alert, and the run of this job still waits for the failed one. */
