@@ -24,8 +24,9 @@ export function givesWay(object: LockedCronJob): boolean {
   const { metadata, spec, status } = object;
   if (isMovedBack(object)) return true;
   if (spec.cronJobRef !== undefined || isManual(spec) || doneUntilOf(object) > 0) return false;
+  // Both are in UTC, and this is asked at each read of a job.
   const last = status?.lastScheduleTime;
-  return last === undefined || parseTime(last) < parseTime(metadata.creationTimestamp);
+  return last === undefined || last < (metadata.creationTimestamp ?? "");
 }
 
 /** A takeover that is given back, or a copy that is moved back. */
