@@ -100,12 +100,8 @@ const NAMESAKE: TakeoverStep[] = [
   { do: "namesake", at: 500 },
   { do: "deploy", ...at(0, 20) },
 ];
-const NO_WATCH = {
-  "get cronjobs": 1,
-  "watch cronjobs": 0,
-  "watch takeovers": 0,
-  "watch jobs !lockedcron.io/name": 0,
-};
+/** A first run reads no CronJob, and the Jobs of others are not watched. */
+const NO_WATCH = { "get cronjobs": 0, "watch jobs !lockedcron.io/name": 0 };
 const YEARLY = { cronJob: { schedule: "0 0 1 1 *" } };
 const TWIN = { runs: [], ready: "CronJobActive" };
 

@@ -93,7 +93,7 @@ export function createClient(
   ): Promise<never> {
     const { promise, resolve, reject } = Promise.withResolvers<never>();
     count(`${verb} ${plural}`);
-    // The search for twins draws no random number. So each rare plan stays the history that it was kept for.
+    // A read of CronJobs draws no random number. So each rare plan stays the history that it was kept for.
     const wayMs = verb === "get" && plural === "cronjobs" ? () => WATCH_MS : randomWayMs;
     const timeoutMs = how.timeoutMs ?? way.timeoutMs;
     const timeOut = (): void => {
@@ -155,6 +155,8 @@ export function createClient(
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     const { objects, changes, listeners } = api.table(type.plural);
     count(`watch ${type.plural} ${request.labelSelector ?? ""}`.trim());
+    // As for a read of CronJobs. The reflector has just drawn the length of this watch.
+    if (type.plural === "cronjobs") stage.giveBack();
     const matches = matchOfWatch(request);
     let isOpen = true;
     let lastAt = 0;

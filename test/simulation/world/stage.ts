@@ -27,10 +27,16 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     return undefined;
   }
 
+  const draw = mulberry32(seed + index);
+  const givenBack: number[] = [];
+  let last = 0;
+
   const stage = {
     time,
     api: createApiServer(time, (plural) => plural !== "jobs" || !fault("jobUpdatesFail"), index),
-    random: mulberry32(seed + index),
+    random: (): number => (last = givenBack.pop() ?? draw()),
+    /** The next random number is the last one again. */
+    giveBack: (): void => void givenBack.push(last),
     /** @returns how to end it */
     disturb(one: Ongoing): () => void {
       disturbances.add(one);
