@@ -1,5 +1,6 @@
 /** When the alerts fire, by Prometheus' own tests of rules. */
 import { expect, test } from "vitest";
+import { parse, stringify } from "yaml";
 import { JOB_GAUGES } from "../../src/domain/status/job-gauges.ts";
 import { JOB_ALERTS } from "../../src/domain/status/problems/problem.ts";
 import { PLAIN_RULES } from "../telemetry/queries.ts";
@@ -190,6 +191,42 @@ test.each(ROWS)("%s", async (...row) => {
   ofAllRows ??= complaintOf([PLAIN_RULES], ROWS.map(caseOf));
   const { series, asked } = caseOf(row);
   expect((await ofAllRows) && (await evaluated(series, asked))).toBeUndefined();
+});
+
+/** As the Prometheus operator's enforcedNamespaceLabel: each selector and each result gets the namespace of the rule. */
+function enforced(text: string): string {
+  const own = 'namespace="lockedcron-system"';
+  const { groups } = parse(text);
+  for (const rule of groups.flatMap((group: { rules: object[] }) => group.rules)) {
+    rule.labels = { ...rule.labels, namespace: "lockedcron-system" };
+    rule.expr = rule.expr
+      .replaceAll(/(?<![\w"])(?:lockedcron_|process_)[\w:]+(?![\w:{])/g, "$&{}")
+      .replaceAll(/\{(?!\d)/g, `{${own},`);
+  }
+  return stringify({ groups });
+}
+
+test("where OpenShift enforces the namespace of the rules, the same alerts fire, and name the namespace of their job", async () => {
+  const deleted: Row = [
+    "the only replica has a wrong clock, and still reports a deleted job",
+    {
+      ...RUNNING,
+      [`lockedcron_clock_skew_seconds{${POD}}`]: "45x9",
+      [JOB("alert_deleted_timestamp_seconds")]: "0x9",
+    },
+    4,
+    ["LockedCronJobDeleted", "LockedCronNoReplica"],
+  ];
+  const routed: Case = {
+    series: { ...RUNNING, [ALERT("Failed")]: "0x9" },
+    asked: {
+      expr: "count by (namespace, job_namespace) (ALERTS)",
+      eval_time: "1m",
+      exp_samples: [{ labels: '{namespace="lockedcron-system",job_namespace="team"}', value: 1 }],
+    },
+  };
+  const rows = variants(ROWS, (_, index) => index === ROWS.length - 1).concat([deleted]);
+  expect(await complaintOf([enforced(PLAIN_RULES)], [...rows.map(caseOf), routed])).toBeUndefined();
 });
 
 test("labels of the LockedCronJob decide the severity and the receiver", async () => {

@@ -108,6 +108,31 @@ it.each<[object, string]>([
   });
 });
 
+const RESERVED = "openshift.io/cluster-monitoring";
+const OF_PLATFORM = { matchLabels: { [RESERVED]: "true" } };
+const PLATFORM = withRules(
+  { ruleNamespaceSelector: OF_PLATFORM, serviceMonitorNamespaceSelector: OF_PLATFORM },
+  "openshift-monitoring",
+);
+
+it("on OpenShift, the check advises user workload monitoring, and never the label of the platform", async () => {
+  const { code, said } = await check(PLATFORM);
+  expect(code).toBe(1);
+  expect(said).toContain("enableUserWorkload: true");
+  expect(said).not.toContain(RESERVED);
+  const forUsers = (spec: object): Instance[] => [
+    ...PLATFORM,
+    ...withRules(spec, "openshift-user-workload-monitoring"),
+  ];
+  expect(await check(forUsers({ enforcedNamespaceLabel: "namespace" }))).toEqual({
+    code: 0,
+    said: expect.stringMatching(/^ok {4}alerts: .*route the alerts of jobs by job_namespace$/m),
+  });
+  const excluded = await check(forUsers({ ruleNamespaceSelector: needs("tier", "DoesNotExist") }));
+  expect(excluded.said).toContain("remove the label tier");
+  expect(excluded.said).not.toMatch(/enableUserWorkload|cluster-monitoring/);
+});
+
 it("one selected monitor is enough, and an object that the chart has left out needs no selector", async () => {
   const pods: Instance[] = [["Prometheus", "cron", { podMonitorSelector: {} }]];
   expect((await check(pods, { ServiceMonitor: {}, PodMonitor: {} })).code).toBe(0);

@@ -100,11 +100,12 @@ groups:
   - name: lockedcronjobs
     rules:
       # While no replica runs, the alerts stay as they were. Otherwise each would be resolved, and would wake someone again afterwards.
+      # `or` names its labels, because OpenShift adds `namespace` to the recorded series, and a series on both sides would fail the rule.
       - record: lockedcron_job:alert_timestamp_seconds
         expr: |
           max by (job_namespace, lockedcronjob, severity, receiver, alert) (
             label_replace({__name__=~"lockedcron_job_alert_.+"}, "alert", "$1", "__name__", "lockedcron_job_alert_(.+)_timestamp_seconds")
-          ) or (
+          ) or on (job_namespace, lockedcronjob, severity, receiver, alert) (
             last_over_time(lockedcron_job:alert_timestamp_seconds[2m])
               and on () ALERTS{alertname="LockedCronNoReplica"}
               unless on (job_namespace, lockedcronjob) lockedcron_job_consecutive_failures

@@ -13,9 +13,11 @@ interface Selectable {
   value: string;
 }
 
-/** A Prometheus, a PrometheusAgent or a ThanosRuler. Its spec may have passwords, so read only the selectors. */
+/** A Prometheus, a PrometheusAgent or a ThanosRuler. Its spec may have passwords, so read only these fields. */
 interface Instance extends KubeObject {
-  spec?: Partial<Record<`${Selectable["field"]}${"" | "Namespace"}Selector`, LabelSelector>>;
+  spec?: Partial<Record<`${Selectable["field"]}${"" | "Namespace"}Selector`, LabelSelector>> & {
+    enforcedNamespaceLabel?: string;
+  };
 }
 
 /** It is enough that one of the instances selects one of the objects. */
@@ -52,6 +54,15 @@ export const ALERTS: Purpose = {
   loss: "no alert fires",
 };
 
+/** The Prometheus of the platform selects namespaces by a label that Red Hat supports only on its own, so that label is no advice. */
+const OPENSHIFT = {
+  platform: "openshift-monitoring",
+  users: "openshift-user-workload-monitoring",
+  advice:
+    "\n      On OpenShift, turn on user workload monitoring: set enableUserWorkload: true in config.yaml of the ConfigMap openshift-monitoring/cluster-monitoring-config." +
+    "\n      Then route the alerts of jobs by job_namespace, because OpenShift overwrites their label namespace.",
+} as const;
+
 interface Ours extends Selectable {
   labels: Labels | undefined;
 }
@@ -68,22 +79,33 @@ export async function probeSelection(named: Named, purpose: Purpose): Promise<st
     return `not checked, because there is no ${kindsOf(purpose.objects.map(({ type }) => type))} ${namespace}/${name}`;
   const { metadata: home } = await client.get(namespaces, { name: namespace });
   const advice: string[] = [];
+  const places = new Set<string | undefined>();
   for (const type of purpose.instances) {
     const { items = [] } = (await undefinedIfGone(client.list(type))) ?? {};
     for (const instance of items) {
       const title = `${type.kind} ${instance.metadata.namespace}/${instance.metadata.name}`;
+      places.add(instance.metadata.namespace);
       for (const one of ours) {
         const changes = changesToSelect(instance, one, home);
-        if (changes.length === 0) return `${title} selects ${one.type.kind} ${name}`;
+        if (changes.length === 0)
+          return `${title} selects ${one.type.kind} ${name}${routingOf(instance, one)}`;
+        if (instance.metadata.namespace === OPENSHIFT.platform) continue;
         advice.push(`\n      For ${title}: ${changes.join("; ")}.`);
       }
     }
   }
+  if (places.has(OPENSHIFT.platform) && !places.has(OPENSHIFT.users)) advice.push(OPENSHIFT.advice);
   if (advice.length === 0)
     return `not checked, because the cluster has no ${kindsOf(purpose.instances)}`;
   const what = `${kindsOf(ours.map(({ type }) => type))} ${namespace}/${name}`;
   throw new Error(`no Prometheus selects ${what}, so ${purpose.loss}.${advice.join("")}`);
 }
+
+/** Such an instance gives each alert the namespace of the rule, so a route by `namespace` no longer finds the owner of a job. */
+const routingOf = ({ spec }: Instance, { field }: Ours): string =>
+  field === "rule" && spec?.enforcedNamespaceLabel === "namespace"
+    ? ". It overwrites the label namespace, so route the alerts of jobs by job_namespace"
+    : "";
 
 const kindsOf = (types: readonly ResourceType[]): string =>
   types.map(({ kind }) => kind).join(" or ");
