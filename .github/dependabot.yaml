@@ -9,6 +9,12 @@ updates:
     directory: /
     schedule: { interval: weekly }
     cooldown: { default-days: 7 }
+  # Valkey and its exporter in values.yaml. The ecosystem docker skips an image whose `registry` is empty.
+  # Run `make generate manifests` on the branch of such an update.
+  - package-ecosystem: helm
+    directory: /charts/lockedcron
+    schedule: { interval: weekly }
+    cooldown: { default-days: 7 }
   - package-ecosystem: github-actions
     directory: /
     schedule: { interval: weekly }

@@ -177,21 +177,21 @@ monitoring:
   serviceMonitor:
     # -- Creates a ServiceMonitor for Prometheus. `auto`: only when the cluster has this kind.
     enabled: auto
-    # -- Labels by which Prometheus selects it.
+    # -- Labels by which Prometheus selects it. The chart adds those that it finds missing, see docs/monitoring.md#prometheus.
     labels: {}
     # -- How often Prometheus reads the metrics.
     interval: 30s
   podMonitor:
     # -- Creates a PodMonitor. Use it when `service.enabled` is `false`.
     enabled: false
-    # -- Labels by which Prometheus selects it.
+    # -- Labels by which Prometheus selects it. The chart adds those that it finds missing, see docs/monitoring.md#prometheus.
     labels: {}
     # -- How often Prometheus reads the metrics.
     interval: 30s
   prometheusRule:
     # -- Creates a PrometheusRule with alerts. `auto`: only when the cluster has this kind.
     enabled: auto
-    # -- Labels by which Prometheus selects it.
+    # -- Labels by which Prometheus selects it. The chart adds those that it finds missing, see docs/monitoring.md#prometheus.
     labels: {}
     # -- Address of docs/on-call.md, for the `runbook_url` of each alert. If empty: that of the release. The chart of a clone has none.
     runbookUrl: ""
@@ -203,11 +203,11 @@ monitoring:
       grafana_dashboard: "1"
 
 networkPolicy:
-  # -- Allows connections to the Redis nodes only from the operator, from the pod of `helm test`, and from `redisFrom`.
+  # -- Allows connections to the Redis nodes only from the operator, from the pod of `helm test`, and from `redisFrom`. It also limits who reads `/metrics`, see docs/install.md#network-policies.
   enabled: true
   # -- More peers of a NetworkPolicy that may connect to the Redis nodes: applications that share a mutex with jobs.
   redisFrom: []
-  # -- Peers of a NetworkPolicy that may read `/metrics`. If empty: all.
+  # -- Peers of a NetworkPolicy that may read `/metrics`. If the first installation has admitted the namespace of a Prometheus, they are added to it. Otherwise they are the only readers, and an empty list admits all.
   metricsFrom: []
 
 ui:
@@ -285,7 +285,7 @@ redis:
     # -- Repository of the Redis image. It must contain `valkey-server` or `redis-server`, the client, and a shell.
     repository: valkey/valkey
     # -- Tag of the image.
-    tag: 9.0.8-alpine
+    tag: 9.2.2-alpine
     # -- Digest of the image (`sha256:...`). It replaces the tag.
     digest: ""
     # -- When to pull the image: `Always`, `IfNotPresent` or `Never`.
@@ -347,7 +347,7 @@ redis:
       # -- Repository of the exporter's image.
       repository: oliver006/redis_exporter
       # -- Tag of the image.
-      tag: v1.80.1
+      tag: v1.101.1
       # -- Digest of the image (`sha256:...`). It replaces the tag.
       digest: ""
       # -- When to pull the image: `Always`, `IfNotPresent` or `Never`.

@@ -6,15 +6,10 @@ import { openHelm, render } from "../../tools/chart/helm.ts";
 import { startCluster } from "../../tools/cluster/cluster.ts";
 import { call } from "../../tools/lab/call.ts";
 import { until } from "../../tools/until.ts";
+import { addPrometheusKinds, applyAll, GROUP, PLURALS } from "./prometheus-kinds.ts";
 
 const SYSTEM = "lockedcron-system";
 const NAME = "lockedcron-check-prometheus";
-const GROUP = "monitoring.coreos.com";
-const PLURALS = {
-  Prometheus: "prometheuses",
-  ServiceMonitor: "servicemonitors",
-  PrometheusRule: "prometheusrules",
-};
 const KNOWN = Object.keys(PLURALS).map((kind) => `--api-versions=${GROUP}/v1/${kind}`);
 
 async function objectsOf(values: object, flags = KNOWN) {
@@ -23,27 +18,6 @@ async function objectsOf(values: object, flags = KNOWN) {
     .flatMap((one) => one.toJS() ?? [])
     .filter(({ apiVersion, metadata }) => metadata.name === NAME || apiVersion.startsWith(GROUP));
 }
-
-const crdOf = ([kind, plural]: [string, string]) => ({
-  apiVersion: "apiextensions.k8s.io/v1",
-  kind: "CustomResourceDefinition",
-  metadata: { name: `${plural}.${GROUP}` },
-  spec: {
-    group: GROUP,
-    names: { kind, plural },
-    scope: "Namespaced",
-    versions: [
-      {
-        name: "v1",
-        served: true,
-        storage: true,
-        schema: {
-          openAPIV3Schema: { type: "object", "x-kubernetes-preserve-unknown-fields": true },
-        },
-      },
-    ],
-  },
-});
 
 it("the pod and its rights exist only with monitoring, and where the chart may grant them", async () => {
   expect(await objectsOf({}, [])).toEqual([]);
@@ -54,13 +28,9 @@ it("the pod and its rights exist only with monitoring, and where the chart may g
 it("with its own account, it names the label of kube-prometheus-stack, and passes with that label", async () => {
   // In the shared cluster, these kinds would change what the chart renders for other tests.
   await using cluster = await startCluster({ mode: "control-plane" });
-  const apply = (items: object[]) =>
-    cluster.kubectl(["apply", "-f-"], {
-      stdin: JSON.stringify({ apiVersion: "v1", kind: "List", items }),
-    });
-  const home = { apiVersion: "v1", kind: "Namespace", metadata: { name: SYSTEM } };
-  await apply([home, ...Object.entries(PLURALS).map(crdOf)]);
-  await cluster.kubectl(["wait", "crd", "--all", "--for=condition=Established", "--timeout=-1s"]);
+  const apply = (items: object[]) => applyAll(cluster, items);
+  await addPrometheusKinds(cluster);
+  await apply([{ apiVersion: "v1", kind: "Namespace", metadata: { name: SYSTEM } }]);
   const config = JSON.parse(cluster.adminKubeconfig);
   const kubeconfig = `${cluster.kubeconfigPath}.${NAME}`;
 

@@ -45,12 +45,15 @@ it("Sentinel groups reach the operator with their passwords, and a change restar
   expect((await rendered(values))("Deployment").spec.template.metadata).not.toEqual(metadata);
 });
 
-it("kube-prometheus-stack selects the metrics together with the alerts", async () => {
+it.each([
+  ["the usual label of kube-prometheus-stack", {}, "kube-prometheus-stack"],
+  ["the label of the manual", recipe("docs/monitoring.md", "serviceMonitor"), "prometheus"],
+])("under Argo CD, the metrics and the alerts have %s", async (_, values, release) => {
   const kinds = ["ServiceMonitor", "PrometheusRule"];
-  const known = kinds.map((kind) => `--api-versions=monitoring.coreos.com/v1/${kind}`);
-  const find = await rendered(recipe("docs/monitoring.md", "serviceMonitor"), known);
-  for (const kind of kinds)
-    expect(find(kind).metadata.labels.release).toBe("kube-prometheus-stack");
+  const known = [...kinds, "Prometheus"].map((k) => `--api-versions=monitoring.coreos.com/v1/${k}`);
+  const find = await rendered(values, known);
+  for (const kind of kinds) expect(find(kind).metadata.labels.release).toBe(release);
+  expect(find("NetworkPolicy").metadata.name, "no scraper is cut off").toBe("lockedcron-redis");
 });
 
 const namesIn = (text: string): string[] =>

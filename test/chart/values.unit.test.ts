@@ -63,3 +63,20 @@ it("chart, application and package have one version", () => {
   };
   expect(about).toMatchObject({ version, appVersion: version });
 });
+
+it("Dependabot sees the images of Valkey and its exporter", () => {
+  const { updates } = parse(readFileSync(path.join(ROOT, ".github/dependabot.yaml"), "utf8"));
+  expect(updates).toContainEqual(
+    expect.objectContaining({
+      "package-ecosystem": "helm",
+      directory: `/${path.relative(ROOT, CHART)}`,
+    }),
+  );
+  // It updates a `tag` beside a `repository` under the key `image`. A digest would stay, and replace the new tag.
+  const image = {
+    repository: expect.stringContaining("/"),
+    tag: expect.stringMatching(/^v?\d+\.\d+\.\d+/),
+    digest: "",
+  };
+  expect(values).toMatchObject({ redis: { image, exporter: { image } } });
+});

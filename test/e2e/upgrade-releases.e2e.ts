@@ -10,6 +10,7 @@ import { resources } from "../../src/kube/kinds.ts";
 import { LOCAL_IMAGE } from "../../tools/package/addresses.ts";
 import { CHART } from "../../tools/chart/helm.ts";
 import { PLACEHOLDER_IMAGE } from "../../tools/chart/static.ts";
+import { redisImageOf, standIn } from "../../tools/release/stand-ins.ts";
 import { until } from "../../tools/until.ts";
 import { LAST_RELEASE, OLDER_FORMAT } from "../lock/stored/source.ts";
 import { openScene } from "../upgrade/scene.ts";
@@ -53,7 +54,8 @@ function byKubectl({ cluster }: Site) {
 async function openUpgrade(release: string, by: typeof byHelm) {
   await using stack = new AsyncDisposableStack();
   const old = stack.use(await otherRelease(log, release));
-  const site = stack.use(await openSite({ images: [old.image] }));
+  const oldRedis = await standIn("valkey", redisImageOf(old.chart));
+  const site = stack.use(await openSite({ images: [old.image, oldRedis] }));
   const { install, rollBack } = by(site);
   const kubectl = (line: string) => site.cluster.kubectl([...line.split(" "), "-n", SYSTEM]);
   const rolledOut = async (what: string) => {

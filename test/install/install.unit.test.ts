@@ -216,6 +216,13 @@ describe("the image", () => {
   });
 });
 
+it("passes on what the chart has found, and none of its other notes", async () => {
+  const notes = String.raw`Wait for it\n\nPrometheus:\n  selected\n\nMetrics: limited\n\nCheck it`;
+  const { said } = await attempt(STAGE, { helm: { upgrade: `printf '${notes}'` } });
+  expect(said).toContain("Prometheus:\n  selected\nMetrics: limited\nWaiting");
+  expect(said).not.toContain("Wait for it");
+});
+
 it("a failed helm test shows the log of its pod", async () => {
   const pod = { kind: "Pod", metadata: { name: "check" }, status: { phase: "Failed" } };
   const { error } = await attempt(STAGE, {

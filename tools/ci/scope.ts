@@ -55,6 +55,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/chaos/surroundings.test.ts": "tools/demo/main.ts",
   "test/chaos/upgrade-proof.test.ts": "test/compat/periods.unit.test.ts",
   "test/chart/addresses.test.ts": "test/house/addresses.test.ts",
+  "test/chart/found.test.ts": "test/chart/recipes.test.ts",
   "test/chart/installations.test.ts": "test/chart/alerts.test.ts",
   "test/chart/prometheus.test.ts": "test/cli/prometheus.test.ts",
   "test/chart/queries.test.ts": "test/chart/alerts.test.ts",

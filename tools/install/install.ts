@@ -114,7 +114,7 @@ export async function install(settings: Settings, terminal: Terminal): Promise<v
 
   // ORDER: this is the first change of the cluster. All that can be refused without one comes before it.
   say("Installing the chart");
-  await target
+  const notes = await target
     .helm(...upgradeArgs(settings, name, digest), `--timeout=${timeoutSeconds}s`)
     .catch(
       failWith(
@@ -122,6 +122,8 @@ export async function install(settings: Settings, terminal: Terminal): Promise<v
         `It may have changed some objects. Remove the cause, and run make install again. More: ${target.command("helm", "history", RELEASE)}`,
       ),
     );
+  // The other notes name steps that follow here anyway.
+  for (const found of notes.split("\n\n")) if (/^(Prometheus|Metrics):/.test(found)) say(found);
   const isUpgrade = oldPods.size > 0;
   say(`Waiting for the pods.${isUpgrade ? "" : " New Redis nodes take about 40 seconds."}`);
   try {

@@ -2,8 +2,11 @@
  * Stand-ins for the images that the Dockerfile and the chart name, for machines without a registry: under the same
  * names, with the same programs in the same places, put together from what this machine has.
  */
+import { readFileSync } from "node:fs";
 import { copyFile, cp, mkdir, realpath, stat, symlink, writeFile } from "node:fs/promises";
 import { basename, dirname, join } from "node:path";
+import { parse } from "yaml";
+import { CHART } from "../chart/helm.ts";
 import { addBinary, ensureImage, fillBusybox, type ImageRecipe } from "../cluster/images.ts";
 import { ensureProgram } from "../cluster/packages.ts";
 import { run } from "../cluster/run.ts";
@@ -129,8 +132,16 @@ const RECIPES = { node: nodeRecipe, distroless: distrolessRecipe, valkey: valkey
 
 export type StandIn = keyof typeof RECIPES;
 
-/** What the chart runs as Redis. */
-export const REDIS_IMAGE = "docker.io/valkey/valkey:9.0.8-alpine";
+/** What the chart in this folder runs as Redis. */
+export function redisImageOf(chart: string): string {
+  const values = parse(readFileSync(join(chart, "values.yaml"), "utf8")) as {
+    redis: { image: { repository: string; tag: string } };
+  };
+  const { repository, tag } = values.redis.image;
+  return `docker.io/${repository}:${tag}`;
+}
+
+export const REDIS_IMAGE: string = redisImageOf(CHART);
 
 /** The archive of a stand-in that goes by `name`, a full name with registry and tag. */
 export async function standIn(kind: StandIn, name: string): Promise<string> {

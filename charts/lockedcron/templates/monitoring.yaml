@@ -1,14 +1,15 @@
 {{- $full := include "lockedcron.fullname" . -}}
 {{- $o := dict "root" . "component" "operator" "name" $full -}}
 {{- $m := .Values.monitoring -}}
-{{- $serviceMonitor := include "lockedcron.wanted" (dict "root" . "enabled" (ternary $m.serviceMonitor.enabled false .Values.service.enabled) "kind" "monitoring.coreos.com/v1/ServiceMonitor") -}}
-{{- $podMonitor := include "lockedcron.wanted" (dict "root" . "enabled" $m.podMonitor.enabled "kind" "monitoring.coreos.com/v1/PodMonitor") -}}
+{{- $parts := (include "lockedcron.prometheus" . | fromJson).parts -}}
+{{- $serviceMonitor := $parts.serviceMonitor -}}
+{{- $podMonitor := $parts.podMonitor -}}
 {{- if $serviceMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: ServiceMonitor
 metadata:
-  {{- include "lockedcron.metadata" (merge (dict "labels" $m.serviceMonitor.labels) $o) | nindent 2 }}
+  {{- include "lockedcron.metadata" (merge (dict "labels" $serviceMonitor.labels) $o) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -22,7 +23,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  {{- include "lockedcron.metadata" (merge (dict "labels" $m.podMonitor.labels) $o) | nindent 2 }}
+  {{- include "lockedcron.metadata" (merge (dict "labels" $podMonitor.labels) $o) | nindent 2 }}
 spec:
   selector:
     matchLabels:
@@ -31,12 +32,12 @@ spec:
     - port: metrics
       interval: {{ $m.podMonitor.interval }}
 {{- end }}
-{{- if include "lockedcron.wanted" (dict "root" . "enabled" $m.prometheusRule.enabled "kind" "monitoring.coreos.com/v1/PrometheusRule") }}
+{{- if $parts.prometheusRule }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  {{- include "lockedcron.metadata" (merge (dict "labels" $m.prometheusRule.labels) $o) | nindent 2 }}
+  {{- include "lockedcron.metadata" (merge (dict "labels" $parts.prometheusRule.labels) $o) | nindent 2 }}
 spec:
   {{- $alerts := .Files.Get "files/alerts.yaml" }}
   {{- /* The monitors of the chart give each series the labels namespace and pod. So the alert needs no memory of this installation, and ends with it. */}}

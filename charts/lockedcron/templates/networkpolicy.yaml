@@ -1,7 +1,14 @@
 {{- /* Nothing restricts what goes out: the addresses of the API server, of DNS and of a proxy differ between clusters. */}}
 {{- if .Values.networkPolicy.enabled -}}
-{{- with .Values.networkPolicy.metricsFrom }}
-{{- $o := dict "root" $ "component" "operator" "name" (include "lockedcron.fullname" $) }}
+{{- $readers := include "lockedcron.metricsReaders" . }}
+{{- $found := list }}
+{{- range splitList "," $readers | compact }}
+{{- $found = append $found (dict "namespaceSelector" (dict "matchLabels" (dict "kubernetes.io/metadata.name" .))) }}
+{{- end }}
+{{- if $found }}{{ $found = append $found (dict "podSelector" dict) }}{{ end }}
+{{- if or $found .Values.networkPolicy.metricsFrom }}
+{{- $o := dict "root" . "component" "operator" "name" (include "lockedcron.fullname" .) }}
+{{- with $readers }}{{ $_ := set $o "annotations" (dict "lockedcron.io/metrics-readers" .) }}{{ end }}
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -12,10 +19,22 @@ spec:
       {{- include "lockedcron.selector" $o | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
+    {{- with $found }}
+    {{- /* It names no port, because a service mesh uses others. */}}
+    - from:
+        {{- toYaml . | nindent 8 }}
+        {{- if $.Capabilities.APIVersions.Has "networking.istio.io/v1" }}
+        # In Istio's ambient mode, the probes of the kubelet come from these addresses.
+        - ipBlock: {cidr: 169.254.7.127/32}
+        - ipBlock: {cidr: "fd16:9254:7127:1337:ffff:ffff:ffff:ffff/128"}
+        {{- end }}
+    {{- end }}
+    {{- with .Values.networkPolicy.metricsFrom }}
     - ports:
         - port: metrics
       from:
         {{- toYaml . | nindent 8 }}
+    {{- end }}
 ---
 {{- end }}
 {{- if .Values.redis.enabled }}
@@ -45,7 +64,7 @@ spec:
     {{- if .Values.redis.exporter.enabled }}
     - ports:
         - port: metrics
-      {{- with .Values.networkPolicy.metricsFrom }}
+      {{- with concat $found (default (list) .Values.networkPolicy.metricsFrom) }}
       from:
         {{- toYaml . | nindent 8 }}
       {{- end }}

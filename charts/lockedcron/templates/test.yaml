@@ -64,7 +64,7 @@ spec:
     {{- with .Values.extraVolumes }}
     {{- toYaml . | nindent 4 }}
     {{- end }}
-{{- if and .Values.rbac.create (include "lockedcron.ownsCluster" .) (contains "apiVersion: monitoring.coreos.com/" (include (print .Template.BasePath "/monitoring.yaml") .)) }}
+{{- if include "lockedcron.readsPrometheus" . }}
 {{- $name := printf "%s-check-prometheus" $full }}
 {{- $o := dict "root" . "component" "check" "name" $name }}
 {{- $subject := dict "kind" "ServiceAccount" "name" $name "namespace" .Release.Namespace }}

@@ -148,6 +148,9 @@ spec:
                 secretKeyRef:
                   name: {{ include "lockedcron.redisSecret" . }}
                   key: exporter-password
+            # Its user may not ask for these, so each scrape would count as a denied access. An older image would refuse the flag.
+            - name: REDIS_EXPORTER_EXCLUDE_COMMANDLOG_METRICS
+              value: "true"
           ports:
             - name: metrics
               containerPort: 9121
