@@ -7,6 +7,9 @@ metadata:
   name: lockedcron-system
   labels:
     pod-security.kubernetes.io/enforce: restricted
+  annotations:
+    argocd.argoproj.io/sync-options: Prune=false,Delete=false
+    kustomize.toolkit.fluxcd.io/prune: disabled
 ---
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
@@ -905,7 +908,7 @@ spec:
               app.kubernetes.io/component: redis
       containers:
         - name: redis
-          image: docker.io/valkey/valkey:9.0.8-alpine
+          image: docker.io/valkey/valkey:9.2.2-alpine
           imagePullPolicy: IfNotPresent
           command:
             - sh

@@ -411,11 +411,12 @@ describeInAll("what is rendered", () => {
   });
 });
 
+const FOR_GITOPS = {
+  "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
+  "kustomize.toolkit.fluxcd.io/prune": "disabled",
+};
+
 describe("an uninstall or a prune", () => {
-  const FOR_GITOPS = {
-    "argocd.argoproj.io/sync-options": "Prune=false,Delete=false",
-    "kustomize.toolkit.fluxcd.io/prune": "disabled",
-  };
   const forEachCrd = (annotations: object | undefined) =>
     Array.from({ length: 5 }, () => annotations);
   const annotationsIn = (text: string) =>
@@ -440,6 +441,17 @@ describe("deploy/install", () => {
   it("is what the chart renders", async () => {
     const want = await staticManifest(helms.helm);
     expect(readFileSync(STATIC_MANIFEST, "utf8") === want, "stale: run make manifests").toBe(true);
+  });
+
+  it("has the CRDs and the namespace, and deploy/operator has all else", async () => {
+    const built = async (base: string) =>
+      manifests(await cluster.kubectl(["kustomize", `${STATIC_MANIFEST}/../../${base}`]));
+    const [all, operator] = [await built("install"), await built("operator")];
+    const kept = all.filter(({ kind }) => /^(CustomResourceDefinition|Namespace)$/.test(kind));
+    expect(kept.map(({ metadata }) => metadata.annotations)).toEqual(
+      Array.from({ length: 6 }, () => FOR_GITOPS),
+    );
+    expect(operator).toEqual(all.filter((one) => !kept.includes(one)));
   });
 
   itInAll("is accepted by kubectl alone", async () => {

@@ -1,10 +1,6 @@
-/** Without Helm: deploy/install with an image of one's own, on a real node; removed as docs/install.md says, and applied again. */
-import { join } from "node:path";
+/** Without Helm: deploy/operator with an image of one's own, on a real node; removed as docs/install.md says, and applied again. */
 import { afterAll, beforeAll, expect, test } from "vitest";
-import { ROOT } from "../../tools/ci/command.ts";
-import { STATIC_MANIFEST } from "../../tools/chart/static.ts";
 import { until } from "../../tools/until.ts";
-import { run } from "../../tools/cluster/run.ts";
 import { blockWith } from "../../tools/docs/blocks.ts";
 import { openNewcomerShell } from "../docs/newcomer.ts";
 import type { Shell } from "../docs/shell.ts";
@@ -62,20 +58,12 @@ test("another image of the same version is applied without an error", async () =
   );
 });
 
-test("removed without the CRD it leaves what is people's, and applied again it goes on", async () => {
-  await kubectl("scale", "deployment/lockedcron", "--replicas=0", "--namespace", SYSTEM);
-  await until("no replica is left", async () => {
-    return (await site.pods("operator")).length === 0;
-  });
-  const release = ["release-finalizers", `--operator-namespace=${SYSTEM}`, "--wait-seconds=60"];
-  const { kubeconfigPath } = site.cluster;
-  const said = await run(
-    process.execPath,
-    [join(ROOT, "src/cli/main.ts"), ...release, `--kubeconfig=${kubeconfigPath}`],
-    { cwd: ROOT },
+test("kubectl delete -k leaves what is people's, and applied again it goes on", async () => {
+  await kubectl("create", "configmap", "holidays", "--namespace", SYSTEM);
+  expect(await asWritten("kubectl delete -k")).toMatch(
+    /^Released: \d+ Jobs, \d+ Ledgers and Mutexes$/m,
   );
-  expect(said).toMatch(/^Released: \d+ Jobs, \d+ Ledgers and Mutexes$/m);
-  await kubectl("delete", "--filename", STATIC_MANIFEST, "--ignore-not-found");
+  expect(await kubectl("get", "configmaps", "--namespace", SYSTEM)).toContain("holidays");
   const left = await kubectl("get", "lockedcronjobs", "--namespace", WORK, "--output=name");
   expect(left.trim().split("\n")).toHaveLength(2);
   const cluster = await kubectl("get", "clusterroles,clusterrolebindings", "--output=name");

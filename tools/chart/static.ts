@@ -3,7 +3,7 @@
  * are left out, and its labels; what stays is what `helm install` would create. The CRDs are files beside it (`make generate`).
  */
 import { createHash } from "node:crypto";
-import { readdirSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseAllDocuments, stringify } from "yaml";
 import { ROOT } from "../ci/command.ts";
@@ -23,13 +23,7 @@ export const PLACEHOLDER_IMAGE = "ghcr:io/lockedcron/lockedcron";
 const HEAD = `# Generated from charts/lockedcron by \`make manifests\`. Do not edit.
 # docs/install.md says how to put your image in: "Install without Helm".
 # Other settings: patches in a kustomization of yours, or the chart.
-apiVersion: v1
-kind: Namespace
-metadata:
-  name: lockedcron-system
-  labels:
-    pod-security.kubernetes.io/enforce: restricted
-`;
+${readFileSync(join(ROOT, "deploy/namespace.yaml"), "utf8").replaceAll(/^#.*\n/gm, "")}`;
 interface Manifest {
   kind: string;
   metadata: { name: string; labels?: Record<string, string>; annotations?: Record<string, string> };
