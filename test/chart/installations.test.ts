@@ -87,8 +87,8 @@ test("each alert is in the table, belongs to a namespace, or names its job", () 
   const known = new Set([...TROUBLES.map(([alert]) => alert), ...OF_NAMESPACE]);
   // Two installations watch different namespaces, so `job_namespace` keeps their jobs apart.
   const isOfJob = (expr: string): boolean =>
-    expr.match(/\b(by|on) \([^)]+\)/g)?.every((labels) => labels.includes("job_namespace")) ===
-    true;
+    expr.includes("lockedcron_job:") &&
+    (expr.match(/\b(by|on) \([^)]+\)/g) ?? []).every((labels) => labels.includes("job_namespace"));
   const others = alertsIn(PLAIN_RULES).filter(
     ({ name, expr }) => !known.has(name) && !isOfJob(expr),
   );
