@@ -18,6 +18,7 @@ beforeAll(async () => {
   site = await openSite({ namespaces: [WORK] });
   shell = await openNewcomerShell(site.cluster);
   await asWritten("docker build");
+  await asWritten("make package");
   await asWritten("kubectl kustomize");
 });
 afterAll(async () => {
