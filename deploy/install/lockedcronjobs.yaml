@@ -362,7 +362,7 @@ spec:
          onScheduleChange:
           description: |-
            From when a changed schedule applies.
-           FromNow: from the moment of the change. Unless you write this value, a job that needs every run, or a taken-over CronJob, still runs on a date that the change would leave without a run.
+           FromNow: from the moment of the change. Unless you write this value, a week, a month or a longer period that the change would leave without a run still gets it, at once. So does a date, in a job that needs every run or a taken-over CronJob.
            CatchUp: from the last scheduled time, as in a CronJob. A run that only the new schedule has may start at once.
            Default: FromNow.
           type: string

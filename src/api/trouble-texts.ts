@@ -219,11 +219,11 @@ export const TROUBLE: Rows = {
   ],
   DateRepeated: [
     "After an edit of the schedule, a date, a week or a month gets a second run, unless that is skipped.",
-    "If it must run only once, use the `lockedcron skip` that `status` prints. For a job that needs every run, the operator has done that, and `lockedcron skip --undo` takes it back.",
+    "If it must run only once, use the `lockedcron skip` that `status` prints. A Normal event says that the operator has done that, and `lockedcron skip --undo` takes it back.",
   ],
   DateDropped: [
     "After an edit of the schedule, a date, a week or a month has no scheduled run left.",
-    "A Normal event says that [the operator starts that run](../schedules.md#after-you-edit-a-schedule). Otherwise the next run gets its period. If it needs its own run, use the `lockedcron backfill` that `status` prints. If it prints none, a backfill would do the period twice.",
+    "A Normal event says that [the operator starts that run](../schedules.md#after-you-edit-a-schedule). Otherwise no run gets that date. If it needs one, use the `lockedcron backfill` that `status` prints. If it prints none, a backfill would do the period twice.",
   ],
   SkipVoid: [
     "A person has skipped a run that the edited schedule does not have, so the skip has no effect.",

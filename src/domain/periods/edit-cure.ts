@@ -1,6 +1,7 @@
 /**
  * For a job whose times have work of their own, the write that applies an edit of the schedule also gives each date one run
- * (docs/design/scheduling.md#edits-and-dates). Any other job gets the warning of edit-warning.ts. Pure.
+ * (docs/design/scheduling.md#edits-and-dates). Any other job gets the run of a dropped week or month, and otherwise the warning of
+ * edit-warning.ts. Pure.
  */
 import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
@@ -19,6 +20,7 @@ import { withFormerDates } from "./former-dates.ts";
 import { endOfLastPeriod } from "./cursor-record.ts";
 import {
   editedDates,
+  editedLongerUnits,
   lastDecided,
   lastRunOf,
   namesOf,
@@ -27,7 +29,7 @@ import {
   type ScheduleEdit,
 } from "./edited-dates.ts";
 import { resultsIn } from "../formats/past-run.ts";
-import { isDroppedByEdit } from "../ledger/lines.ts";
+import { hasStarted, isDroppedByEdit } from "../ledger/lines.ts";
 
 export interface Cure {
   ledger: Ledger;
@@ -46,14 +48,26 @@ export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   const cure = { ledger, told: [] };
   if (found === undefined) return cure;
   const job = { ...owner, isNeeded: hasOwnWork || edit.isNeededAfter === true };
-  return withDroppedRuns(job, withoutSecondRuns(job, cure, found), found);
+  const skips = job.isNeeded || (found.isLong && hasAddedRun(edit.before, found));
+  const longer = found.dropped.length > 0 ? undefined : editedLongerUnits(owner, { ...edit, after });
+  return withDroppedRuns(job, withoutSecondRuns(skips, cure, found), longer ?? found);
+}
+
+/**
+ * Whether the newest run is one that an earlier edit had dropped. On the 22nd, a deploy moves the job from the 25th to the 20th, and
+ * that run starts. If the deploy is rolled back, the 25th must not run too, whatever the job needs.
+ */
+function hasAddedRun({ editWarning, past, openTimes }: Ledger, { last }: EditedDates): boolean {
+  if (editWarning?.reason !== Reason.DateDropped) return openTimes?.skips?.some(isOfEdit) === true;
+  const isMissed = resultsIn(past).some((line) => line.tick === last && !hasStarted(line));
+  return editWarning.tick === last && !isMissed;
 }
 
 /** `isNeeded`: each of its times has work, here or in a dependent job. */
 type EditedJob = LockedCronJob & { isNeeded: boolean };
 
 function withoutSecondRuns(
-  { isNeeded }: EditedJob,
+  skips: boolean,
   cure: Cure,
   { names, repeated }: EditedDates,
 ): Cure {
@@ -61,7 +75,7 @@ function withoutSecondRuns(
   if (tick === undefined) return cure;
   const [reason, span] = [Reason.DateRepeated, names.edited(tick)];
   const warned = { ...cure.ledger, editWarning: { reason, tick, span } };
-  if (!isNeeded) return { ...cure, ledger: warned };
+  if (!skips) return { ...cure, ledger: warned };
   const message = `after the edit of the schedule, ${span} would get a second run, so the operator skips ${repeated.map(rfc3339).join(" and ")}`;
   return { ledger: withSkipsOfEdit(warned, repeated), told: [{ reason, message }] };
 }
@@ -69,7 +83,7 @@ function withoutSecondRuns(
 function withDroppedRuns(
   { metadata, spec, isNeeded }: EditedJob,
   { ledger, told }: Cure,
-  { names, last, dropped }: EditedDates,
+  { names, isLong, last, dropped }: EditedDates,
 ): Cure {
   const tick = dropped.at(-1);
   if (tick === undefined) return { ledger, told };
@@ -82,9 +96,10 @@ function withDroppedRuns(
   );
   const since = last > 0 ? 0 : created;
   const late = dropped.filter((one) => one > Math.max(since, ledger.lastTick));
-  // The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it.
+  // The CronJob controller starts a past time of an edited schedule, so a takeover must not lose it. Any other nightly job waits for
+  // the next night, or a deploy at noon would start its work. The CRD stores no default, so a FromNow in the spec is a written one.
   const isWanted =
-    spec.onScheduleChange !== "FromNow" && (isNeeded || spec.cronJobRef !== undefined);
+    spec.onScheduleChange !== "FromNow" && (isLong || isNeeded || spec.cronJobRef !== undefined);
   if (late.length === 0 || !isWanted) return { ledger: warned, told };
   const others = late.length > 1 ? `, like the ${late.length - 1} before it` : "";
   const message = `after the edit of the schedule, ${span} would get no run, so ${rfc3339(tick)} is due now${others}`;

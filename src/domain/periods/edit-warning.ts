@@ -52,7 +52,7 @@ export function editWarningText(
   const time = rfc3339(tick);
   if (reason === Reason.DateRepeated)
     return `after the edit of the schedule, ${span} gets a second run at ${time}, unless that is skipped`;
-  const text = `after the edit of the schedule, ${span} gets no run, and the next run gets its period`;
+  const text = `after the edit of the schedule, ${span} gets no run`;
   return isCurable(ledger, tick) ? `${text}, unless ${time} is backfilled` : text;
 }
 

@@ -21,7 +21,7 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { standingWarning } from "./edit-warning.ts";
 import { datesByHand } from "./manual-work.ts";
 import { dateOfTime } from "./former-dates.ts";
-import { DATE, earlyOnDate, localDate, unitOf, type Unit } from "../schedule/units.ts";
+import { DATE, earlyOnDate, localDate, longerUnitOf, unitOf, type Unit } from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import { skipAt } from "./open-times/skips.ts";
 import { requestsIn } from "../ledger/request-queue.ts";
@@ -38,6 +38,8 @@ export interface ScheduleEdit {
 
 export interface EditedDates {
   names: Names;
+  /** The unit is a week or longer. */
+  isLong: boolean;
   /** The newest time that has had its run, or is to get it; 0 if there is none. */
   last: number;
   /** The coming times of units that have had their run. A change of the zone can make them two. */
@@ -49,13 +51,16 @@ export interface EditedDates {
 /**
  * undefined if the edited schedule has no further time, or the schedules have several times a day.
  * A job that names its date needs a run on each, also then.
+ * @param single the shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted
  */
-export function editedDates(owner: LockedCronJob, edit: ScheduleEdit): EditedDates | undefined {
+export function editedDates(
+  owner: LockedCronJob,
+  edit: ScheduleEdit,
+  single: Unit | undefined = unitOf([edit.old, edit.edited], ticksFrom(edit.after)),
+): EditedDates | undefined {
   const { before, after, old, edited } = edit;
   const needsDate = namesDate(owner.spec);
   const next = edited.next(ticksFrom(after));
-  // The shorter unit counts. After an edit from monthly to daily, a second run in the month is wanted.
-  const single = unitOf([old, edited], ticksFrom(after));
   const unit = single ?? (needsDate && edited.intervalSeconds === null ? DATE : undefined);
   if (next === null || unit === undefined) return undefined;
   const names = namesOf(edit, unit);
@@ -74,7 +79,17 @@ export function editedDates(owner: LockedCronJob, edit: ScheduleEdit): EditedDat
     else if (tick < next && skipAt(after, tick) === undefined) served = names.edited(tick);
   }
   const dropped = droppedTimes(edit, names, { last, served, next });
-  return { names, last, repeated, dropped: dropped.filter((tick) => !isByHand(tick)) };
+  const isLong = unit !== DATE;
+  return { names, isLong, last, repeated, dropped: dropped.filter((tick) => !isByHand(tick)) };
+}
+
+/** In April, a yearly job is moved from June to March. June has no time to take that run, so only the year shows what is dropped. */
+export function editedLongerUnits(
+  owner: LockedCronJob,
+  edit: ScheduleEdit,
+): EditedDates | undefined {
+  const unit = longerUnitOf([edit.old, edit.edited], ticksFrom(edit.after));
+  return unit && editedDates(owner, edit, unit);
 }
 
 const WRITTEN_DROPS: readonly string[] = [

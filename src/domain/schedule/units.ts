@@ -59,6 +59,22 @@ function hasOneTimePer(unit: Unit, schedule: Schedule, from: number): boolean {
 export const unitOf = (schedules: readonly Schedule[], from: number): Unit | undefined =>
   UNITS.find((unit) => schedules.every((schedule) => hasOneTimePer(unit, schedule, from)));
 
+const partOfYear =
+  (name: string, months: number): Unit =>
+  (date) =>
+    `${name} ${Math.ceil(Number(date.slice(5, 7)) / months)} of ${date.slice(0, 4)}`;
+
+/** Longest first. */
+const LONGER_UNITS: readonly Unit[] = [
+  (date) => `the year ${date.slice(0, 4)}`,
+  partOfYear("half", 6),
+  partOfYear("quarter", 3),
+];
+
+/** As `unitOf`, for schedules that run at most once in a quarter. */
+export const longerUnitOf = (schedules: readonly Schedule[], from: number): Unit | undefined =>
+  LONGER_UNITS.find((unit) => schedules.every((schedule) => hasOneTimePer(unit, schedule, from)));
+
 /** A weekly job is one, too. */
 export const runsAtMostDaily = (schedule: Schedule, from: number): boolean =>
   1000 * ((schedule.origin ?? schedule).intervalSeconds ?? 0) >= DAY_MS ||

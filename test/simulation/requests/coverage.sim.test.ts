@@ -255,7 +255,7 @@ describe("an edit", () => {
         w.edit("load", { schedule: "0 1 * * *" });
         await w.wait(5);
         expect(await w.ask("status load")).toMatch(
-          /^Warning:.*2027-01-16 gets no run.*its period$/m,
+          /^Warning:.*2027-01-16 gets no run$/m,
         );
         w.replicas.killAll(true);
       },

@@ -37,7 +37,7 @@ describe("a second run of a date", () => {
       for (const name of ["bill", "mail"]) {
         expect(w.dates(name)).toEqual(["01-15", "01-16"]);
         expect(w.periods(name)[1]).toBe("01-15T02:00 01-16T22:00");
-        await w.ask(`history ${name} --periods --check`);
+        expect(await w.ask(`history ${name} --periods --check`)).not.toContain("not done");
       }
       expect(await w.ask("list --problems")).toBe("");
     }),
@@ -202,6 +202,80 @@ describe("a date that an edit drops", () => {
       expect(w.dates()).toEqual([]);
       expect(await w.ask("list --problems")).toContain("DateDropped");
     }));
+});
+
+describe("a job that does not need every run", () => {
+  const PLAIN = { ...MONTHLY, ...naming() };
+  const TO_20TH = { schedule: "0 2 20 * *" };
+
+  it.each([
+    ["week", "0 2 * * FRI", "01-15", "01-20", "0 2 * * MON", ["01-15", "01-18"]],
+    ["month", "0 2 25 * *", "01-25", "02-22", "0 2 20 * *", ["01-25", "02-20"]],
+    ["quarter", "0 2 1 3/3 *", "03-01", "05-10", "0 2 1 1/3 *", ["03-01", "04-01"]],
+    ["year", "0 2 1 6 *", "02-01", "04-10", "0 2 1 3 *", ["03-01"]],
+  ])("gets the run of a dropped %s", (_, schedule, ran, day, edited, dates) =>
+    withBilling({ bill: { ...PLAIN, schedule } }, async (w) => {
+      await skipTo(w, `2027-${ran}T03:00Z`);
+      await skipTo(w, `2027-${day}T12:00Z`);
+      await edit(w, { schedule: edited });
+      expect(w.dates()).toEqual(dates);
+      expect(await w.ask("list --problems")).toBe("");
+    }),
+  );
+
+  it("gets it if only the CronJob that it was copied from has run so far", () =>
+    withBilling({}, async (w) => {
+      await skipTo(w, "2027-02-21T12:00Z");
+      const status = { lastScheduleTime: "2027-01-25T02:00:00Z" };
+      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec: PLAIN, status } as never);
+      await w.ask("migrate bill --by copy");
+      await skipTo(w, "2027-02-22T12:00Z");
+      await edit(w, TO_20TH);
+      expect(w.dates()).toEqual(["02-20"]);
+    }));
+
+  it("starts no night's work at noon", () =>
+    withBilling({ bill: { ...PLAIN, schedule: "0 22 * * *" } }, async (w) => {
+      await skipTo(w, "2027-01-14T23:00Z");
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { schedule: "0 2 * * *" });
+      expect(w.dates()).toEqual(["01-14"]);
+    }));
+
+  it.each([
+    ["FromNow is written", { onScheduleChange: "FromNow" }],
+    ["the schedule begins later", { notBefore: "2027-02-21T00:00:00Z" }],
+    ["that day is excluded", { excludes: [{ dates: ["2027-02-20"] }] }],
+    ["it is suspended", { suspend: true }],
+  ])("gets no run if %s", (_, more) =>
+    withBilling({ bill: PLAIN }, async (w) => {
+      await inFebruary(w);
+      await edit(w, { ...TO_20TH, ...more });
+      expect(w.dates()).toEqual(["01-25"]);
+    }),
+  );
+
+  it("gets no run in a month that has had one, or from before its creation", () =>
+    withBilling({ bill: PLAIN }, async (w) => {
+      await edit(w, { schedule: "0 2 10 * *" });
+      await skipTo(w, "2027-02-10T03:00Z");
+      await skipTo(w, "2027-02-22T12:00Z");
+      await edit(w, TO_20TH);
+      expect(w.dates()).toEqual(["02-10"]);
+    }));
+
+  it.each([
+    ["has started", {}, ["01-25", "02-20", "03-26"]],
+    ["was too late", { startingDeadlineSeconds: 7200 }, ["01-25", "02-26", "03-26"]],
+  ])("has one run in the month if the edit is undone after its run %s", (_, more, dates) =>
+    withBilling({ bill: { ...PLAIN, ...more } }, async (w) => {
+      await inFebruary(w);
+      for (const day of [20, 25, 26]) await edit(w, { schedule: `0 2 ${day} * *` });
+      await skipTo(w, "2027-02-26T03:00Z");
+      await skipTo(w, "2027-03-26T03:00Z");
+      expect(w.dates()).toEqual(dates);
+    }),
+  );
 });
 
 describe("the dates that wait in a suspension", () => {
