@@ -44,7 +44,7 @@ async function startNow(cluster: Cluster, call: Call, io: Io): Promise<ExitCode>
   const readNewest = async (): Promise<Readable> => {
     const object = known.pop() ?? (await read(cluster, call));
     const current = await readCurrent(cluster.client, object, io.now());
-    return readForTrigger(cluster.client, current, { changes, now: io.now() }, historyIn);
+    return readForTrigger(cluster.client, current, io.now(), historyIn);
   };
   const { object: before } = await carryOutIfAgreed(
     { ...cluster, name },
@@ -69,7 +69,7 @@ const VARIABLE = /^([^=]+)=([^]*)$/;
 
 export const trigger: CommandSpec = {
   example: "lockedcron trigger report --namespace team",
-  details: `Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run, unless a person has created that Job from the CronJob. With Allow, both run. Each request gets its own run, and a scheduled run that is due goes first. Up to 100 triggers can wait.\n\nIf the template names LOCKEDCRON_SCHEDULED_DATE and the job runs daily or less often, the run gets today's date. The command asks first if the run of that date is done, in doubt or still to come. ${ASKING_DETAILS} It does not ask with --env or --args, or with an --id that was used before.\n\nIn a CI step, use --wait, with the build's number as --id. A repeated step gets the same result while the history has it, if it may list Ledgers and Histories. While the job is suspended, an automatic retry waits, and so does the command.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead, unless it has variables or arguments. Then --wait names the cluster, and ends with exit code 1.`,
+  details: `Starts one run now, also if the LockedCronJob is suspended. The scheduled times do not change. If another run is active, the new run waits for it. With concurrencyPolicy Replace, it stops the active run, unless a person has created that Job from the CronJob. With Allow, both run. Each request gets its own run, and a scheduled run that is due goes first. Up to 100 triggers can wait.\n\nIf the template names LOCKEDCRON_SCHEDULED_DATE and the job runs daily or less often, the run gets today's date. The command asks first if the run of that date is done, in doubt or still to come, also with --env or --args. ${ASKING_DETAILS} It does not ask with an --id that was used before.\n\nIn a CI step, use --wait, with the build's number as --id. A repeated step gets the same result while the history has it, if it may list Ledgers and Histories. While the job is suspended, an automatic retry waits, and so does the command.\n\nIn a fleet, it also waits for a run of another cluster. With --override or Replace, it may start in that cluster instead, unless it has variables or arguments. Then --wait names the cluster, and ends with exit code 1.`,
   operand: NAME,
   flags: [
     {

@@ -1,6 +1,5 @@
 /** Reads what tells whether a trigger would repeat work. */
 import type { HistoryObject, LockedCronJob } from "../../api/types.ts";
-import type { Changes } from "../../domain/formats/changes.ts";
 import type { HistoryContents } from "../../domain/formats/history.ts";
 import type { KubeClient } from "../../kube/verbs.ts";
 import type { Readable } from "../facts/records.ts";
@@ -12,7 +11,7 @@ import { readAllowed, withUnrecordedJobs } from "./records.ts";
 export async function readForTrigger(
   client: KubeClient,
   stored: LockedCronJob,
-  { changes, now }: { changes: Changes; now: number },
+  now: number,
   historyIn: (stored: HistoryObject | undefined) => Promise<HistoryContents>,
 ): Promise<Readable> {
   // A deploy creates a reference and triggers it at once, so the status may not name the CronJob yet.
@@ -22,7 +21,7 @@ export async function readForTrigger(
     client,
     cronJob ? { ...stored, status: { ...status, cronJob } } : stored,
   );
-  if (workOfTrigger({ object }, changes, now).is === "date")
+  if (workOfTrigger({ object }, {}, now).is === "date")
     return withUnrecordedJobs(client, await readAllowed(client, object, historyIn));
   return { object, ledger: await readLedger(client, object) };
 }

@@ -28,7 +28,7 @@ import { underWay } from "../advice/move.ts";
 import type { ManualWork } from "../../domain/periods/manual-work.ts";
 import { isTaken } from "../../domain/requests/taken.ts";
 import type { AskingChange } from "./question.ts";
-import { questionOfTrigger, uncheckedDate, workOfTrigger } from "./trigger-question.ts";
+import { questionOfTrigger, workOfTrigger } from "./trigger-question.ts";
 
 export interface RunNow {
   id: string;
@@ -68,8 +68,8 @@ export function runRequested(
   const work = workOfTrigger(seen, changes, now);
   // A CI step is repeated while its trigger still waits.
   const isAsked = waitingTriggers(seen).some((one) => one.id === id);
-  const question = isAsked ? undefined : questionOfTrigger(seen, work, now);
-  const { about = uncheckedDate(seen, changes, now), repeats = [] } = question ?? {};
+  const question = isAsked ? undefined : questionOfTrigger(seen, changes, now);
+  const { about = [], repeats = [] } = question ?? {};
   const warnings = [...triggerWarnings(seen, wanted, work), ...about];
   const commands = otherCommands(object, wanted, seen.ledger);
   const requested = `${isAsked ? "the run is requested already" : "run requested"}. Its Job is ${job} (id ${id})`;

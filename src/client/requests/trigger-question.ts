@@ -35,7 +35,10 @@ import { unknownWorkWarnings } from "./repeat-warnings.ts";
 const mayNameDate = (object: LockedCronJob): boolean =>
   lacksTemplate(object.spec) && needsEachTime(object);
 
-/** What a trigger that starts now counts for. */
+const WITH_CHANGES: string =
+  "It does that date, unless its other variables or arguments give it other work. The proof does not count it.";
+
+/** What a trigger that starts now counts for. `--env LOG_LEVEL=debug` makes that unknown, so the question goes by the plain trigger. */
 export function workOfTrigger(seen: Readable, changes: Changes, now: number): ManualWork {
   const { object, past } = seen;
   const assumed = { ...object.spec, [VARIABLES]: [SCHEDULED_DATE_ENV] };
@@ -52,9 +55,10 @@ export function workOfTrigger(seen: Readable, changes: Changes, now: number): Ma
  */
 export function questionOfTrigger(
   seen: Readable,
-  { is, time, told }: ManualWork,
+  changes: Changes,
   now: number,
 ): Question | undefined {
+  const { is, time, told } = workOfTrigger(seen, {}, now);
   if (is !== "date") return undefined;
   const { object, ledger, past } = seen;
   const records = ledger && past && { ...seen, ledger, past };
@@ -69,7 +73,8 @@ export function questionOfTrigger(
   const failed = open && isRepeatable(open) && repeats.length === 0 ? time : undefined;
   if (repeats.length === 0 && failed === undefined) return undefined;
   const about = [
-    dateText(object, now),
+    `This run of ${objectKey(object)} gets ${localDate(scheduleOf(object), now)} as ${SCHEDULED_DATE_ENV}.`,
+    ...(isOfUnknownWork({ requested: requestedOfTrigger(changes) }) ? [WITH_CHANGES] : []),
     ...(mayNameDate(object) ? ["Its CronJob cannot be read, and may name that variable."] : []),
   ];
   if (failed === undefined) return { about, repeats, instead: [] };
@@ -77,19 +82,6 @@ export function questionOfTrigger(
   const doubt = `The run of ${shownJobTime(object, failed)} is not done. A trigger can only put it in doubt, and a retry repairs it.`;
   return { about: [...about, doubt], repeats, instead: [`To retry it: ${retry}`] };
 }
-
-/** `--env LOG_LEVEL=debug` makes the work of a trigger unknown, so nobody is asked. Its program may still bill the date again. */
-export function uncheckedDate(seen: Readable, changes: Changes, now: number): string[] {
-  const { object } = seen;
-  const keepsDate = changes.env !== undefined && changes.args === undefined;
-  if (!keepsDate || workOfTrigger(seen, {}, now).is !== "date") return [];
-  return [
-    `${dateText(object, now)} With other variables, the proof does not show whether it repeats the work of that date.`,
-  ];
-}
-
-const dateText = (object: LockedCronJob, now: number): string =>
-  `This run of ${objectKey(object)} gets ${localDate(scheduleOf(object), now)} as ${SCHEDULED_DATE_ENV}.`;
 
 /** Whether the period of that date is done, may be, or is going to be. */
 function ofScheduledRun(records: Records, period: RunPeriod): string[] {
@@ -119,8 +111,8 @@ function ofManualRuns(
   const { object, ledger, past } = records;
   const { name } = object.metadata;
   const schedule = scheduleOf(object);
-  const isOfToday = (run: Pick<PastRun, "tick" | "requested">): boolean =>
-    !isOfUnknownWork(run) && localDate(schedule, run.tick) === localDate(schedule, now);
+  const isOfToday = ({ tick }: Pick<PastRun, "tick">): boolean =>
+    localDate(schedule, tick) === localDate(schedule, now);
   const triggered = jobsOfTriggers(name, past);
   const finished = past.filter((line) => {
     if (time !== undefined && line.mayHaveDone === time) return true;
@@ -137,14 +129,14 @@ function ofManualRuns(
     ...ledger.runs
       .filter(
         ({ ended, manual, tick }) =>
-          !ended && isOfTrigger(manual) && isOfToday({ ...manual, tick }),
+          !ended && isOfTrigger(manual) && isOfToday({ tick }),
       )
       .map(({ jobName }) => jobName),
-    ...waitingTriggers(records)
-      .filter(({ changes }) => isOfToday({ tick: now, requested: requestedOfTrigger(changes) }))
-      .map(({ id }) => triggeredJob(name, id)),
+    ...waitingTriggers(records).map(({ id }) => triggeredJob(name, id)),
   ]);
-  const unknown = unknownRunsOf(records, periods).filter(({ job }) => !open.has(job));
+  const unknown = unknownRunsOf(records, periods).filter(
+    ({ job }) => !open.has(job) && job !== finished.at(-1)?.job,
+  );
   return [
     ...finished.slice(-1).map(({ job }) => `Job ${job}, a manual run, may have done that date.`),
     ...[...open].map((job) => `Job ${job}, a manual run, has no result yet, and may do that date.`),

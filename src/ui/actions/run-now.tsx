@@ -48,7 +48,7 @@ export function RunNow({ object: opened }: { object: LockedCronJob }) {
     return { ...change, text: [text, ...change.warnings].join(" ") };
   };
   const request = changing(client, object, async (newest) =>
-    changeOf(await readForTrigger(client, newest, { changes, now: Date.now() }, historyIn)),
+    changeOf(await readForTrigger(client, newest, Date.now(), historyIn)),
   );
   const { warnings, question, refusal } = tryOut(() => changeOf(shown));
   const hasActive = (status?.activeCount ?? 0) > 0 || activeIn(object) !== undefined;

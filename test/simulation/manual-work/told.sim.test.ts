@@ -272,12 +272,6 @@ it("after a repair by hand has failed, retry names the date of that repair", () 
     expect((await w.run("retry bill")).error).toContain(`retry bill -n team --run ${at(14)}`);
   }));
 
-it("a trigger with another variable says which date it gets", () =>
-  withBill({ ...DATED, spec: { manualRuns: { env: ["LOG"] } } }, async (w) => {
-    await w.night(14);
-    expect(await w.ask("trigger bill --env LOG=debug")).toContain("gets 2027-01-14 as");
-  }));
-
 it("a time that is confirmed cannot be given up", () =>
   withBill(DATED, async (w) => {
     await w.night(14, true);

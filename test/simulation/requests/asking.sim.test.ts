@@ -219,19 +219,37 @@ describe("a trigger that gets a date", () => {
 });
 
 it.each([
-  ["names no date", naming(), ""],
-  ["names its period", naming("PREVIOUS_TIME", "SCHEDULED_TIME"), ""],
-  ["runs twice a day", { schedule: "0 2,14 * * *" }, ""],
-  ["gets other arguments", { manualRuns: { args: true } }, " --args=--version"],
-])("a trigger of a job that %s does not ask, and needs no history", (_, spec, flags) =>
+  ["names no date", naming()],
+  ["names its period", naming("PREVIOUS_TIME", "SCHEDULED_TIME")],
+  ["runs twice a day", { schedule: "0 2,14 * * *" }],
+])("a trigger of a job that %s does not ask, and needs no history", (_, spec) =>
   withBilling({ bill: { ...DATED, ...spec } }, async (w) => {
     await skipTo(w, "2027-01-15T02:00Z");
-    const argv = `trigger bill${flags}`.split(" ");
+    const argv = ["trigger", "bill"];
     expect(await w.commandThrough(without(w, resources.histories), argv)).toMatchObject({
       code: 0,
     });
   }),
 );
+
+describe.each(["--env=LOG=debug", "--args=--verbose"])("a trigger with %s", (flag) => {
+  const bill = { ...DATED, manualRuns: { env: ["LOG"], args: true } };
+
+  it("asks before it does a done date again", () =>
+    withBilling({ bill }, async (w) => {
+      await skipTo(w, "2027-01-15T03:00Z");
+      expect(await refusal(w, `trigger bill ${flag}`)).toMatch(/gets 2027-01-15 .* is done/s);
+      await w.ask(`trigger bill ${flag} --yes --wait`);
+      expect(w.dates()).toEqual(["01-15", "01-15"]);
+    }));
+
+  it("does not ask on a day without a run, but the next trigger of that day does", () =>
+    withBilling({ bill: { ...bill, schedule: "0 2 * * MON" } }, async (w) => {
+      const [job] = /bill-m\w+/.exec(await w.ask(`trigger bill ${flag} --wait`))!;
+      for (const line of [`trigger bill ${flag}`, "trigger bill"])
+        expect(await refusal(w, line)).toContain(`Job ${job}, a manual run, may have done`);
+    }));
+});
 
 describe("after a manual run of unknown work", () => {
   const REPAIR = { ...USUAL, args: ["2027-01-14"] };
@@ -273,14 +291,14 @@ describe("after a manual run of unknown work", () => {
   it("retry does not ask about one from before the time", () =>
     withNights({}, async (w) => {
       await w.ask("retry bill --all --wait");
-      await w.ask("trigger bill --args=--version --wait");
+      await w.ask("trigger bill --args=--version --wait --yes");
       w.pods("bill", { fails: true });
       await skipTo(w, "2027-01-17T02:00Z");
       expect(await w.ask("retry bill --all")).toContain("retry requested");
     }));
 });
 
-it.each(["--args=2027-01-16", "--yes"])(
+it.each(["--args=2027-01-16 --yes", "--yes"])(
   "retry --downstream asks about a later job after its trigger with %s",
   (flag) =>
     withNights(
