@@ -14,9 +14,10 @@ metadata:
   name: interest
 spec:
   schedule: "*/5 * * * *"
+  # Each run books an entry of its own, so each one has to start, also after an outage.
+  concurrencyPolicy: Queue
   lock:
     mutexes: [books]
-    waitSeconds: 240
   jobTemplate:
     spec:
       backoffLimit: 0
@@ -70,9 +71,9 @@ metadata:
   name: fees
 spec:
   schedule: "*/5 * * * *"
+  concurrencyPolicy: Queue
   lock:
     mutexes: [books]
-    waitSeconds: 240
   jobTemplate:
     spec:
       backoffLimit: 0

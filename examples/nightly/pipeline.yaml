@@ -10,6 +10,8 @@ metadata:
 spec:
   schedule: "0 2 * * *"
   timeZone: Etc/UTC
+  # Each night has its own reports, so every job of the pipeline runs for each night, also after an outage.
+  concurrencyPolicy: Queue
   retry: { limit: 3, delaySeconds: 5 }
   jobTemplate:
     spec:
@@ -31,6 +33,7 @@ metadata:
   name: report-sales
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -59,6 +62,7 @@ metadata:
   name: report-stock
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -87,6 +91,7 @@ metadata:
   name: report-refunds
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -115,6 +120,7 @@ metadata:
   name: report-taxes
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -143,6 +149,7 @@ metadata:
   name: report-payouts
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -171,6 +178,7 @@ metadata:
   name: report-fees
 spec:
   after: [{ name: import }]
+  concurrencyPolicy: Queue
   lock:
     semaphores: [{ name: db, slots: 2 }]
   jobTemplate:
@@ -205,6 +213,7 @@ spec:
     - name: report-taxes
     - name: report-payouts
     - name: report-fees
+  concurrencyPolicy: Queue
   jobTemplate:
     spec:
       backoffLimit: 0
