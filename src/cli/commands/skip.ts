@@ -15,7 +15,7 @@ import { SPAN_FLAGS, TIME_DETAILS } from "./span-flags.ts";
 
 export const skip: CommandSpec = {
   example: "lockedcron skip report --namespace team --next --note stocktaking",
-  details: `A run that has not started gets no Job, and the next run gets its period. Until its scheduled time, --undo takes the skip back.
+  details: `A run that has not started gets no Job. The next run gets its period, but not its date, so a program that reads only its date never does that work. Until its scheduled time, --undo takes the skip back.
 
 You can also skip a run that failed, was stopped or was missed. It is then no longer open, and no other run gets its period.
 

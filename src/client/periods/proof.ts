@@ -1,8 +1,11 @@
 /** The periods of a job as they are exported, by `history --periods` and by the page. */
+import { SCHEDULED_DATE_ENV } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { counted, parseTime, rfc3339 } from "../../base/text.ts";
+import { namesOnlyDate } from "../../domain/ledger/each-time.ts";
+import { dateOfTime } from "../../domain/periods/former-dates.ts";
 import { hasStarted } from "../../domain/ledger/lines.ts";
 import type { PastRun } from "../../domain/formats/past-run.ts";
 import { jobsOfTriggers } from "../../domain/ledger/retries.ts";
@@ -22,7 +25,7 @@ import type { Records, Span } from "../facts/records.ts";
 import { dueUpTo, nextScheduledTime } from "../facts/moved.ts";
 import { isAccountedFor, type PeriodRow, type PeriodState } from "./rows.ts";
 import { isEarlyUnknown, isLeftToLaterRun } from "./row.ts";
-import { writtenTimes } from "../facts/schedule.ts";
+import { scheduleOf, writtenTimes } from "../facts/schedule.ts";
 
 export interface PeriodEntry {
   scheduled: string;
@@ -204,6 +207,25 @@ export function verdictText(
   return `${rowsText(rows)}${isSpanOpen(object, span, now) ? " so far" : ""}: ${counts.join(", ")}. ${verdict}.`;
 }
 
+/** The periods join after a skip, which is of no use to a program that reads only its date. */
+function skippedDatesText(
+  { object, ledger, past }: Records,
+  rows: readonly PeriodRow[],
+): string | undefined {
+  const skipped = rows.filter(isLeftToLaterRun);
+  if (skipped.length === 0 || !namesOnlyDate(object.spec)) return undefined;
+  const schedule = scheduleOf(object);
+  const dateOf = ({ tick }: { tick: number }): string =>
+    dateOfTime(ledger.openTimes, schedule, tick);
+  // An edit skips the second run of a date, and an hourly job has 23 others.
+  const others = [...rows.filter((row) => !isLeftToLaterRun(row)), ...past.filter(hasStarted)];
+  const served = new Set(others.map(dateOf));
+  const dates = [...new Set(skipped.map(dateOf))].filter((date) => !served.has(date));
+  return dates.length === 0
+    ? undefined
+    : `These dates were skipped and are not done, because no later run gets them as ${SCHEDULED_DATE_ENV}: ${someOf(dates)}.`;
+}
+
 /** The verdict, and what it does and does not prove. Each sentence after the verdict has its own line. */
 export function periodsSummary(
   records: Records,
@@ -228,6 +250,7 @@ export function periodsSummary(
   const lines = [
     verdict,
     periods.length > 0 && `That is the work from ${spansText(object, periods)}.`,
+    skippedDatesText(records, rows),
     storedText(object, rows),
     early.length > 0 &&
       `Before the job's first period, and without a record: ${spansText(object, early)}.`,
@@ -236,7 +259,7 @@ export function periodsSummary(
       .flatMap((row) => missingText(object, row) ?? manualWorkText(object, row) ?? [])
       .slice(0, MOST_NAMED),
     rows.some((row) => row.state === "Waiting" && isLeftToLaterRun(row)) &&
-      "A run that a person or an edit has skipped is Waiting until the run that gets its period has succeeded.",
+      "A run that a person or an edit has skipped is Waiting until a later run has succeeded.",
     dated.length > 0 && `These manual runs had a date, and have succeeded: ${someOf(dated)}.`,
     undated.length > 0 && `The proof does not count these manual runs: ${someOf(undated)}.`,
     restarted.length > 0 &&

@@ -1,8 +1,12 @@
 /** Leaves out a time that the schedule has still to start, takes that back, or gives up past times. */
+import { PREVIOUS_TIME_ENV, SCHEDULED_DATE_ENV } from "../../api/names.ts";
 import { Reason } from "../../api/reasons.ts";
+import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { isSkippedByPerson } from "../../domain/ledger/lines.ts";
 import { backlogOf } from "../../domain/ledger/backlog.ts";
+import { namesOnlyDate, namesPeriod } from "../../domain/ledger/each-time.ts";
+import { runsAtMostDaily } from "../../domain/schedule/units.ts";
 import { withList } from "../../domain/ledger/open-times.ts";
 import { isStopped } from "../../domain/suspend/pause.ts";
 import { isResolved } from "../../domain/requests/taken.ts";
@@ -37,12 +41,9 @@ export function skipRequested(records: Records, word: Word, now: number): WordCh
       text: `the run of ${time} is skipped already${byText(skipAt(ledger, tick)?.by)}`,
     };
   refuseSkip(records, tick);
-  const next = scheduleOf(object).next(tick);
   const text = [
     `the run of ${time} is skipped, also in the jobs that inherit this job's schedule`,
-    next === null
-      ? "No later run gets its period."
-      : "The next run gets its period: its LOCKEDCRON_PREVIOUS_TIME is the scheduled time before the skipped one.",
+    skippedWorkText(object, tick),
     tick > dueUpTo(object, now) &&
       `To take it back until then: ${commandFor(object.metadata, "skip", "--run", time, "--undo")}`,
     object.spec.cronJobRef?.fallback &&
@@ -54,6 +55,18 @@ export function skipRequested(records: Records, word: Word, now: number): WordCh
     isRecorded: (after) =>
       skipAt(after.ledger, tick) !== undefined || outcomeIn(after, tick)?.state === "Skipped",
   };
+}
+
+/** What becomes of the work of a run that is skipped before its start. */
+export function skippedWorkText(object: LockedCronJob, tick: number): string {
+  const schedule = scheduleOf(object);
+  if (schedule.next(tick) === null) return "Its work is not done, because no run follows.";
+  if (namesOnlyDate(object.spec) && runsAtMostDaily(schedule, tick - 1))
+    return `The work of that date is not done: the template names ${SCHEDULED_DATE_ENV}, and no later run gets that date.`;
+  const period = `The next run gets its period in ${PREVIOUS_TIME_ENV}.`;
+  return namesPeriod(object.spec)
+    ? period
+    : `${period} If the program reads only its date or its scheduled time, the work of the skipped run is not done.`;
 }
 
 /**

@@ -7,7 +7,7 @@ import type { PastRun } from "../formats/past-run.ts";
 import type { Due } from "../ledger/backlog.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { PlannedSkip } from "../formats/open-times.ts";
-import { isOfEdit, skipAt } from "../periods/open-times/skips.ts";
+import { isOfEdit, SECOND_RUN, skipAt } from "../periods/open-times/skips.ts";
 import { ONLY_LATEST } from "./lateness.ts";
 import { OPEN, type Answer, type Candidate, type GateInput } from "./types.ts";
 
@@ -28,8 +28,8 @@ export function plannedSkip({ due, tick }: Candidate, { ledger }: GateInput): An
 }
 
 export function skipText(skip: PlannedSkip): string {
-  const { note, unverifiedUser = "a person" } = skip.by;
-  return `${isOfEdit(skip) ? note : `${unverifiedUser} asked for that`}. The next run gets its period`;
+  const { unverifiedUser = "a person" } = skip.by;
+  return isOfEdit(skip) ? SECOND_RUN : `${unverifiedUser} asked for that`;
 }
 
 /** The last of the due times up to `tick` that are missed together. */

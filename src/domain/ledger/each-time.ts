@@ -19,6 +19,10 @@ export function namesPeriod(spec: LockedCronJobSpec): boolean {
   return hasBegin && !named.includes(LAST_SUCCESS_TIME_ENV);
 }
 
+/** A program that is told only its date never does a skipped one, although the period of its next run is longer. */
+export const namesOnlyDate = (spec: LockedCronJobSpec): boolean =>
+  namesDate(spec) && !namesPeriod(spec) && !variablesOf(spec).includes(LAST_SUCCESS_TIME_ENV);
+
 /**
  * What needs a success: each scheduled time, or each date. undefined: the next run does the work of a lost one, as with a backup.
  * The policy still decides what starts.

@@ -1,8 +1,9 @@
 /** The dialogs of `confirm` and `skip`: a person's word on scheduled times, without a run. */
 import type { VNode } from "preact";
 import type { LockedCronJob } from "../../api/types.ts";
+import { present } from "../../base/present.ts";
 import { confirmRequested } from "../../client/requests/confirm.ts";
-import { skipRequested, unskipRequested } from "../../client/requests/skip.ts";
+import { skippedWorkText, skipRequested, unskipRequested } from "../../client/requests/skip.ts";
 import { manualRunsOf, mayRepeatText } from "../../client/periods/manual-runs.ts";
 import { runsAtWork } from "../../domain/ledger/retries.ts";
 import { Refusal } from "../../domain/requests/change.ts";
@@ -10,6 +11,7 @@ import { linesOfTimes } from "../../domain/history/outcome.ts";
 import { isUndecided } from "../../domain/requests/resolve.ts";
 import { objectKey } from "../../kube/resources.ts";
 import { useCluster } from "../cluster/cluster.ts";
+import { useTemplate } from "../cluster/use-template.ts";
 import { useNote } from "../login/note.ts";
 import { useKept } from "../runs/use-kept.ts";
 import { namedIn } from "../runs/surroundings.ts";
@@ -40,7 +42,7 @@ const KINDS = {
     verb: "Skip",
     done: "skipped",
     effect:
-      "No Job starts, and the next run gets the period. Jobs that inherit this job's schedule skip it too. You can undo this until the run is due.",
+      "No Job starts. Jobs that inherit this job's schedule skip it too. You can undo this until the run is due.",
     request: skipRequested,
   },
   Unskip: {
@@ -73,6 +75,7 @@ export function Resolve({ object: given, kind, ticks, job }: Props) {
   const { client, now } = cluster;
   const { ledger } = useRecords(object);
   const kept = useKept(object);
+  const spec = { ...object.spec, ...present({ jobTemplate: useTemplate(object) }) };
   const { past = [] } = kept ?? {};
   const ofJob = job && linesOfTimes(object, past).find((line) => line.job === job);
   const [note, setNote] = useNote(`${kind} ${objectKey(object)}`);
@@ -115,6 +118,7 @@ export function Resolve({ object: given, kind, ticks, job }: Props) {
       )}
       {ofJob && <TimeList object={object} ticks={[ofJob.tick]} />}
       <p>{effect}</p>
+      {kind === "Skip" && <p>{skippedWorkText({ ...object, spec }, Math.max(...ticks))}</p>}
       {kind === "Confirm" &&
         kept &&
         manualRunsOf(kept, ofJob ? [ofJob] : ticks.map((tick) => ({ tick }))).map((run) => (

@@ -99,7 +99,7 @@ const STATE_TEXTS: Readonly<Partial<Record<PeriodState, string>>> = {
   InDoubt: "In doubt",
   MayHaveRun: "In doubt",
   LeftOut: "Missed by policy",
-  PassedOn: "Skipped by an edit, so the next run has its period",
+  PassedOn: "Skipped by an edit",
   Repeated: "Its period, or a part of it, was also done by another run or by hand",
   Unknown: "In doubt: no record shows its result",
 };

@@ -76,7 +76,7 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
         <div class="about">
           <div>{[stateText(kept, period), cause].filter(Boolean).join(": ")}</div>
           {standing === "passed" && (
-            <div>It waits until the run that gets its period has succeeded.</div>
+            <div>It waits until a later run has succeeded.</div>
           )}
           {tick > end && !row?.span && (
             <div>
