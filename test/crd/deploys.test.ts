@@ -10,7 +10,7 @@ import { variants } from "../../tools/ci/scope.ts";
 import { until } from "../../tools/until.ts";
 import { byApply, byHelm, jobsIn, kubectl, testSuspensions } from "./deploy-tools.ts";
 import { operatorIn } from "./operated.ts";
-import { describeInAll } from "../harness/long.ts";
+import { describeInAll, itInAll } from "../harness/long.ts";
 import { askedBackfills } from "../../src/domain/requests/open.ts";
 
 const OPERATED = "deploys";
@@ -38,6 +38,19 @@ describe("without an operator", () => {
   for (const [tool, deploy, restores] of variants(tools, ([name]) => name === "helm4")) {
     testSuspensions(jobs, tool, deploy, restores);
   }
+
+  itInAll("Helm 4 refuses to undo a plain kubectl patch, until resume has ended that pause", async () => {
+    await helm(inGit("plain", { suspend: false }));
+    const patch = JSON.stringify({ spec: { suspend: true } });
+    await kubectl(["patch", "lcj", "plain", "-n", ALONE, "--type=merge", "-p", patch]);
+    await expect(helm(inGit("plain", { suspend: false }))).rejects.toThrow(
+      /conflict with \\?"kubectl-patch.*spec\.suspend/s,
+    );
+    expect(await jobs.isSuspended("plain")).toBe(true);
+    await command("resume", "plain");
+    await helm(inGit("plain", { suspend: false }));
+    expect(await jobs.isSuspended("plain")).toBe(false);
+  });
 
   test.concurrent("a chart with requests of its own deploys after those of a person", async () => {
     const range = { from: "2020-01-01T00:00:00Z", to: "2021-01-01T00:00:00Z" };
