@@ -162,7 +162,9 @@ export const WELL: Rows = {
   Replaced: ["A newer run replaced it, because `concurrencyPolicy` is `Replace`."],
   Confirmed: ["A person has confirmed that the work of this run is done."],
   GivenUp: ["A person has skipped this run after it was due. No other run gets its period."],
-  SkipRequested: ["A person has skipped this run in advance. The next run gets its period, but not its date."],
+  SkipRequested: [
+    "A person has skipped this run in advance. The next run gets its period, but not its date.",
+  ],
   TimesResolved: ["A person has confirmed or skipped runs, or has undone a skip."],
   RequestDone: [
     "A request does not start a run that it asked for. The request was carried out before, or another run has taken its place.",

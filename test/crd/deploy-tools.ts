@@ -19,7 +19,7 @@ import { containerOf } from "./suite.ts";
 export type Deploy = (object: Manifest) => Promise<unknown>;
 
 export const byHelm =
-  (name: HelmName): Deploy =>
+  (name: HelmName, ...flags: string[]): Deploy =>
   async (object) => {
     const chart = await mkdtemp(join(tmpdir(), "deploy-chart-"));
     try {
@@ -27,7 +27,9 @@ export const byHelm =
       const { name: release = "", namespace = "" } = object.metadata;
       const helm = await openHelm(name);
       const kubeconfig = inject("cluster").kubeconfigPath;
-      await helm(["upgrade", "--install", release, chart, "-n", namespace], { kubeconfig });
+      await helm(["upgrade", "--install", release, chart, "-n", namespace, ...flags], {
+        kubeconfig,
+      });
     } finally {
       await rm(chart, { recursive: true });
     }

@@ -39,18 +39,24 @@ describe("without an operator", () => {
     testSuspensions(jobs, tool, deploy, restores);
   }
 
-  itInAll("Helm 4 refuses to undo a plain kubectl patch, until resume has ended that pause", async () => {
-    await helm(inGit("plain", { suspend: false }));
-    const patch = JSON.stringify({ spec: { suspend: true } });
-    await kubectl(["patch", "lcj", "plain", "-n", ALONE, "--type=merge", "-p", patch]);
-    await expect(helm(inGit("plain", { suspend: false }))).rejects.toThrow(
-      /conflict with \\?"kubectl-patch.*spec\.suspend/s,
-    );
-    expect(await jobs.isSuspended("plain")).toBe(true);
-    await command("resume", "plain");
-    await helm(inGit("plain", { suspend: false }));
-    expect(await jobs.isSuspended("plain")).toBe(false);
-  });
+  itInAll(
+    "Helm 4 undoes a plain kubectl patch only by force, and deploys after resume",
+    async () => {
+      const patch = JSON.stringify({ spec: { suspend: true } });
+      const pause = () =>
+        kubectl(["patch", "lcj", "plain", "-n", ALONE, "--type=merge", "-p", patch]);
+      const deploy = (tool = helm) => tool(inGit("plain", { suspend: false }));
+      await deploy();
+      await pause();
+      await expect(deploy()).rejects.toThrow(/conflict with .*kubectl-patch.*spec\.suspend/s);
+      expect(await jobs.isSuspended("plain")).toBe(true);
+      await command("resume", "plain");
+      await deploy();
+      await pause();
+      await deploy(byHelm("helm", "--force-conflicts"));
+      expect(await jobs.isSuspended("plain")).toBe(false);
+    },
+  );
 
   test.concurrent("a chart with requests of its own deploys after those of a person", async () => {
     const range = { from: "2020-01-01T00:00:00Z", to: "2021-01-01T00:00:00Z" };

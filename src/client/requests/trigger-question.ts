@@ -127,10 +127,7 @@ function ofManualRuns(
   const open = new Set([
     ...openManualRuns(periodRecordsOf(records), periods.map(spanOf)).map(({ job }) => job),
     ...ledger.runs
-      .filter(
-        ({ ended, manual, tick }) =>
-          !ended && isOfTrigger(manual) && isOfToday({ tick }),
-      )
+      .filter(({ ended, manual, tick }) => !ended && isOfTrigger(manual) && isOfToday({ tick }))
       .map(({ jobName }) => jobName),
     ...waitingTriggers(records).map(({ id }) => triggeredJob(name, id)),
   ]);

@@ -49,7 +49,8 @@ export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   if (found === undefined) return cure;
   const job = { ...owner, isNeeded: hasOwnWork || edit.isNeededAfter === true };
   const skips = job.isNeeded || (found.isLong && hasAddedRun(edit.before, found));
-  const longer = found.dropped.length > 0 ? undefined : editedLongerUnits(owner, { ...edit, after });
+  const longer =
+    found.dropped.length > 0 ? undefined : editedLongerUnits(owner, { ...edit, after });
   return withDroppedRuns(job, withoutSecondRuns(skips, cure, found), longer ?? found);
 }
 
@@ -66,11 +67,7 @@ function hasAddedRun({ editWarning, past, openTimes }: Ledger, { last }: EditedD
 /** `isNeeded`: each of its times has work, here or in a dependent job. */
 type EditedJob = LockedCronJob & { isNeeded: boolean };
 
-function withoutSecondRuns(
-  skips: boolean,
-  cure: Cure,
-  { names, repeated }: EditedDates,
-): Cure {
+function withoutSecondRuns(skips: boolean, cure: Cure, { names, repeated }: EditedDates): Cure {
   const [tick] = repeated;
   if (tick === undefined) return cure;
   const [reason, span] = [Reason.DateRepeated, names.edited(tick)];

@@ -21,7 +21,14 @@ import type { Schedule } from "../schedule/schedule.ts";
 import { standingWarning } from "./edit-warning.ts";
 import { datesByHand } from "./manual-work.ts";
 import { dateOfTime } from "./former-dates.ts";
-import { DATE, earlyOnDate, localDate, longerUnitOf, unitOf, type Unit } from "../schedule/units.ts";
+import {
+  DATE,
+  earlyOnDate,
+  localDate,
+  longerUnitOf,
+  unitOf,
+  type Unit,
+} from "../schedule/units.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import { skipAt } from "./open-times/skips.ts";
 import { requestsIn } from "../ledger/request-queue.ts";

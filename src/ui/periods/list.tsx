@@ -75,9 +75,7 @@ export function PeriodList({ kept, periods, end, choose }: Props) {
         </span>
         <div class="about">
           <div>{[stateText(kept, period), cause].filter(Boolean).join(": ")}</div>
-          {standing === "passed" && (
-            <div>It waits until a later run has succeeded.</div>
-          )}
+          {standing === "passed" && <div>It waits until a later run has succeeded.</div>}
           {tick > end && !row?.span && (
             <div>
               This later run counts here, because its period may include runs that an edit has

@@ -254,9 +254,7 @@ describe("an edit", () => {
         await skipTo(w, "2027-01-16T11:00Z");
         w.edit("load", { schedule: "0 1 * * *" });
         await w.wait(5);
-        expect(await w.ask("status load")).toMatch(
-          /^Warning:.*2027-01-16 gets no run$/m,
-        );
+        expect(await w.ask("status load")).toMatch(/^Warning:.*2027-01-16 gets no run$/m);
         w.replicas.killAll(true);
       },
       { stepMs: 86_400_000 },

@@ -225,9 +225,10 @@ describe("a job that does not need every run", () => {
 
   it("gets it if only the CronJob that it was copied from has run so far", () =>
     withBilling({}, async (w) => {
-      await skipTo(w, "2027-02-21T12:00Z");
       const status = { lastScheduleTime: "2027-01-25T02:00:00Z" };
-      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec: PLAIN, status } as never);
+      w.api.create(resources.cronJobs, { metadata: w.keyOf("bill"), spec: PLAIN } as never);
+      await skipTo(w, "2027-02-21T12:00Z");
+      w.api.patch("cronjobs", w.keyOf("bill"), { status });
       await w.ask("migrate bill --by copy");
       await skipTo(w, "2027-02-22T12:00Z");
       await edit(w, TO_20TH);

@@ -154,16 +154,22 @@ describe("with several runs a day", () => {
 
 it.each([
   [["SCHEDULED_DATE"], /^The work of that date is not done/m, true],
-  [["SCHEDULED_TIME"], /^The next run gets its period.* If the program reads only its date/m, false],
+  [
+    ["SCHEDULED_TIME"],
+    /^The next run gets its period.* If the program reads only its date/m,
+    false,
+  ],
   [["SCHEDULED_DATE", "PREVIOUS_TIME"], /^The next run gets its period in \w+\.$/m, false],
-])("skip and the proof say what becomes of the work of a job that names %j", (names, text, isLost) =>
-  withBilling({ bill: { ...DATED, ...naming(...names) } }, async (w) => {
-    await skipTo(w, "2027-01-15T03:00Z");
-    expect(await w.ask("skip bill --next")).toMatch(text);
-    await skipTo(w, "2027-01-16T03:00Z");
-    await skipTo(w, "2027-01-17T03:00Z");
-    expect(w.dates()).toEqual(["01-15", "01-17"]);
-    const proof = await w.ask("history bill --periods --check");
-    expect(/skipped and are not done.*: 2027-01-16\.$/m.test(proof)).toBe(isLost);
-  }),
+])(
+  "skip and the proof say what becomes of the work of a job that names %j",
+  (names, text, isLost) =>
+    withBilling({ bill: { ...DATED, ...naming(...names) } }, async (w) => {
+      await skipTo(w, "2027-01-15T03:00Z");
+      expect(await w.ask("skip bill --next")).toMatch(text);
+      await skipTo(w, "2027-01-16T03:00Z");
+      await skipTo(w, "2027-01-17T03:00Z");
+      expect(w.dates()).toEqual(["01-15", "01-17"]);
+      const proof = await w.ask("history bill --periods --check");
+      expect(/skipped and are not done.*: 2027-01-16\.$/m.test(proof)).toBe(isLost);
+    }),
 );

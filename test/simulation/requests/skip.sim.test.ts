@@ -165,12 +165,12 @@ describe("an edit", () => {
       periods: ["01-15T02:00 01-16T22:00"],
     },
     {
-      old: "0 0 25 * *",
-      edited: "0 0 20 * *",
-      on: "2027-02-22T12:00Z",
-      until: "2027-03-21T00:00Z",
-      warning: "the month 2027-02 gets no run",
-      periods: ["01-25T00:00 02-20T00:00", "02-20T00:00 03-20T00:00"],
+      old: "0 22 * * *",
+      edited: "0 2 * * *",
+      on: "2027-01-15T12:00Z",
+      until: "2027-01-16T03:00Z",
+      warning: "the date 2027-01-15 gets no run",
+      periods: ["22:00 01-15T02:00", "01-15T02:00 01-16T02:00"],
     },
   ])(
     "warns a job with the defaults that $warning, and its command cures that",
