@@ -141,15 +141,19 @@ export function isBookedElsewhere(
   );
 }
 
-/** An edit has put the time into the past, where no scheduled run has had its date. Only a lone job with the defaults leaves that to a person. */
+/** An edit has put the time into the past, where no scheduled run has had its date. Only a lone, daily job with the defaults leaves that to a person. */
 export function isDateOfEdit(books: Books, job: BookedJob, time: number, by: number): boolean {
   const origin = originOf(books, job);
   const hasFollower = books.jobs.some((one) => one !== origin && originOf(books, one) === origin);
-  if (origin.hasDefaults && !origin.isReference && !hasFollower) return false;
+  const needsDates = !origin.hasDefaults || origin.isReference || hasFollower;
   const earlier = startedTimes(books, job, by).filter((one) => one !== time);
   return origin.timetables.some(
     (table, i) =>
       i > 0 &&
+      (needsDates ||
+        [origin.timetables[i - 1]!, table].every(
+          ({ cadence }) => !/daily|weekdays/i.test(cadence),
+        )) &&
       table.since <= by &&
       knownBy(books, table.since) > time &&
       hasTime({ ...table, holidays: undefined }, time) &&
