@@ -224,6 +224,7 @@ it.each([
   ["report --start", "Choose the runs in one way"],
   ["report --start --all --run 2026-01-01T00:00:00Z", "Choose the runs in one way"],
   ["--start --all", "NAME is missing"],
+  ["-A --start --from 2026-01-01T00:00:00Z", "To choose runs, name one job"],
   ["report --start --run monday", '--run: "monday" is not a time'],
   ["report --start --from 2026-01-02T00:00:00Z --to 2026-01-01T00:00:00Z", "Swap them"],
   ["report --run 2026-01-01T00:00:00Z", "--run works only with --start"],

@@ -47,13 +47,18 @@ export const oneOrSeveral = (command: JobCommand): CommandSpec["run"] =>
       : runForSeveral(command, cluster, command.forSeveral?.(call) ?? call, io),
   );
 
-async function runForSeveral(
+/** @param chosen in place of the jobs that the call selects */
+export async function runForSeveral(
   command: JobCommand,
   cluster: Cluster,
   call: Call,
   io: Io,
+  chosen?: readonly Selected[],
 ): Promise<ExitCode> {
-  const jobs = (await select(cluster, call)).map((job) => ({ ...job, id: randomUUID() }));
+  const jobs = (chosen ?? (await select(cluster, call))).map((job) => ({
+    ...job,
+    id: randomUUID(),
+  }));
   const isDry = call.switches.has("dry-run");
   const steps = await agreedSteps(command, cluster, call, io, jobs);
   const isLive = call.switches.has("wait");

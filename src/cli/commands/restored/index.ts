@@ -1,13 +1,10 @@
 /** `lockedcron restored`: what a restore from a backup has left for a person to decide. */
 import { randomUUID } from "node:crypto";
 import { keyOf } from "../../../api/names.ts";
-import type { LockedCronJob } from "../../../api/types.ts";
-import { spanIn } from "../../../client/time/local.ts";
-import { pastTimes, runNamed } from "../../../client/periods/named-run.ts";
 import { isTimeOfDay } from "../../../client/time/time-of-day.ts";
 import { withReference } from "../../../domain/takeover/reference.ts";
 import { Refusal } from "../../../domain/requests/change.ts";
-import { dismissed, startRequested, type Choice } from "../../../client/requests/restored.ts";
+import { dismissed } from "../../../client/requests/restored.ts";
 import type { Records } from "../../../client/facts/records.ts";
 import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { isKubeError, undefinedIfGone } from "../../../kube/errors.ts";
@@ -35,14 +32,14 @@ import { objectKey } from "../../../kube/resources.ts";
 import { ownLedger } from "../../../client/cluster/ask.ts";
 import { recordsOf } from "../../cluster/records.ts";
 import { YES } from "../../cluster/consent.ts";
-import { readForRetry, requestRuns } from "../runs-again.ts";
-import { tellBlocked } from "../retry-blockers.ts";
+import { runForSeveral } from "../../cluster/several.ts";
+import { START } from "./start.ts";
 
 export const restored: CommandSpec = {
   example: "lockedcron restored --all-namespaces",
   details: `After a restore from a backup, the runs without a record are in doubt. They do not start by themselves. This command lists them, and what the backup lacked.
 
---start is lockedcron retry --unfinished for the listed runs, and for no others. It requests no run that was started since the restore, so you can repeat it. One call requests consecutive runs, and exits with 1 if a chosen run remains. When each run is done or confirmed, the alert ends, unless the backup had a problem.
+--start is lockedcron retry --unfinished for the listed runs, and for no others. It requests no run that was started since the restore, so you can repeat it. One call requests consecutive runs, and exits with 1 if a chosen run remains. When each run is done or confirmed, the alert ends, unless the backup had a problem. With --all-namespaces, it shows its plan and asks once. Without a terminal, it then needs --yes.
 
 --declare is for administrators. Use it when the API server is back, and before the operator starts.
 
@@ -53,7 +50,7 @@ ${TIME_DETAILS}`,
     { name: "output", short: "o", value: "json", help: "Print the list as JSON.", oneOf: ["json"] },
     {
       name: "start",
-      help: "Start runs of one job. Choose them by --run, --from and --to, or --all.",
+      help: "Start runs of one job, chosen by --run, --from and --to, or --all. With --all-namespaces, start all listed runs of all jobs.",
     },
     {
       name: "run",
@@ -94,27 +91,15 @@ const read = (named: Named): Promise<Records> =>
 const dismissOne = (named: Named, io: Io) => carryOut(named, io, () => read(named), dismissed);
 
 async function start(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> {
-  const { operands, values } = call;
-  const [now, id, policy] = [
-    io.now(),
-    randomUUID(),
-    (values.policy ?? "Forbid") as Choice["policy"],
-  ];
-  const named = { ...cluster, name: operands[0] ?? "" };
-  const { fallsShort, asked } = await requestRuns(
-    named,
-    call,
-    io,
-    () => readForRetry(named),
-    (all) => {
-      const run = values.run && runNamed(all, values.run, now, pastTimes(all, now));
-      const span = spanIn(all.object, run === undefined ? values : { from: run, to: run }, now);
-      return startRequested(all, { ...span, id, policy }, now);
-    },
-  );
-  const blocked =
-    asked && (await tellBlocked(named, { asked, open: [asked.from, asked.to], id }, io));
-  return fallsShort ? 1 : (blocked ?? 0);
+  const [name] = call.operands;
+  if (name !== undefined) return START.run({ ...cluster, name }, call, io, randomUUID());
+  const { open, unseen } = await search(cluster, call);
+  warnOfUnseen(unseen, io);
+  // Another job has only a problem to review, and would refuse.
+  const jobs = open.filter(({ hasRuns }) => hasRuns);
+  if (jobs.length > 0) return runForSeveral(START, cluster, call, io, jobs);
+  io.error("No run is in doubt after a restore.\n");
+  return 0;
 }
 
 /** A failure of one does not stop the others. */
@@ -127,12 +112,12 @@ async function dismiss(cluster: Cluster, call: Call, io: Io): Promise<ExitCode> 
   const { open } = await search(cluster, call);
   if (open.length === 0) io.error(nothingIn(cluster, call));
   let code: ExitCode = 0;
-  for (const { metadata } of open) {
+  for (const { namespace, name: job } of open) {
     try {
-      await dismissOne({ ...cluster, ...metadata }, io);
+      await dismissOne({ ...cluster, namespace, name: job }, io);
     } catch (error) {
       if (!isKubeError(error) && !(error instanceof Refusal)) throw error;
-      io.error(`${keyOf(metadata.namespace, metadata.name)}: ${error.message}\n`);
+      io.error(`${keyOf(namespace, job)}: ${error.message}\n`);
       code = 1;
     }
   }
@@ -147,14 +132,25 @@ async function search({ client, ...cluster }: Cluster, { switches }: Call) {
     client.list(ledgers, { namespace }),
   ]);
   const records = new Map(stored.map((one) => [objectKey(one), one]));
-  const open: LockedCronJob[] = [];
+  const open: { namespace: string; name: string; hasRuns: boolean }[] = [];
   const unseen: string[] = [];
   for (const object of objects) {
     const ledger = ownLedger(object, records.get(objectKey(object)));
+    const status = ledger && restoreStatus(object, ledger);
+    const { namespace: place, name } = object.metadata;
     if (ledger === undefined) unseen.push(objectKey(object));
-    else if (needsReview(restoreStatus(object, ledger))) open.push(object);
+    else if (needsReview(status))
+      open.push({ namespace: place, name, hasRuns: status.mayHaveRun !== undefined });
   }
   return { objects, open, unseen };
+}
+
+function warnOfUnseen(unseen: readonly string[], io: Io): void {
+  if (unseen.length === 0) return;
+  const more = unseen.length === 1 ? "" : ` and ${unseen.length - 1} more`;
+  io.error(
+    `Warning: the operator has no record of ${unseen[0]}${more} yet. This list may be incomplete.\n`,
+  );
 }
 
 /** So many LockedCronJobs are read at the same time. */
@@ -167,17 +163,12 @@ async function recordsIn(cluster: Cluster, call: Call, io: Io) {
     return { objects: [records.object], found: [records] };
   }
   const { objects, open, unseen } = await search(cluster, call);
-  if (unseen.length > 0) {
-    const more = unseen.length === 1 ? "" : ` and ${unseen.length - 1} more`;
-    io.error(
-      `Warning: the operator has no record of ${unseen[0]}${more} yet. This list may be incomplete.\n`,
-    );
-  }
+  warnOfUnseen(unseen, io);
   const found: (Records | undefined)[] = [];
   for (let i = 0; i < open.length; i += AT_ONCE) {
     const some = open
       .slice(i, i + AT_ONCE)
-      .map(({ metadata }) => read({ ...cluster, ...metadata }));
+      .map(({ namespace, name: job }) => read({ ...cluster, namespace, name: job }));
     found.push(...(await Promise.all(some.map(undefinedIfGone))));
   }
   return { objects, found: found.filter((records) => records !== undefined) };
@@ -216,7 +207,7 @@ const WORKS_WITH: Readonly<Record<string, readonly Mode[]>> = {
   all: ["start", "dismiss"],
   "operator-namespace": ["declare"],
   namespace: ["list", "start", "dismiss"],
-  "all-namespaces": ["list", "dismiss"],
+  "all-namespaces": ["list", "start", "dismiss"],
   output: ["list"],
 };
 
@@ -243,8 +234,14 @@ function problemsOf({ operands, values, switches }: Call, now: number): Mistake[
       "NAME and --all-namespaces do not go together. Use -n for its namespace.",
     mode === "start" &&
       !hasName &&
-      "NAME is missing. --start works for one LockedCronJob at a time.",
+      !has("all-namespaces") &&
+      "NAME is missing. Or add --all-namespaces.",
     mode === "start" &&
+      !hasName &&
+      (has("run") || has("from") || has("to")) &&
+      "--all-namespaces starts all listed runs. To choose runs, name one job.",
+    mode === "start" &&
+      hasName &&
       ways !== 1 &&
       "Choose the runs in one way: --run TIME, or --from TIME --to TIME, or --all.",
     mode === "dismiss" && !hasName && !has("all") && "NAME is missing. Or add --all.",

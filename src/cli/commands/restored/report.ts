@@ -12,7 +12,7 @@ import { needsReview, restoreStatus } from "../../../domain/restore/review.ts";
 import { restoredAt } from "../../../domain/ledger/ledger.ts";
 import { objectKey } from "../../../kube/resources.ts";
 import { table } from "../../cluster/cluster.ts";
-import { commandFor } from "../../../client/text/reader.ts";
+import { command as anyCommand, commandFor } from "../../../client/text/reader.ts";
 
 /** One LockedCronJob in `--output json`. Times are RFC 3339. */
 export interface Entry {
@@ -96,6 +96,14 @@ function nextSteps(entries: readonly Entry[]): string {
     ["To confirm one that is done:", commandFor(which, "confirm", "--run", "TIME")],
     ["To start one run:", `${command} --start --run TIME`],
     ["To start all open runs:", `${command} --start --all`],
+    ...(entries.length > 1
+      ? [
+          [
+            "To start those of all jobs:",
+            anyCommand("lockedcron", "restored", "--all-namespaces", "--start"),
+          ],
+        ]
+      : []),
   ];
   return `Look in the data of the job whether the work of these runs is done.\n${table([
     ...(states.includes("Open") ? starts : []),
