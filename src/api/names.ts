@@ -38,6 +38,8 @@ export const PAUSE_LEASE = "lockedcron-pause";
 export const PAUSE_COMPONENT = "pause";
 /** Another one: the cluster was restored from a backup. What was due before the creation of this Lease may have run. */
 export const RESTORE_LEASE = "lockedcron-restore";
+/** And one that a replica writes: the cluster's records have a gap, which has ended by its `renewTime`. */
+export const GAP_LEASE = "lockedcron-gap";
 export const RESTORE_COMPONENT = "restore";
 /** Velero puts it on each object that it restores. */
 export const VELERO_LABEL = "velero.io/restore-name";

@@ -35,6 +35,12 @@ export function createHooks(
         event: "Rewound",
         next: "this replica reads everything again. Then look at: lockedcron restored --all-namespaces",
       }),
+    gapFound: (sign) =>
+      log.warn("the cluster was restored or switched off, and nothing remembers what has run", {
+        event: "GapFound",
+        sign,
+        next: "jobs that need every run hold their overdue runs back. Look at: lockedcron restored --all-namespaces",
+      }),
     superseded(by) {
       reportSuperseded(o, by);
       o.onSuperseded();

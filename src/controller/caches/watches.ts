@@ -71,6 +71,8 @@ export interface WatchesOptions {
   ledgers: Listener<StoredRecord>;
   mutexes: Listener<StoredRecord>;
   leases: Listener<Lease>;
+  /** These are all Leases of this version. */
+  onAllLeases?(all: ReadonlyMap<Key, Lease>, version: string): void;
   calendars: Listener<ConfigMap>;
   /** See WatchRequest. Not for the Leases. */
   batchMs?(): number;
@@ -123,6 +125,7 @@ export function createWatches(o: WatchesOptions): Watches {
   const replicas = watcherOf(o, o.onHealth)(resources.leases, o.leases, {
     namespace: o.namespace,
     labelSelector: `${COMPONENT_LABEL} in (${REPLICA_COMPONENT},${PAUSE_COMPONENT},${RESTORE_COMPONENT})`,
+    onAll: (leases, version) => o.onAllLeases?.(leases, version),
   });
   const all = [...[...areas, ...others].flatMap(({ reflectors }) => reflectors), replicas];
 

@@ -90,6 +90,8 @@ export interface Context extends Basics {
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt(): number | undefined;
+  /** When a replica has last found a gap in the cluster's records, ms. */
+  gapAt?(): number | undefined;
   /** Prefix of lock keys; tells clusters that share a Redis apart. */
   lockPrefix: string;
   /** Namespaces whose mutexes may be used from any other. */

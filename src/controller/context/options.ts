@@ -1,4 +1,5 @@
 /** What the controller of one replica needs, and what it offers. */
+import type { GapSign } from "../../domain/restore/gap.ts";
 import type { Key } from "../../api/names.ts";
 import type { Timers } from "../../base/clock.ts";
 import type { LockBackend } from "../../domain/status/conditions.ts";
@@ -57,6 +58,8 @@ export interface ControllerOptions {
     waitsFor?(replicas: readonly string[]): void;
     /** The API server has older versions than before. The replica reads everything again. */
     rewound?(): void;
+    /** This replica has recorded a gap in the cluster's records. */
+    gapFound?(sign: GapSign): void;
     queue: NonNullable<WorkQueueOptions["hooks"]>;
     onLostFailed(key: Key, error: unknown): void;
     statusFailed(key: Key, error: unknown): void;

@@ -22,6 +22,8 @@ import type { Version, VersionListener } from "../ledger/store.ts";
 export interface MarkBook extends Marks, VersionListener {
   /** This cache is about to be dropped. */
   keep(ledgers: { all(): Iterable<[Key, unknown]> }): void;
+  /** Whether Redis has a checkpoint of one of these ledgers that is not older than it. */
+  hasAny(ledgers: Iterable<[Key, unknown]>): Promise<boolean>;
   /** Writes a mark again: a node may have lost it, and it would expire. */
   renew(key: Key, mark: Mark): Promise<void>;
 }
@@ -38,6 +40,9 @@ export interface MarkBookOptions extends MarkWriterOptions {
 /** After a restore, Redis may start as late as the operator. What is late already waits so long for it, ms. */
 export const AWAIT_REDIS_MS = 20_000;
 
+/** Redis loses all checkpoints or none, so a sample tells. */
+const SAMPLE = 100;
+
 const remembered = ({ ledger, generation }: Version): Mark => ({
   ...markOf(ledger, generation),
   isHere: true,
@@ -53,6 +58,13 @@ const ended = ({ ledger, generation }: Version, now: number): Mark => ({
 function beforeRestore(last: Version): Mark {
   const isOpen = last.ledger.runs.some((run) => run.jobUID === undefined && hasUnsettled(run));
   return remembered({ ...last, generation: last.generation + Number(isOpen) });
+}
+
+/** Neither the checkpoint of a twin cluster nor one from an older backup of Redis tells what this ledger has started since. */
+function isCurrent(text: string, last: Version | undefined): boolean {
+  const mark = parseMark(text);
+  if (mark === undefined || last === undefined) return false;
+  return descendsFrom(mark, last.ledger) && mark.token >= last.ledger.token;
 }
 
 export function createMarkBook(o: MarkBookOptions): MarkBook {
@@ -80,7 +92,14 @@ export function createMarkBook(o: MarkBookOptions): MarkBook {
     return isSure;
   }
 
+  async function isKept([key]: [Key, unknown]): Promise<boolean> {
+    const { texts = [] } = (await store?.read(nameOf(key))) ?? {};
+    return texts.some((text) => isCurrent(text, o.last(key)));
+  }
+
   return {
+    hasAny: async (ledgers) =>
+      (await Promise.all([...ledgers].slice(0, SAMPLE).map(isKept))).includes(true),
     renew,
     of: memory.get,
     recall,

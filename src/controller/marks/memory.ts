@@ -19,6 +19,8 @@ export interface Memory {
   readonly startedAt: number;
   /** It has heard most Redis nodes. */
   isInformed: boolean;
+  /** It has made sure that it knows of any gap before its start. */
+  hasLookedForGap: boolean;
   /** The most ledgers that it had at a restore. A restore may take them all away, and their jobs may be created again. */
   mostAtRestore: number;
 }
@@ -63,6 +65,7 @@ export function createMemory(clock: Pick<Clock, "monotonic">): Memory {
     tokens: new Map(),
     startedAt: clock.monotonic(),
     isInformed: false,
+    hasLookedForGap: false,
     mostAtRestore: 0,
   };
   return memory;

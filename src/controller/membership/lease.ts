@@ -29,7 +29,7 @@ export function fenceOf(process: string, by: string): string {
 }
 
 /** metav1.MicroTime: RFC 3339 with six digits. */
-function microTime(ms: number): string {
+export function microTime(ms: number): string {
   return new Date(ms).toISOString().replace("Z", "000Z");
 }
 

@@ -28,6 +28,8 @@ export interface OwnLeaseOptions {
   leaseSeconds: number;
   /** How long after a renewal was sent the process trusts it without another look, ms. Default TRUST_MS; shorter only in tests. */
   trustMs?: number;
+  /** It writes nothing until this resolves. */
+  mayWrite?: Promise<void>;
   /** What the Lease tells people. */
   health(): ReplicaHealth;
   /** How the renewal works: undefined when well, else what is wrong. */
@@ -76,6 +78,7 @@ export function createOwnLease(o: OwnLeaseOptions, { namespaces, onRenewed }: Ow
   const pauseMs = (o.leaseSeconds * 1000) / 3;
   const licence = createLicence(o);
   let stopped = false;
+  const stopping = Promise.withResolvers<void>();
   let current: Lease | undefined;
   let inFlight: Promise<void> | undefined;
   let cancel: (() => void) | undefined;
@@ -91,6 +94,7 @@ export function createOwnLease(o: OwnLeaseOptions, { namespaces, onRenewed }: Ow
         licence.lose("the collection of old Leases");
       }
     }
+    if (!licence.isHeld()) await Promise.race([o.mayWrite, stopping.promise]);
     if (licence.isLost() || stopped) return;
     // ORDER: before it is sent. A replica that takes the Lease away does so after this renewal, so after this instant.
     const at = localStamp(o.localClock);
@@ -121,6 +125,7 @@ export function createOwnLease(o: OwnLeaseOptions, { namespaces, onRenewed }: Ow
 
   const stop = (): void => {
     stopped = true;
+    stopping.resolve();
     cancel?.();
   };
   return {

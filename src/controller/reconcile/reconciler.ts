@@ -182,6 +182,7 @@ function gather(options: ReconcilerOptions, key: Key, passOver: Set<string>): Re
     mark: context.marks.of(key),
     renameWait: renameWaitFor(context, key, owner, present),
     declaredAt: context.declaredAt(),
+    gapAt: context.gapAt?.(),
     jobs,
     lostPods: context.jobs.podEnds.lostOf(key),
     podsOf: context.jobs.podEnds.reportsOf,

@@ -10,6 +10,7 @@ import { asRestored, isOfRestore } from "../../domain/restore/held.ts";
 import { holdRequests } from "../../domain/restore/held-requests.ts";
 import { moveForward, restoredText, whyNot, withoutRun } from "../../domain/restore/restore.ts";
 import type { RestoreFacts } from "../../domain/restore/facts.ts";
+import type { Loss } from "../../domain/restore/mark.ts";
 import { inherit, isToInherit } from "../../domain/restore/succession.ts";
 import { isUnknown } from "../../kube/errors.ts";
 import { localAgeMs } from "../ports/clocks.ts";
@@ -97,7 +98,7 @@ export const restore: Step<
   const { unknownUntil } = loss;
   const held = unknownUntil === undefined ? moved : holdRequests(moved, scene);
   const token = tokenFromClock(held.token, Math.max(scene.now, unknownUntil ?? 0));
-  return recordRestore(context, input, { ...asRestored(held, scene), token }, scene);
+  return recordRestore(context, input, { ...asRestored(held, scene), token }, scene, loss);
 };
 
 export const noteMoves: Step<"noteMoves", Writes | Schedules> = async (
@@ -137,12 +138,13 @@ async function recordRestore(
   input: StepInput,
   ledger: Ledger,
   scene: RestoreFacts,
+  loss?: Loss,
 ): Promise<StepResult> {
   const { written, lost } = await writeLedger(context, input, ledger);
   if (lost !== undefined) return lost;
 
   context.history.add(input.key, written.ledger);
-  warn(context, input, EventReason.Restored, restoredText(written.ledger, scene));
+  warn(context, input, EventReason.Restored, restoredText(written.ledger, scene, loss));
   return decideAgain("moved forward");
 }
 

@@ -23,6 +23,7 @@ import { createMutexSweep, type MutexSweep } from "../mutexes/sweep.ts";
 import { createWaiters, type Waiters } from "../mutexes/waiters.ts";
 import type { SharedOptions } from "../context/options.ts";
 import { createRelations, type RelationCache } from "../relations/index.ts";
+import { createGapSearch, type GapSearch } from "../restore/gap.ts";
 import { createJobStore, type JobStore } from "../jobs/jobs.ts";
 import { createPodEnds, type PodEndStore } from "../jobs/pod-ends.ts";
 import { createTakeovers, type Takeovers } from "../takeover/index.ts";
@@ -47,6 +48,9 @@ export interface Caches {
   clusterPause(): Suspension | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt(): number | undefined;
+  /** When a replica has last found a gap, ms. */
+  gapAt(): number | undefined;
+  gapSearch: GapSearch;
 }
 
 interface CacheHooks {
@@ -89,10 +93,12 @@ export function createCaches(
     takeovers.jobChanged(key);
   });
   const names = createNames({ owners, ledgers, marks, jobs });
-  const members = membersOf(o, own, ledgers, on.changed);
+  const { memory } = own;
+  const hasCheckpoint = (): Promise<boolean> => marks.hasAny(ledgers.all());
+  const gapSearch: GapSearch = createGapSearch(o, { memory, hasCheckpoint, synced: () => synced });
+  const members = membersOf(o, own, { ledgers, gapSearch }, on.changed);
   const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs, relations }, waiters);
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });
-  const { memory } = own;
   const stores = { memory, marks, ledgers, records };
   const markSweep = createMarkSweep({ timers, ...stores, onAhead: on.changed });
   const orders = createOrders(members, {
@@ -114,6 +120,7 @@ export function createCaches(
     ledgers,
     mutexes: records,
     leases: orders,
+    onAllLeases: gapSearch.observeAll,
     calendars,
     batchMs: on.batchMs,
   });
@@ -123,7 +130,8 @@ export function createCaches(
   const takeovers: Takeovers = createTakeovers(o, unresolved, known, ownerChanged);
   const { watches } = takeovers;
   const kept = { jobState, mutexes, marks, names, markRefusals, takeovers, relations };
-  return { ...known, ...kept, mutexSweep, markSweep, watches, declaredAt: orders.declaredAt };
+  const restores = { declaredAt: orders.declaredAt, gapAt: orders.gapAt, gapSearch };
+  return { ...known, ...kept, ...restores, mutexSweep, markSweep, watches };
 }
 
 function jobsOf(o: SharedOptions, onChange: (key: Key) => void): Caches["jobs"] {
@@ -199,7 +207,7 @@ function mutexPartsOf(
 function membersOf(
   o: SharedOptions,
   own: InstanceOptions,
-  ledgers: LedgerStore,
+  { ledgers, gapSearch }: Pick<Caches, "ledgers" | "gapSearch">,
   changed: (key: Key) => void,
 ): Membership {
   return createMembership({
@@ -213,6 +221,7 @@ function membersOf(
     process: own.process,
     leaseSeconds: o.membershipLeaseSeconds,
     requestBoundMs: o.requestBoundMs,
+    mayWrite: gapSearch.over,
     health: () => ({
       redis: o.lockBackend().nodes ?? [],
       clockSkewSeconds: Math.round(o.correctedClock.skewMs() / 1000),

@@ -141,7 +141,8 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
     async start(signal) {
       stopPulse = (options.startPulse ?? startPulse)(beat);
       watches.start();
-      await Promise.all([members.start(), watches.synced().then(calendars.settled)]);
+      const known = watches.synced().then(calendars.settled);
+      await Promise.all([members.start(), known, caches.gapSearch.over]);
       await scheduler.priorities.start();
       signal.throwIfAborted();
       if (phase === "stopping") return;
@@ -209,6 +210,7 @@ function teardown(
   const reports = [status, deploys, remains, scheduler.context.history];
   return [
     rollout.stop,
+    caches.gapSearch.stop,
     caches.calendars.close,
     caches.relations.close,
     caches.markSweep.stop,

@@ -185,6 +185,7 @@ function contextOf(
     withVerifiedUser: createUserCheck(options.client),
     clusterPause: caches.clusterPause,
     declaredAt: caches.declaredAt,
+    gapAt: caches.gapAt,
     members,
     owners: watches.owners,
     elections,

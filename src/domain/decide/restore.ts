@@ -2,6 +2,7 @@
 import { Reason } from "../../api/reasons.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { descendsFrom, isAhead, type Loss } from "../restore/mark.ts";
+import { isInDoubtAfterGap } from "../restore/gap.ts";
 import { isToInherit } from "../restore/succession.ts";
 import { isClockWrong } from "../replicas/clock.ts";
 import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./types.ts";
@@ -26,6 +27,15 @@ export function lossOf(
   return { ...(isLost && { mark }), ...(isDeclared && { unknownUntil: declaredAt }) };
 }
 
+/** For a job that a gap puts in doubt, the gap is a declared restore. */
+function lossWithGap(input: DecisionInput, ledger: Ledger): Loss | undefined {
+  const { owner, schedule, gapAt = 0, declaredAt = 0 } = input;
+  const loss = lossOf(input, ledger);
+  if (gapAt <= declaredAt || owner === undefined || schedule?.ok !== true) return loss;
+  if (!isInDoubtAfterGap(owner, ledger, schedule.schedule, gapAt)) return loss;
+  return { ...loss, unknownUntil: gapAt, isGap: true };
+}
+
 /** The step `restore`, or `nothing` while a restored ledger must stay as it is; undefined when the decision goes on. */
 export function decideRestore(input: DecisionInput): Decision | undefined {
   if (input.ledger.state !== "present") return undefined;
@@ -35,7 +45,7 @@ export function decideRestore(input: DecisionInput): Decision | undefined {
   if (isCopyWithoutOwner && !isTime(input, copiedAt + AWAIT_OWNER_MS)) {
     return nothing(Reason.Restored, "the ledger was restored, and its LockedCronJob not yet");
   }
-  const loss = isGone(input) ? undefined : lossOf(input, ledger);
+  const loss = isGone(input) ? undefined : lossWithGap(input, ledger);
   if (loss === undefined) return undefined;
   if (isClockWrong(input)) {
     lookSoon(input);

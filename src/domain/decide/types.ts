@@ -73,6 +73,8 @@ export interface Snapshot extends OutsideFacts {
   renameWait?: RenameWait | undefined;
   /** When an administrator has last declared a restore, ms. */
   declaredAt?: number | undefined;
+  /** When a replica has last found a gap in the cluster's records, ms. */
+  gapAt?: number | undefined;
   /** The Jobs with our label that belong to this LockedCronJob, as the cache has them. */
   jobs: readonly JobView[];
   /** This process has not seen the deletion of the Job with this uid. Default: it has. */

@@ -33,6 +33,8 @@ export interface Loss {
   mark?: Mark | undefined;
   /** Each time that was due until then may have run, ms. */
   unknownUntil?: number | undefined;
+  /** Only a gap in the cluster's records shows it, so there may have been no restore. */
+  isGap?: true;
 }
 
 /** Longer than most outages and accidents go unnoticed. The checkpoints of jobs that exist are renewed. */

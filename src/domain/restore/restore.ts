@@ -244,13 +244,15 @@ export const hasLostPast = (now: PastOf, before: PastOf): boolean =>
     (now.past?.count ?? 0) < (before.past?.count ?? 0));
 
 /** The message for the event of a restore that was recognised at `now`. */
-export function restoredText(ledger: Ledger, { now }: RestoreFacts): string {
+export function restoredText(ledger: Ledger, { now }: RestoreFacts, loss: Loss = {}): string {
   const ranges = ledger.heldBack?.at === now ? heldRanges(ledger) : [];
   const count = countOf(ranges);
   const last = rfc3339(Math.max(0, ...ranges.map(lastOf)));
   const times = count === 1 ? `Run ${last} is` : `${count} runs up to ${last} are`;
   return [
-    "It was restored from a backup. What has run since then does not start again",
+    loss.isGap === true
+      ? "Its cluster was restored from a backup or switched off, and nothing shows which runs have happened"
+      : "It was restored from a backup. What has run since then does not start again",
     ...(count === 0 ? [] : [`${times} in doubt`]),
     ...(ledger.restore?.problem === undefined ? [] : [ledger.restore.problem]),
   ].join(". ");

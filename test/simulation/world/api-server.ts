@@ -34,6 +34,8 @@ interface Table {
 const FOREGROUND = "foregroundDeletion";
 const COLLECT_MS = 30;
 const BUMP = 1_000_000_000;
+/** So often an API server renews its own Lease, which is the least that a cluster writes. */
+const OWN_WRITE_MS = 10_000;
 /** The garbage collector tries again after so long, when a webhook refuses its update. */
 const COLLECT_AGAIN_MS = 5_000;
 
@@ -53,6 +55,16 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   let version = 1_000;
   let compacted = 0;
   let created = index * 0x10000;
+  /** Its own writes are counted up to this instant. Infinity while it is switched off. */
+  let countedUntil = time.now;
+
+  function currentVersion(): number {
+    const writes = Math.max(0, Math.floor((time.now - countedUntil) / OWN_WRITE_MS));
+    countedUntil += writes * OWN_WRITE_MS;
+    return (version += writes);
+  }
+
+  const nextVersion = (): number => (version = currentVersion() + 1);
 
   function table(plural: string): Table {
     let found = tables.get(plural);
@@ -92,7 +104,7 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
       remove(plural, before);
       return next;
     }
-    metadata.resourceVersion = String(++version);
+    metadata.resourceVersion = String(nextVersion());
     table(plural).objects.set(keyOf(metadata), next);
     tell(plural, before, next);
     if (isOver) remove(plural, next);
@@ -103,7 +115,7 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   function remove(plural: string, object: Stored): void {
     table(plural).objects.delete(keyOf(object.metadata));
     living.delete(object.metadata.uid);
-    version++;
+    nextVersion();
     tell(plural, object, undefined);
     collectSoon();
   }
@@ -196,7 +208,7 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
   }
 
   const backUp = () => ({
-    version,
+    version: currentVersion(),
     objects: new Map(Array.from(tables, ([plural, { objects }]) => [plural, new Map(objects)])),
   });
 
@@ -212,12 +224,21 @@ export function createApiServer(time: Time, mayUpdate: (plural: string) => boole
       }
     }
     version = snapshot.version + (bump ? BUMP : 0);
+    countedUntil = time.now;
     if (bump) compacted = version;
     collectSoon();
   }
 
   return {
-    version: () => version,
+    version: currentVersion,
+    /** It writes nothing by itself until the result is called. */
+    switchOff(): () => void {
+      currentVersion();
+      countedUntil = Infinity;
+      return () => void (countedUntil = time.now);
+    },
+    /** Other programs have written so often, to resources that the simulation lacks. */
+    othersWrite: (writes: number): void => void (version += writes),
     /** No watch can begin before this version. */
     compacted: () => compacted,
     backUp,
