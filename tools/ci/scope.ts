@@ -100,6 +100,7 @@ export const LONG_FILES: Readonly<Record<string, string>> = {
   "test/release/bundle.unit.test.ts": "test/release/package.unit.test.ts",
   "test/release/publish.test.ts": "test/house/workflows.test.ts",
   "test/restore/etcd.test.ts": "tools/demo/main.ts",
+  "test/restore/gap.test.ts": "test/simulation/requests/gaps.sim.test.ts",
   "test/restore/recreate.test.ts": "test/e2e/core.test.ts",
   "test/run-locks/ordinary.test.ts": "test/simulation/pod-rule.sim.test.ts",
   "test/run-locks/pod-ends.test.ts": "test/simulation/pod-ends.sim.test.ts",

@@ -90,9 +90,8 @@ export function createOwnLease(o: OwnLeaseOptions, { namespaces, onRenewed }: Ow
       licence.judgeLive(current);
     } catch (error) {
       if (!hasReason(error, "NotFound")) throw error;
-      if (licence.isHeld() && licence.ageMs() > GONE_FOR_GOOD_MS) {
+      if (licence.isHeld() && licence.ageMs() > GONE_FOR_GOOD_MS)
         licence.lose("the collection of old Leases");
-      }
     }
     if (!licence.isHeld()) await Promise.race([o.mayWrite, stopping.promise]);
     if (licence.isLost() || stopped) return;

@@ -9,6 +9,7 @@ import { isGone, type DecisionInput, type Snapshot, type PolicyInput } from "./t
 import { isTime, lookSoon } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 import { heldBy, lacksMoves, reopenedAnchor, unmovedAnchor } from "../restore/moved.ts";
+import { NO_TIMES } from "../schedule/schedule.ts";
 import { hasInheritedTimes } from "../schedule/spec.ts";
 import { jobsBefore } from "../after/upstream.ts";
 
@@ -31,8 +32,9 @@ export function lossOf(
 function lossWithGap(input: DecisionInput, ledger: Ledger): Loss | undefined {
   const { owner, schedule, gapAt = 0, declaredAt = 0 } = input;
   const loss = lossOf(input, ledger);
-  if (gapAt <= declaredAt || owner === undefined || schedule?.ok !== true) return loss;
-  if (!isInDoubtAfterGap(owner, ledger, schedule.schedule, gapAt)) return loss;
+  if (gapAt <= declaredAt || owner === undefined) return loss;
+  const times = schedule?.ok === true ? schedule.schedule : NO_TIMES;
+  if (!isInDoubtAfterGap(owner, ledger, times, gapAt)) return loss;
   return { ...loss, unknownUntil: gapAt, isGap: true };
 }
 

@@ -74,7 +74,7 @@ export function reviewOf(
   const message = [
     count === 0
       ? "it was restored from a backup"
-      : `it was restored from a backup or created again, which has left ${times} in doubt`,
+      : `it was restored from a backup or created again, or its cluster was off, which has left ${times} in doubt`,
     ...(problem === undefined ? [] : [`Problem: ${problem}`]),
   ].join(". ");
   return { reason: problem === undefined ? Reason.MayHaveRun : Reason.BackupIncomplete, message };

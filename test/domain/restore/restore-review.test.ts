@@ -52,7 +52,7 @@ it("times that may have run are a problem, and the job stays ready", () => {
   });
   expect(conditionOf(owner, "Restored")).toMatchObject({
     status: "True",
-    message: `it was restored from a backup or created again, which has left 3 of the runs from ${at(RANGE.first)} to ${at(NOON)} in doubt`,
+    message: `it was restored from a backup or created again, or its cluster was off, which has left 3 of the runs from ${at(RANGE.first)} to ${at(NOON)} in doubt`,
   });
   expect(conditionOf(owner, "Ready")?.status).toBe("True");
   expect(problemOf(owner, now)).toBe("MayHaveRun");

@@ -7,7 +7,6 @@ import { skipTo } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
 
 const HOUR = 3_600;
-const IN_DAYS = { stepMs: 86_400_000 };
 const BILL = { schedule: "0 2 * * *" };
 const BACKUP = { ...BILL, concurrencyPolicy: "Forbid" };
 
@@ -57,7 +56,7 @@ async function switchedOff(w: World, seconds: number): Promise<void> {
 }
 
 const play = (specs: Record<string, object>, story: (w: World) => Promise<unknown>) =>
-  withJobs(specs, story, IN_DAYS);
+  withJobs(specs, story, { stepMs: 120_000 });
 
 describe("after a restore that nobody has declared", () => {
   it.each([true, false])("only a job that needs every run holds its runs back (bump: %s)", (bump) =>
@@ -123,7 +122,10 @@ describe("after a restore that nobody has declared", () => {
       "the first process dies right after its record of the gap",
       async (w) => {
         const recorded = Promise.withResolvers<void>();
-        w.api.on("leases", ({ after }) => after?.metadata.name === GAP_LEASE && recorded.resolve());
+        w.api.on<Lease>(
+          "leases",
+          ({ after }) => after?.metadata.name === GAP_LEASE && recorded.resolve(),
+        );
         w.replicas.start(0);
         await recorded.promise;
         w.replicas.killAll(true);
