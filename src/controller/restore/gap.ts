@@ -9,9 +9,10 @@ import {
 } from "../../api/names.ts";
 import type { Lease } from "../../api/types.ts";
 import { repeat } from "../../base/repeat.ts";
-import { gapSign, type GapSign } from "../../domain/restore/gap.ts";
+import { gapSign, heedsGaps, type GapSign } from "../../domain/restore/gap.ts";
 import { hasReason, resources, undefinedIfGone } from "../../kube/index.ts";
 import { isNewer } from "../caches/latest.ts";
+import type { Watches } from "../caches/watches.ts";
 import type { SharedOptions } from "../context/options.ts";
 import { AWAIT_REDIS_MS } from "../marks/book.ts";
 import type { Memory } from "../marks/memory.ts";
@@ -24,8 +25,7 @@ type GapOptions = Pick<
 
 interface GapParts {
   memory: Pick<Memory, "hasLookedForGap">;
-  /** Resolves when the ledgers are known. */
-  synced(): Promise<void>;
+  watches(): Pick<Watches, "synced" | "owners">;
   hasCheckpoint(): Promise<boolean>;
 }
 
@@ -33,8 +33,9 @@ export interface GapSearch {
   /** @param leases the store of the watch, which goes on changing */
   observeAll(leases: ReadonlyMap<Key, Lease>, version: string): void;
   /**
-   * Resolves when no sign is left, or a checkpoint has survived. ORDER: before this process renews its Lease or writes a checkpoint.
-   * Both would pass for survivors, with the next replica and after a crash.
+   * Resolves when no sign is left, a checkpoint has survived, or no job heeds gaps.
+   * ORDER: before this process renews its Lease or writes a checkpoint. Both would pass for survivors, with the next
+   * replica and after a crash.
    */
   over: Promise<void>;
   stop(): void;
@@ -96,8 +97,11 @@ export function createGapSearch(o: GapOptions, parts: GapParts): GapSearch {
 
   async function search(): Promise<void> {
     const recordAt = o.correctedClock.monotonic() + waitMs;
-    await parts.synced();
-    if (!isOver) stopLooks = repeat(o.timers, LOOK_MS, () => look(recordAt).catch(failed));
+    const watches = parts.watches();
+    await watches.synced();
+    if (isOver) return;
+    if (!isAnyAffected(watches.owners)) return end();
+    stopLooks = repeat(o.timers, LOOK_MS, () => look(recordAt).catch(failed));
   }
 
   // This process has lived through the restore, and remembers what has run.
@@ -113,6 +117,10 @@ export function createGapSearch(o: GapOptions, parts: GapParts): GapSearch {
       else void search();
     },
   };
+}
+
+function isAnyAffected(owners: Watches["owners"]): boolean {
+  return Array.from(owners.keys(), owners.cached).some((one) => one && heedsGaps(one));
 }
 
 /** A person may pause the cluster right after a restore. That tells nothing of the time before. */

@@ -95,7 +95,11 @@ export function createCaches(
   const names = createNames({ owners, ledgers, marks, jobs });
   const { memory } = own;
   const hasCheckpoint = (): Promise<boolean> => marks.hasAny(ledgers.all());
-  const gapSearch: GapSearch = createGapSearch(o, { memory, hasCheckpoint, synced: () => synced });
+  const gapSearch: GapSearch = createGapSearch(o, {
+    memory,
+    hasCheckpoint,
+    watches: () => watches,
+  });
   const members = membersOf(o, own, { ledgers, gapSearch }, on.changed);
   const { records, mutexes } = mutexPartsOf(o, own, { ledgers, jobs, relations }, waiters);
   const mutexSweep = createMutexSweep({ replica: o.replica, timers, records, mutexes, members });

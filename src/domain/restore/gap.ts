@@ -43,10 +43,11 @@ function writtenAt(lease: Lease): number {
   return Math.max(renewedAt, Date.parse(lease.metadata.creationTimestamp));
 }
 
-/**
- * Whether the job needs each run, and has unfinished work that was due by the end of the gap. A monthly job with nothing due in a gap
- * of three days asks nobody. Neither does a job in a fleet, whose register knows what has run.
- */
+/** Any other job catches up as after an outage. In a fleet, the register knows what has run. */
+export const heedsGaps = (owner: LockedCronJob): boolean =>
+  owner.spec.fleet === undefined && needsEachTime(owner);
+
+/** Whether the job has unfinished work that was due by the end of the gap. A monthly job with nothing due in three lost days asks nobody. */
 export function isInDoubtAfterGap(
   owner: LockedCronJob,
   ledger: Ledger,
@@ -54,8 +55,7 @@ export function isInDoubtAfterGap(
   gapAt: number,
 ): boolean {
   // Tokens begin at the clock. So a ledger that was made or moved forward since the gap has a higher token.
-  if (ledger.token >= gapAt || owner.spec.fleet !== undefined || !needsEachTime(owner))
-    return false;
+  if (ledger.token >= gapAt || !heedsGaps(owner)) return false;
   return (
     dueIn(ledger, schedule, gapAt) !== undefined ||
     ledger.runs.some((run) => !run.manual && !run.ended && schedule.dueAt(run.tick) <= gapAt) ||

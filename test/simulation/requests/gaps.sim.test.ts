@@ -2,6 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { GAP_LEASE } from "../../../src/api/names.ts";
 import type { Lease } from "../../../src/api/types.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import { skipTo } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
@@ -77,6 +78,33 @@ describe("after a restore that nobody has declared", () => {
       expect(w.get("backup").status?.restore).toBeUndefined();
     }),
   );
+
+  it("an installation without such a job does not wait", () =>
+    play({ backup: BACKUP }, async (w) => {
+      await loseThreeNights(w);
+      w.replicas.start(0);
+      await w.wait(5);
+      expect(w.times("backup")).toEqual(days(15, 16, 17, 18, 18));
+    }));
+
+  it("a CronJob that is taken over needs every run if its own template names the date", () =>
+    play({}, async (w) => {
+      const containers = [{ name: "main", image: "bill", args: ["$(LOCKEDCRON_SCHEDULED_DATE)"] }];
+      const template = { spec: { restartPolicy: "Never", containers } };
+      w.api.create(resources.cronJobs, {
+        metadata: w.keyOf("bill"),
+        spec: { ...BILL, jobTemplate: { spec: { template } } },
+      } as never);
+      w.api.create(resources.lockedCronJobs, {
+        metadata: w.keyOf("bill"),
+        spec: { cronJobRef: { name: "bill" } },
+      } as never);
+      await w.wait();
+      await loseThreeNights(w);
+      await comeBack(w);
+      expect(heldOf(w, "bill")).toEqual(LOST);
+      expect(w.times("bill")).toEqual(days(15, 16, 17, 18));
+    }));
 
   it("a checkpoint that has survived answers instead of a person", () =>
     play({ bill: BILL }, async (w) => {
