@@ -25,7 +25,7 @@ type GapOptions = Pick<
 
 interface GapParts {
   memory: Pick<Memory, "hasLookedForGap">;
-  watches(): Pick<Watches, "synced" | "owners">;
+  watches(): Pick<Watches, "synced" | "owners" | "knows">;
   hasCheckpoint(): Promise<boolean>;
 }
 
@@ -80,7 +80,7 @@ export function createGapSearch(o: GapOptions, parts: GapParts): GapSearch {
 
   /** The search goes on after the record. It ends when the watch has brought that Lease, so the first decision knows of it. */
   async function look(recordAt: number): Promise<void> {
-    if (await hasSurvivor()) return end();
+    if (!mayAffectJobs(parts.watches()) || (await hasSurvivor())) return end();
     const sign = signNow();
     if (sign === undefined) return end();
     if (isOver || o.correctedClock.monotonic() < recordAt) return;
@@ -97,11 +97,11 @@ export function createGapSearch(o: GapOptions, parts: GapParts): GapSearch {
 
   async function search(): Promise<void> {
     const recordAt = o.correctedClock.monotonic() + waitMs;
-    const watches = parts.watches();
-    await watches.synced();
-    if (isOver) return;
-    if (!isAnyAffected(watches.owners)) return end();
-    stopLooks = repeat(o.timers, LOOK_MS, () => look(recordAt).catch(failed));
+    await parts.watches().synced();
+    stopLooks = repeat(o.timers, LOOK_MS, async () => {
+      if (!isOver) await look(recordAt).catch(failed);
+    });
+    if (isOver) stopLooks();
   }
 
   // This process has lived through the restore, and remembers what has run.
@@ -119,8 +119,12 @@ export function createGapSearch(o: GapOptions, parts: GapParts): GapSearch {
   };
 }
 
-function isAnyAffected(owners: Watches["owners"]): boolean {
-  return Array.from(owners.keys(), owners.cached).some((one) => one && heedsGaps(one));
+/** A takeover whose CronJob is still being read may turn out to need every run. */
+function mayAffectJobs({ owners, knows }: Pick<Watches, "owners" | "knows">): boolean {
+  return [...owners.keys()].some((key) => {
+    const owner = owners.cached(key);
+    return !knows(key) || (owner !== undefined && heedsGaps(owner));
+  });
 }
 
 /** A person may pause the cluster right after a restore. That tells nothing of the time before. */

@@ -263,6 +263,8 @@ describe("nobody is asked", () => {
       await loseThreeNights(w);
       await comeBack(w);
       const recorded = gapOf(w);
+      w.api.othersWrite(2e9);
+      await w.wait();
       w.replicas.crash({ do: "stop", at: 0, slot: 0 });
       await w.wait(24 * HOUR);
       w.replicas.wipeRedis();
