@@ -106,7 +106,7 @@ rbac:
   operate: auto
   # -- Lets the operator use Leases in the namespaces of the jobs. Only an upgrade for which docs/upgrade.md says so needs it. With `auto`, Helm looks in the cluster whether it is needed. Argo CD and `helm template` cannot do that, so set `true` for such an upgrade.
   leaseMigration: auto
-  # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it.
+  # -- Lets the operator read CronJobs and write their status. `spec.cronJobRef` needs it, and without it a converted job runs beside its CronJob.
   takeover: true
   # -- Lets the operator list PriorityClasses, which order the runs that are due together. That needs a ClusterRole. `auto`: unless `watchNamespaces` is set.
   priorityClasses: auto
