@@ -65,7 +65,7 @@ groups:
         keep_firing_for: 2m
         labels: {severity: warning}
         annotations:
-          summary: LockedCronJobs were restored from a backup. The operator noticed it {{ humanizeDuration $value }} ago.
+          summary: LockedCronJobs were restored from a backup, or their cluster was off. The operator noticed it {{ humanizeDuration $value }} ago.
           description: "`lockedcron restored --all-namespaces` lists the runs that are in doubt. This alert ends after an hour."
           runbook: docs/on-call.md#lockedcronrestored
       - alert: LockedCronFleetStopped

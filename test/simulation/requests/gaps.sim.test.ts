@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import { GAP_LEASE } from "../../../src/api/names.ts";
 import type { Lease } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import { watch } from "../alerts/watch.ts";
 import { NAMESPACE } from "../world/replicas.ts";
 import { skipTo } from "./open-times.ts";
 import { withJobs, type World } from "./world.ts";
@@ -60,6 +61,15 @@ const play = (specs: Record<string, object>, story: (w: World) => Promise<unknow
   withJobs(specs, story, { stepMs: 120_000 });
 
 describe("after a restore that nobody has declared", () => {
+  it("the lost nights raise one alert", () =>
+    play({ bill: BILL }, async (w) => {
+      await loseThreeNights(w);
+      await comeBack(w);
+      const watched = watch(w);
+      await w.wait(HOUR / 2);
+      expect(watched.alerts()).toEqual([expect.stringMatching(/^needs_review [\d:]+\.\.$/)]);
+    }));
+
   it.each([true, false])("only a job that needs every run holds its runs back (bump: %s)", (bump) =>
     play({ bill: BILL, backup: BACKUP, monthly: { schedule: "0 2 1 * *" } }, async (w) => {
       await loseThreeNights(w, { bump });

@@ -21,6 +21,7 @@ const SYMPTOMS: { readonly [cause in JobAlert]?: readonly JobAlert[] } = {
   Failed: WITHOUT_SUCCESS,
   Failing: WITHOUT_SUCCESS,
   MayHaveFinished: WITHOUT_SUCCESS,
+  NeedsReview: WITHOUT_SUCCESS,
   Missed: WITHOUT_SUCCESS,
   FallingBehind: WITHOUT_SUCCESS,
   DeadlineMissed: ["Slow"],
