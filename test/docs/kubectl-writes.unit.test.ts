@@ -11,11 +11,6 @@ const EXCEPTIONS: readonly (readonly [file: string, command: RegExp, why: string
     /patch --local/,
     "it edits a manifest, and writes to no cluster",
   ],
-  [
-    "docs/install.md",
-    /scale deployment/,
-    "it has no such flag, and the Deployment is deleted next",
-  ],
 ];
 
 test("each kubectl command that we suggest for a change names our field manager", () => {

@@ -236,6 +236,7 @@ const USED_ELSEWHERE = [
   "get /pods",
   // A list follows a watch that did not send all objects: test/kube/reflector-faults.test.ts.
   "list /configmaps",
+  "list batch/cronjobs",
   "list coordination.k8s.io/leases",
   "list lockedcron.io/ledgers",
   "list lockedcron.io/lockedcronjobs",

@@ -103,7 +103,7 @@ it("a backfill over a success needs a tick, which each edit takes back", async (
   expect(await requests("fill")).toEqual(["backfill"]);
 });
 
-it("a run that gets a date needs a tick, and one with other arguments does not", async () => {
+it("a run that gets a date needs a tick, also with other arguments", async () => {
   const command = "bill --date=$LOCKEDCRON_SCHEDULED_DATE";
   await using page = await open("dated", [night(0, "Succeeded")], { command });
   const { dialog, words, tick, button } = partsOf(page, "Run now");
@@ -111,8 +111,7 @@ it("a run that gets a date needs a tick, and one with other arguments does not",
   await words.getByText(await wordsOf("trigger", "dated")).waitFor();
   expect(await button.isDisabled()).toBe(true);
   await dialog.getByLabel("Arguments").fill("--version");
-  await tick.waitFor({ state: "detached" });
-  await dialog.getByLabel("Arguments").clear();
+  expect(await button.isDisabled()).toBe(true);
   await tick.check();
   await button.click();
   await dialog.getByText("run requested").waitFor();

@@ -20,10 +20,9 @@ export type GivingWay = Provided & { twin?: Reference };
 
 type Twin = Pick<Reference, "cronJob" | "jobs" | "lastStarted">;
 
-/** The controller does not list a Job in its status if the CronJob was suspended while it created that Job. */
+/** The status lacks a Job that a person has created, and one that the controller was creating when the CronJob was suspended. */
 export const hasActiveJob = ({ cronJob, jobs }: Twin): boolean =>
-  (cronJob?.status?.active ?? []).length > 0 ||
-  jobs.some(({ tick, outcome }) => tick !== undefined && outcome === undefined);
+  (cronJob?.status?.active ?? []).length > 0 || jobs.some(({ outcome }) => outcome === undefined);
 
 /** Its last Job counts, because the first run of the LockedCronJob must not overlap that. */
 export const isActive = (twin: Twin): boolean =>

@@ -14,7 +14,7 @@ function siteOf(w: World) {
     const { labels = {}, annotations = {} } = after.metadata;
     if (annotations[SCHEDULED] === undefined) return;
     const by = labels["lockedcron.io/name"] === undefined ? "cronjob" : "operator";
-    runs.push(`${new Date(annotations[SCHEDULED]!).toISOString().slice(11, 16)} ${by}`);
+    runs.push(`${new Date(annotations[SCHEDULED]).toISOString().slice(11, 16)} ${by}`);
   });
   return {
     ...w,

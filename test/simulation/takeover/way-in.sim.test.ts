@@ -1,8 +1,10 @@
 /** No way from a CronJob to a LockedCronJob doubles a run, or stops the job. */
 import { describe, expect, it } from "vitest";
 import { LAST_APPLIED } from "../../../src/domain/requests/managers.ts";
+import { resources } from "../../../src/kube/kinds.ts";
 import { watch } from "../alerts/watch.ts";
 import { jobTemplate } from "../requests/world.ts";
+import { jobOf } from "./cron-controller.ts";
 import { withSite, type Site } from "./site.ts";
 
 const LONG = { stepMs: 5000, mostTimers: 1e9 };
@@ -189,12 +191,13 @@ describe("a copy that is cut short", () => {
     ["back to a new CronJob", ["--back"], (s) => s.create("bill", FIVE)],
     ["back to its CronJob", ["--back"], (s) => (s.deploy(FIVE), s.ask("migrate bill"))],
   ])("%s runs each time once, after whichever write", async (_, flags, begin) => {
-    for (let writes = 0, isDone = false; !isDone; writes++) {
+    const endings: boolean[] = [];
+    for (let writes = 0; !endings.includes(true); writes++) {
       await withSite(async (s) => {
         s.pods("bill", { seconds: 200 });
         await begin(s);
         await s.until("12:05:20");
-        isDone = await cutAfter(s, writes, ...flags);
+        endings.push(await cutAfter(s, writes, ...flags));
         await s.until("12:15:20");
         const times = () => s.runs.map((run) => run.slice(0, 5));
         expect(times(), `after ${writes} writes`).toEqual(["12:05", "12:10", "12:15"]);
@@ -204,7 +207,19 @@ describe("a copy that is cut short", () => {
         expect(s.runs.at(-1)).toContain(flags.length === 0 ? "operator" : "cronjob");
       }, LONG);
     }
+    expect(endings.length).toBeGreaterThan(5);
   });
+
+  it("is not ended while the command waits for a Job that a person has created", () =>
+    withSite(async (s) => {
+      s.pods("bill", { seconds: 200 });
+      s.deploy({ concurrencyPolicy: "Forbid" });
+      s.api.create(resources.jobs, jobOf(s.cronJob(), "by-hand", {}));
+      await s.ask("migrate bill");
+      expect(s.runs).toEqual([]);
+      await s.wait(5);
+      expect(s.runs).toEqual(["12:03 operator"]);
+    }));
 
   it("does not start when a person later suspends the CronJob that went on", () =>
     withSite(async (s) => {
