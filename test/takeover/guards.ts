@@ -60,6 +60,14 @@ export async function twinWithoutMove(site: Site): Promise<void> {
   expect(await site.command(advice!, "twin")).toMatchObject({ code: 0 });
   expect((await site.cronJob("twin")).spec.suspend).toBe(true);
   await site.says("twin", "Ready", "Scheduled");
+
+  await site.create(cronJob("gone", spec), locked("gone", spec));
+  await site.says("gone", "Ready", "CronJobActive");
+  await site.says("gone", "Suspended", "Suspended");
+  await site.kubectl("delete cronjob gone");
+  await site.says("gone", "Ready", "Scheduled");
+  await site.create(cronJob("gone", spec));
+  await isRefused(site, "gone");
 }
 
 /** Without the policy, the CronJob controller steps in. The operator does not repeat its runs. */

@@ -79,6 +79,8 @@ async function lifeOfRetry(site: Site): Promise<void> {
   await patch("lcj by-person", { spec: { retry: null } });
   await patch("lcj by-person", { spec: { retry: RETRY } });
 
+  await site.kubectl("label lcj by-person lockedcron.io/receiver=billing");
+
   // The operator copies a label only after it has decided on the retry.
   const labels = { "lockedcron.io/severity": "page" };
   const once = { metadata: { labels }, spec: { jobTemplate: { spec: { backoffLimit: 0 } } } };
@@ -90,4 +92,5 @@ async function lifeOfRetry(site: Site): Promise<void> {
     );
   }
   expect(await Promise.all(names.map(retryOf))).toEqual([undefined, RETRY]);
+  expect((await site.get("by-person")).metadata.labels?.["lockedcron.io/receiver"]).toBe("billing");
 }

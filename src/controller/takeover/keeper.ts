@@ -3,7 +3,7 @@ import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { messageOf } from "../../base/text.ts";
 import { isAlive, ledgerOf } from "../../domain/decide/types.ts";
 import { isClockWrong } from "../../domain/replicas/clock.ts";
-import { CUT_SHORT_MS } from "../../domain/takeover/cut-short.ts";
+import { CUT_SHORT_MS } from "../../domain/takeover/end-move.ts";
 import type { TakeoverFacts } from "../../domain/takeover/facts.ts";
 import { holdIn } from "../../domain/takeover/hold.ts";
 import { decideTakeover } from "../../domain/takeover/takeover.ts";

@@ -11,7 +11,8 @@ import {
 } from "../../api/names.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { controlledBy } from "../../domain/takeover/jobs.ts";
-import { ALERT_LABELS, decideLabel, type LabelStep } from "../../domain/takeover/label.ts";
+import { ALERT_LABELS } from "../../domain/requests/deploys.ts";
+import { decideLabel, type LabelStep } from "../../domain/takeover/label.ts";
 import { markOf } from "../../domain/objects/move-mark.ts";
 import {
   hasReason,

@@ -99,8 +99,8 @@ export function createReferences(
   function watchFor(key: Key): void {
     const { cronJobs, takeovers, jobs } = areaOf(key);
     const [owner, hasCronJob] = [raw.cached(key), cronJobs.store.has(key)];
-    const isMoving = owner !== undefined && (isUnderWay(owner) || (hasCronJob && givesWay(owner)));
-    const needsJobs = isMoving || targetOf(owner) !== undefined;
+    const isBeside = owner !== undefined && hasCronJob && givesWay(owner);
+    const needsJobs = isBeside || isMoving(owner) || targetOf(owner) !== undefined;
     cronJobs.start();
     if (needsJobs || hasCronJob) takeovers.start();
     if (needsJobs) jobs.start();
@@ -120,7 +120,7 @@ export function createReferences(
       const [before, target] = [users.move(key, targetOf(owner)), targetOf(owner)];
       watchFor(key);
       const { cronJobs, takeovers } = areaOf(key);
-      const hasTwin = cronJobs.store.has(key) || takeovers.store.has(key) || isUnderWay(owner);
+      const hasTwin = cronJobs.store.has(key) || takeovers.store.has(key) || isMoving(owner);
       const twin = hasTwin ? key : undefined;
       for (const one of [before, target, twin]) if (one !== undefined) on.cronJobChanged(one);
     },
@@ -165,6 +165,10 @@ function withoutTakeover({ cronJobs, takeovers }: CronJobWatches): CronJob[] {
     takeovers.store.has(key) ? [] : [cronJob],
   );
 }
+
+/** Its CronJob may be gone, and the move is still to be ended. */
+const isMoving = (owner: LockedCronJob | undefined): boolean =>
+  owner !== undefined && (isUnderWay(owner) || isHeldBack(owner));
 
 const living = (cronJob: CronJob | undefined): CronJob | undefined =>
   cronJob?.metadata.deletionTimestamp === undefined ? cronJob : undefined;

@@ -147,6 +147,7 @@ export async function carryOut(
       await patchStatus(client, cronJob, {}, null);
       break;
     case "endMove":
+    case "markAsCopy":
       await endMove(client, place, step, f.cronJob);
   }
   return undefined;
@@ -156,14 +157,16 @@ export async function carryOut(
 async function endMove(
   client: KubeClient,
   place: ObjectKey,
-  { owner, annotations, resumes }: Extract<Write, { do: "endMove" }>,
+  { do: kind, owner, annotations, resumes }: Extract<Write, { annotations: object }>,
   cronJob: CronJob | undefined,
 ): Promise<void> {
-  const metadata = { resourceVersion: owner.metadata.resourceVersion, annotations };
+  // The status of a job that goes on is being written just now, and a mark alone undoes nobody's change.
+  const { uid, resourceVersion } = owner.metadata;
+  const metadata = { ...(kind === "endMove" ? { resourceVersion } : { uid }), annotations };
   const body = { metadata, ...(resumes && { spec: { suspend: false } }) };
   const how = { fieldManager: PERSON_MANAGERS.commandLine, metadataOnly: true } as const;
   await client.patch(resources.lockedCronJobs, place, { type: "merge", body }, how);
-  if (!isUnderWay(cronJob)) return;
+  if (kind !== "endMove" || !isUnderWay(cronJob)) return;
   const unmarked = { metadata: { annotations: { [DONE_UNTIL_ANNOTATION]: null } } };
   const inStatus = { subresource: "status", metadataOnly: true } as const;
   await client.patch(resources.cronJobs, place, { type: "merge", body: unmarked }, inStatus);

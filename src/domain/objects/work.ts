@@ -1,4 +1,5 @@
 /** What a CronJob or a LockedCronJob runs and when, in a form that tells whether a copy has fallen behind its CronJob. Pure. */
+import { DONE_UNTIL_ANNOTATION } from "../../api/names.ts";
 import type { KubeObject, LockedCronJob } from "../../api/types.ts";
 import { hash32 } from "../../base/hash.ts";
 import { isRecord } from "../../base/is-record.ts";
@@ -9,7 +10,7 @@ const FIELDS = ["schedule", "timeZone", "jobTemplate"] as const;
 
 export interface Work {
   hash: number;
-  /** The last write of anyone who owns one of these fields, or else the creation, ms. That write may have changed only a label. */
+  /** The last write of anyone who owns one of these fields, but at least the creation and the end of the move, ms. That write may have changed only a label. */
   writtenAt: number;
 }
 
@@ -24,10 +25,14 @@ export function workOf(object: Pick<LockedCronJob, "metadata" | "spec">): Work {
   const writes = managersOf(object)
     .filter((entry) => FIELDS.some((field) => owns(entry, ["spec", field])))
     .map(({ time }) => parseTime(time));
+  const { creationTimestamp, annotations } = object.metadata;
   const values = FIELDS.map((field) => object.spec[field]);
   return {
     hash: hash32(JSON.stringify(values, canonical)),
-    writtenAt: Math.max(parseTime(object.metadata.creationTimestamp), ...writes),
+    writtenAt: Math.max(
+      ...[creationTimestamp, annotations?.[DONE_UNTIL_ANNOTATION]].map((time) => parseTime(time)),
+      ...writes,
+    ),
   };
 }
 

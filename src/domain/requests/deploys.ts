@@ -1,6 +1,7 @@
 /** The operator's copy of a LockedCronJob drops most of its managedFields. This file keeps what they say of people and deploys. Pure. */
 import { hasStoredDefaults } from "../migrations/spec.ts";
 import { OPERATOR_MANAGER } from "../../api/managers.ts";
+import { RECEIVER_LABEL, SEVERITY_LABEL } from "../../api/names.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { fieldAt } from "../../base/is-record.ts";
 import { parseJson } from "../../base/json.ts";
@@ -15,6 +16,8 @@ export interface DeployFacts {
   statesPolicy?: true;
   /** The operator has written spec.retry for the takeover label, and nobody else has written to it. */
   hasOperatorsRetry?: true;
+  /** Those labels of the alerts of a reference that anyone but the operator has written. */
+  ownLabels?: string[];
 }
 
 type CopyWithDeploys = LockedCronJob & { deploys?: DeployFacts };
@@ -31,8 +34,20 @@ export function deployFacts(object: LockedCronJob): Pick<CopyWithDeploys, "deplo
     hasFieldsToDisown: hasFieldsToDisown(object) || undefined,
     statesPolicy: statesPolicy(object) || undefined,
     hasOperatorsRetry: hasOperatorsRetry(object) || undefined,
+    ownLabels: ownLabelsOf(object),
   });
   return Object.keys(deploys).length === 0 ? {} : { deploys };
+}
+
+export const ALERT_LABELS = [SEVERITY_LABEL, RECEIVER_LABEL];
+
+function ownLabelsOf(object: LockedCronJob): string[] | undefined {
+  if (object.spec.cronJobRef === undefined) return undefined;
+  const others = managersOf(object).filter(({ manager }) => manager !== OPERATOR_MANAGER);
+  const own = ALERT_LABELS.filter((name) =>
+    others.some((entry) => owns(entry, ["metadata", "labels", name])),
+  );
+  return own.length === 0 ? undefined : own;
 }
 
 /** A field without a manager may be a person's: see managers.ts. */

@@ -51,9 +51,9 @@ export type TakeoverStep =
   | { do: "drop"; by: string }
   /** Removes the ended hold. This write wakes a controller that backs off after refusals. */
   | { do: "wake"; by: string }
-  /** Does the last write of a `lockedcron migrate` that was cut short. null removes an annotation. */
+  /** Does the last write of `lockedcron migrate`, which was cut short or not used. null removes an annotation. */
   | {
-      do: "endMove";
+      do: "endMove" | "markAsCopy";
       by: string;
       owner: LockedCronJob;
       annotations: Record<string, string | null>;

@@ -1,12 +1,12 @@
 /** The references that the label lockedcron.io/takeover asks for (docs/design/extensions.md#takeovers). Pure. */
 import { isToCover, type CronJob } from "../../api/cron-job.ts";
-import { RECEIVER_LABEL, SEVERITY_LABEL, TAKEOVER_LABEL } from "../../api/names.ts";
+import { TAKEOVER_LABEL } from "../../api/names.ts";
 import { ConditionType, Reason } from "../../api/reasons.ts";
 import type { LockedCronJob, LockedCronJobSpec } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { isKubernetesRetry } from "../ledger/retries.ts";
 import { conditionOf } from "../objects/conditions.ts";
-import { deploysOf } from "../requests/deploys.ts";
+import { ALERT_LABELS, deploysOf } from "../requests/deploys.ts";
 import { pausesOf } from "../suspend/suspension.ts";
 import type { HeldCronJob } from "./hold.ts";
 import { labelledUidOf } from "./reference.ts";
@@ -33,9 +33,6 @@ export type LabelStep =
 const isAskedFor = (cronJob: CronJob, isNamespaceLabelled: boolean): boolean =>
   isToCover(cronJob) &&
   (isNamespaceLabelled || cronJob.metadata.labels?.[TAKEOVER_LABEL] === "true");
-
-/** No manifest has the reference, so it gets the labels of its alerts from the CronJob. */
-export const ALERT_LABELS = [SEVERITY_LABEL, RECEIVER_LABEL];
 
 /**
  * The label takes a CronJob over on Monday, and on Tuesday its chart gets `backoffLimit: 0`. No deploy reaches the reference, which
@@ -76,7 +73,11 @@ export function decideLabel({
   if (!isWanted)
     return pausesOf(reference, now).length > 0 ? undefined : { do: "giveBack", reference };
   const [from = {}, to = {}] = [cronJob.metadata.labels, reference.metadata.labels];
-  const changed = ALERT_LABELS.filter((name) => from[name] !== to[name]);
+  // No manifest has the reference, so it gets the labels of its alerts from the CronJob, unless a person has set them.
+  const { ownLabels = [] } = deploysOf(reference);
+  const changed = ALERT_LABELS.filter(
+    (name) => from[name] !== to[name] && !ownLabels.includes(name),
+  );
   const labels = Object.fromEntries(changed.map((name) => [name, from[name] ?? null]));
   return changed.length > 0 ? { do: "relabel", reference, labels } : undefined;
 }

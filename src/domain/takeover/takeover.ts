@@ -6,7 +6,7 @@ import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
-import { endMove } from "./cut-short.ts";
+import { endMove } from "./end-move.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
 import { holdIn, lastTimeOf, openAfter, SETTLE_MS, timeUpTo, type Hold } from "./hold.ts";
 import { fallsBack, keep, statusStep } from "./keep.ts";

@@ -395,7 +395,13 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
   "ref-uninstall": plan(
     4,
     [REFER, { do: "uninstall", ...at(2, 50) }],
-    { runs: runs("1c 2o 4c") },
+    { runs: runs("1c 2o 3c 4c") },
+    { hasPolicy: true },
+  ),
+  "ref-uninstall-after-a-run": plan(
+    4,
+    [REFER, { do: "uninstall", ...at(3, 5) }],
+    { runs: runs("1c 2o 3o 4c") },
     { hasPolicy: true },
   ),
   "ref-uninstall-reopens": plan(

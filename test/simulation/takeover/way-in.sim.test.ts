@@ -41,6 +41,25 @@ describe("a converted manifest beside its CronJob", () => {
     }),
   );
 
+  it.each(WAYS_ON)("is guarded against a deploy of the old manifest after that was %s", (_, goOn) =>
+    withSite(async (s) => {
+      s.deploy({ jobTemplate: FLEETING });
+      s.create("bill", { ...MINUTELY, jobTemplate: FLEETING });
+      await s.until("12:01:20");
+      await goOn(s);
+      await s.until("12:02:20");
+      if (s.cronJob() === undefined) s.deploy({ jobTemplate: FLEETING });
+      else s.editCronJob({ suspend: false });
+      await s.until("12:04:20");
+      expect(s.runs).toEqual([
+        "12:01 cronjob",
+        "12:02 operator",
+        "12:03 operator",
+        "12:04 operator",
+      ]);
+    }),
+  );
+
   it("also leaves them to a CronJob that is deployed after it", () =>
     withSite(async (s) => {
       s.create("bill", MINUTELY);
