@@ -170,8 +170,11 @@ export const OWNERSHIP: Record<string, (site: Site) => Promise<void>> = {
       "create-before",
     );
     expect(await late("2999-01-01T00:00:00Z")).toBe("");
-    await site.create(cronJob("leased", { ...LASTING, schedule: NEVER }));
-    expect(await site.command("migrate", "leased", "--by=reference")).toMatchObject({ code: 0 });
+    await site.create(
+      cronJob("leased", { ...LASTING, schedule: NEVER }),
+      reference("leased", { cronJobRef: { name: "leased", fallback: true } }),
+    );
+    await site.says("leased", "CronJobTaken", "CronJobHeld");
     const lease = (time: string) =>
       site.kubectl(`patch takeover leased --type=merge -p {"spec":{"until":"${time}"}}`);
     await lease("2999-01-01T00:00:00Z");
