@@ -51,6 +51,7 @@ describe("a converted manifest beside its CronJob", () => {
       if (s.cronJob() === undefined) s.deploy({ jobTemplate: FLEETING });
       else s.editCronJob({ suspend: false });
       await s.until("12:04:20");
+      expect(s.takeover()?.spec.holder).toBe("bill");
       expect(s.runs).toEqual([
         "12:01 cronjob",
         "12:02 operator",
