@@ -33,8 +33,7 @@ function endByHand(f: TakeoverFacts, owner: LockedCronJob): TakeoverStep | undef
     cronJob === undefined
       ? isHeldBack(owner)
       : !isActive({ ...f, cronJob }) && expiryOf(cronJob) > now;
-  const { creationTimestamp = "" } = owner.metadata;
-  const doneUntil = cronJob === undefined ? creationTimestamp : rfc3339(now);
+  const doneUntil = cronJob === undefined ? owner.metadata.creationTimestamp : rfc3339(now);
   const annotations = { [DONE_UNTIL_ANNOTATION]: doneUntil };
   return hasEnded ? { do: "markAsCopy", by, owner, annotations } : undefined;
 }
