@@ -1,12 +1,12 @@
 /** The writes for a CronJob that is taken over. */
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import { PERSON_MANAGERS } from "../../api/managers.ts";
-import { DONE_UNTIL_ANNOTATION, keyOf, splitKey, type Key } from "../../api/names.ts";
+import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import type { Job, LockedCronJob } from "../../api/types.ts";
 import { present } from "../../base/present.ts";
 import { isAlive } from "../../domain/decide/types.ts";
 import { trialJob } from "../../domain/job/trial.ts";
-import { isUnderWay } from "../../domain/objects/move-mark.ts";
+import { isUnderWay, UNMARKED } from "../../domain/objects/move-mark.ts";
 import type { TakeoverFacts, TakeoverStep } from "../../domain/takeover/facts.ts";
 import { holdIn, timeOrNone, type Hold } from "../../domain/takeover/hold.ts";
 import { ownership } from "../../domain/takeover/jobs.ts";
@@ -167,7 +167,7 @@ async function endMove(
   const how = { fieldManager: PERSON_MANAGERS.commandLine, metadataOnly: true } as const;
   await client.patch(resources.lockedCronJobs, place, { type: "merge", body }, how);
   if (kind !== "endMove" || !isUnderWay(cronJob)) return;
-  const unmarked = { metadata: { annotations: { [DONE_UNTIL_ANNOTATION]: null } } };
+  const unmarked = { metadata: { annotations: UNMARKED } };
   const inStatus = { subresource: "status", metadataOnly: true } as const;
   await client.patch(resources.cronJobs, place, { type: "merge", body: unmarked }, inStatus);
 }

@@ -3,10 +3,10 @@ import { DONE_UNTIL_ANNOTATION, MOVED_BACK_ANNOTATION } from "../../api/names.ts
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
 import { isManual } from "../schedule/spec.ts";
-import { markIn, type Marked } from "../objects/move-mark.ts";
+import { markIn, UNMARKED, type Marked } from "../objects/move-mark.ts";
 
 /** What the way back leaves on a copy. */
-export const MOVED_BACK = { [DONE_UNTIL_ANNOTATION]: null, [MOVED_BACK_ANNOTATION]: "true" };
+export const MOVED_BACK = { ...UNMARKED, [MOVED_BACK_ANNOTATION]: "true" };
 
 /** A copy whose last move went back to its CronJob, or is on that way. A later move to it has the other mark. */
 export function isMovedBack({ metadata, spec }: LockedCronJob): boolean {

@@ -70,7 +70,7 @@ export function twinVerdict(facts: RunFacts, twin: Reference | undefined): Verdi
   const { owner, ledger, now } = facts;
   const { metadata, spec, written }: GivingWay = owner;
   const { name } = metadata;
-  if (spec.cronJobRef === undefined && written !== undefined) return givingWay(facts, twin);
+  if (spec.cronJobRef === undefined && written !== undefined) return givingWayVerdict(facts, twin);
   if (twin?.cronJob === undefined) return undefined;
   if (twin.cronJob.spec.suspend === true) {
     const message = `CronJob ${name} has changed since it was copied, and the runs keep the old schedule and Job template. Make the same change in this LockedCronJob, and change the kind in your manifests`;
@@ -91,7 +91,7 @@ export function twinVerdict(facts: RunFacts, twin: Reference | undefined): Verdi
   return { ok: false, reason: Reason.CronJobActive, message };
 }
 
-function givingWay(facts: RunFacts, twin: Reference | undefined): Verdict | undefined {
+function givingWayVerdict(facts: RunFacts, twin: Reference | undefined): Verdict | undefined {
   const { owner, ledger, schedule, now } = facts;
   const { name } = owner.metadata;
   if (isMovedBack(owner)) {

@@ -5,12 +5,12 @@ import type { CronJob } from "../../../api/cron-job.ts";
 import type { LockedCronJob } from "../../../api/types.ts";
 import { parseTime, rfc3339 } from "../../../base/text.ts";
 import { doneUntilOf, givesWay, isMovedBack } from "../../../domain/takeover/move.ts";
-import { isUnderWay, markIn, markOf } from "../../../domain/objects/move-mark.ts";
+import { isUnderWay, markIn, markOf, UNMARKED } from "../../../domain/objects/move-mark.ts";
 import { undefinedIfGone } from "../../../kube/errors.ts";
 import { resources } from "../../../kube/kinds.ts";
 import { cronJobs, lockedCronJobs } from "../../cluster/cluster.ts";
 import { noteOnExisting, noteOnNew } from "../convert/retries.ts";
-import { asOther, createFrom, handOver, startAgain, unmark, UNMARKED } from "./hand-over.ts";
+import { asOther, createFrom, handOver, startAgain, unmark } from "./hand-over.ts";
 import { edit } from "./managers.ts";
 import {
   activeJobsOf,

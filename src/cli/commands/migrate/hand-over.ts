@@ -1,5 +1,6 @@
 /** The writes that both directions of a copy have. */
 import { DONE_UNTIL_ANNOTATION, KIND, MOVED_BACK_ANNOTATION } from "../../../api/names.ts";
+import { UNMARKED } from "../../../domain/objects/move-mark.ts";
 import { MOVED_BACK } from "../../../domain/takeover/move.ts";
 import type { KubeObject, ResourceType } from "../../../kube/index.ts";
 import { retryConflicts } from "../../../client/cluster/ask.ts";
@@ -9,8 +10,6 @@ import { lostOfTemplate } from "./lost.ts";
 import { appliersOf, edit, releaseFields } from "./managers.ts";
 import type { Move, Step } from "./state.ts";
 import { commandFor } from "../../../client/text/reader.ts";
-
-export const UNMARKED = { [DONE_UNTIL_ANNOTATION]: null };
 
 /** An object of the cluster as the other kind, and what people should know about it. */
 export function asOther(
