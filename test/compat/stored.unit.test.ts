@@ -385,6 +385,7 @@ describe.each(recordings().filter(({ all }) => all("Takeover").length > 0))(
         users: [owner],
         lives: () => true,
         ledgerOf: () => ledger,
+        sightOf: () => undefined,
         jobs: [],
         jobsOf: () => [],
         isPolicyInForce: () => false,

@@ -16,7 +16,7 @@ import { createLabelTakeovers, type LabelOptions } from "./labels.ts";
 import { createBeforePost } from "./post-hooks.ts";
 import { createReferences } from "./references.ts";
 
-type TakeoverOptions = LabelOptions & Pick<SharedOptions, "takeoverByLabel">;
+type TakeoverOptions = LabelOptions & Pick<SharedOptions, "takeoverByLabel" | "fleet">;
 
 export interface Takeovers {
   /** The same watches, with resolved references. */
@@ -24,6 +24,7 @@ export interface Takeovers {
   ownerChanged(key: Key): void;
   ledgerChanged(key: Key): void;
   jobChanged(key: Key): void;
+  registerChanged(key: Key): void;
   clusterPaused(): void;
   beforePost: StepExtensions["beforePost"];
   originalRanUntil: StepExtensions["ranUntil"];
@@ -84,6 +85,9 @@ export function createTakeovers(
     jobChanged(key) {
       const cronJob = cronJobOf(key);
       if (references.objectsOf(cronJob)?.cronJob !== undefined) keeper.changed(cronJob);
+    },
+    registerChanged(key) {
+      if (refers(key)) keeper.changed(cronJobOf(key));
     },
     clusterPaused: () =>
       [...watches.owners.keys()].filter(refers).map(cronJobOf).forEach(keeper.changed),

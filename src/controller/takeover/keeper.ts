@@ -31,7 +31,7 @@ export interface Keeper {
 
 type KeeperOptions = Pick<
   SharedOptions,
-  "client" | "correctedClock" | "timers" | "random" | "hooks"
+  "client" | "correctedClock" | "timers" | "random" | "hooks" | "fleet"
 >;
 
 export interface KeeperParts extends StepParts, Pick<Context, "clusterPause"> {
@@ -76,7 +76,7 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
 
   async function reconcile(key: Key): Promise<Outcome> {
     const now = correctedClock.now();
-    const facts = factsOf(parts, probe, key, now);
+    const facts = factsOf(o, parts, probe, key, now);
     if (facts === undefined) return done();
     const step = decideTakeover(facts);
     if (step.do === "nothing") {
@@ -98,7 +98,7 @@ export function createKeeper(o: KeeperOptions, parts: KeeperParts): Keeper {
   return {
     changed: queue.add,
     async writeStatus(key) {
-      const facts = factsOf(parts, probe, key, correctedClock.now());
+      const facts = factsOf(o, parts, probe, key, correctedClock.now());
       const step = facts && decideTakeover(facts);
       if (facts === undefined || step?.do !== "status") return false;
       return (await attempt(key, facts, step)).isDone && !step.isNew;
@@ -149,6 +149,7 @@ function createAttempts(o: KeeperOptions, parts: KeeperParts, probe: PolicyProbe
 }
 
 function factsOf(
+  { fleet }: KeeperOptions,
   { references, ledgers, jobs, members, calendars, clusterPause }: KeeperParts,
   probe: PolicyProbe,
   key: Key,
@@ -176,6 +177,7 @@ function factsOf(
       const ledger = record && ledgerOf({ ledger: record.contents });
       return ledger?.owner === metadata.uid ? ledger : undefined;
     },
+    sightOf: ({ metadata }) => fleet?.sightOf(keyOf(namespace, metadata.name)),
     jobsOf: (by) => jobs.cached(keyOf(namespace, by)),
     isPolicyInForce: (time) => trusts || probe.answer(key, time),
     isClusterPaused: clusterPause() !== undefined,

@@ -176,12 +176,11 @@ async function take(
   { client, correctedClock }: StepOptions,
   { references }: StepParts,
   cronJob: CronJob,
-  { by, owner, lease }: Extract<Write, { do: "take" }>,
+  { by, owner, lease, needsTrial }: Extract<Write, { do: "take" }>,
 ): Promise<string | undefined> {
   const { namespace, name } = cronJob.metadata;
   const resolved = references.owners.cached(keyOf(namespace, by));
-  // A copy, and a reference that has only lost its Takeover, must be kept apart from the controller in any case.
-  if (resolved?.spec.cronJobRef !== undefined && holdIn(cronJob)?.uid !== owner.metadata.uid) {
+  if (needsTrial && resolved !== undefined) {
     const whole = await withTemplate(client, resolved);
     const refusal = await refusalOfJob(client, () => trialJob(whole, correctedClock.now()) as Job);
     if (refusal !== undefined) return refusal;

@@ -129,7 +129,10 @@ export function createInstance(options: SharedOptions, own: InstanceOptions): In
     if (phase === "stopping") return;
     phase = "running";
     hasBegun = true;
-    attachFleet(options, caches, parts.changed);
+    attachFleet(options, caches, (key) => {
+      parts.changed(key);
+      caches.takeovers.registerChanged(key);
+    });
     queue.resume();
     caches.takeovers.start();
     mutexSweep.start();

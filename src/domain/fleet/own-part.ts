@@ -1,5 +1,6 @@
 /** What this cluster has to say of itself, and whether its schedule counts. Pure. */
 import type { LockedCronJob } from "../../api/types.ts";
+import { providerOf } from "../job/provider.ts";
 import { activeRuns, isUnlimited, ticksFrom } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import { mutexNames } from "../ledger/lock-terms.ts";
@@ -29,6 +30,8 @@ export interface Here {
 function isOff({ owner, ledger, schedule, clusterPause, now }: Here): boolean {
   if (schedule?.ok !== true || clusterPause !== undefined) return true;
   if (suspensionOf(owner, now, ledger) !== undefined) return true;
+  // Without spec.fleet, the provider's runs keep the members back as the job's own would.
+  if (owner.spec.fleet !== undefined && providerOf(owner)?.isTakenOver === false) return true;
   return schedule.schedule.next(Math.min(now, ticksFrom(ledger))) === null;
 }
 

@@ -51,6 +51,14 @@ export function ableIn({ clusters, seen }: Sight): Part[] {
   );
 }
 
+/** The fleet has started a scheduled run, or another cluster will start the next one. One that is silent now may come back. */
+export function isRunByFleet({ clusters, seen }: Sight): boolean {
+  const { parts = [], lastLaunched } = seen?.state?.shared ?? {};
+  const starts = ({ cluster, off, outside }: Part): boolean =>
+    cluster !== clusters.cluster && off !== true && outside !== true;
+  return lastLaunched !== undefined || parts.some(starts);
+}
+
 /** Since when another cluster waits for the turn to end a suspension, ms; Infinity: none does. */
 export function resumedIn({ clusters, seen }: Sight): number {
   const others = (seen?.state?.shared.parts ?? []).filter(

@@ -80,7 +80,7 @@ export interface Part {
   wants?: string;
   /** It could not start a run, and goes behind the others until then, ms. Or GOES_FIRST. */
   lastUntil?: number;
-  /** It starts no scheduled runs: it is suspended there, the cluster is paused, or the schedule has no times. */
+  /** It starts no scheduled runs: it is suspended there, the cluster is paused, the schedule has no times, or its CronJob is not taken over. */
   off?: true;
   /** Its suspension ended then, and it has still to obey onResume, ms. */
   resumedAt?: number;

@@ -12,6 +12,8 @@ export interface Provider {
   trouble: Extract<ParseScheduleResult, { ok: false }> | undefined;
   /** The job's status is about another version of the object. */
   isNewerThanStatus: boolean;
+  /** The job starts the scheduled runs in the object's place. */
+  isTakenOver: boolean;
   /** The object has started a scheduled run itself. */
   hasStartedRuns: boolean;
   /** The Jobs that name it as an owner, except the runs of this LockedCronJob. active.ts tells which of them count. */

@@ -1,6 +1,7 @@
 /** What a decision about one CronJob knows, and the steps that it can choose. */
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import type { LockedCronJob } from "../../api/types.ts";
+import type { Sight } from "../fleet/sight.ts";
 import type { JobView } from "../job/job.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { CalendarOf } from "../schedule/index.ts";
@@ -21,6 +22,8 @@ export interface TakeoverFacts {
   /** Whether this LockedCronJob lives, whatever it names. */
   lives(name: string, uid: string): boolean;
   ledgerOf(owner: LockedCronJob): Ledger | undefined;
+  /** undefined: this cluster is in no fleet. */
+  sightOf(owner: LockedCronJob): Sight | undefined;
   /** The Jobs of the LockedCronJob with this name, also of a deleted one. */
   jobsOf(name: string): readonly JobView[];
   /** Whether the admission policy is in force for this scheduled time; undefined until a dry run has told. */
@@ -33,8 +36,14 @@ export interface TakeoverFacts {
 /** `by` is the LockedCronJob that the step is for. */
 export type TakeoverStep =
   | { do: "nothing"; at: number }
-  /** Creates the Takeover. */
-  | { do: "take"; by: string; owner: LockedCronJob; lease: ControllerLease | undefined }
+  /** Creates the Takeover. `needsTrial`: only if the API server accepts a dry run of the operator's Job. */
+  | {
+      do: "take";
+      by: string;
+      owner: LockedCronJob;
+      lease: ControllerLease | undefined;
+      needsTrial: boolean;
+    }
   /** Asks whether the admission policy is in force for this time. */
   | { do: "probe"; by: string; time: number }
   /** Writes the status, and the hold with it. `isNew`: it renews none. */

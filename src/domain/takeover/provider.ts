@@ -14,6 +14,7 @@ export function resolved(unresolved: Provided, reference: Reference): Resolved {
     object: cronJob,
     trouble: referenceTrouble(owner),
     isNewerThanStatus: owner.status?.cronJob?.generation !== cronJob?.metadata.generation,
+    isTakenOver: reference.holder === owner.metadata.name,
     hasStartedRuns: cronJob !== undefined && ranUntil(owner, cronJob) > 0,
     jobs: [...new Set([...jobs, ...external])],
     isMadeFrom: (job) => isMadeFrom(cronJob, job),

@@ -2,6 +2,7 @@
 import type { CronJob, Takeover } from "../../api/cron-job.ts";
 import type { LockedCronJob } from "../../api/types.ts";
 import { parseTime } from "../../base/text.ts";
+import { isRunByFleet } from "../fleet/place.ts";
 import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
@@ -56,7 +57,7 @@ function take(f: TakeoverFacts): TakeoverStep | undefined {
   const owner = firstOf(f);
   if (owner === undefined || f.cronJob === undefined) return undefined;
   const lease = fallsBack(f, owner) ? nextLease(owner, f.cronJob, undefined, f.now) : undefined;
-  return { do: "take", by: owner.metadata.name, owner, lease };
+  return { do: "take", by: owner.metadata.name, owner, lease, needsTrial: mayStay(f, owner) };
 }
 
 function releaseOf(f: TakeoverFacts, cronJob: CronJob, hold: Hold): TakeoverStep | undefined {
@@ -135,11 +136,22 @@ function wants(f: TakeoverFacts, owner: LockedCronJob): boolean {
   return isCopy(owner) && !isOver;
 }
 
-/** One that has only lost its Takeover must get it again, or its hold would stay. */
+/**
+ * Whether the CronJob may stay with its controller if its zone is unknown, or the operator's Job is refused. It may not beside a copy,
+ * nor beside a fleet that runs the job: eu has run Saturday, and the controller of a standby in us would start Saturday as soon as its
+ * CronJob is resumed. A reference that has only lost its Takeover must get it again, or its hold would stay.
+ */
+function mayStay(f: TakeoverFacts, owner: LockedCronJob): boolean {
+  const { cronJobRef, fleet } = owner.spec;
+  const isHeld = f.cronJob !== undefined && holdIn(f.cronJob)?.uid === owner.metadata.uid;
+  if (cronJobRef === undefined || isHeld) return false;
+  const sight = fleet === undefined ? undefined : f.sightOf(owner);
+  return sight === undefined || !isRunByFleet(sight);
+}
+
 function isRefused(f: TakeoverFacts, owner: LockedCronJob): boolean {
-  const { cronJob } = f;
-  if (cronJob === undefined || holdIn(cronJob)?.uid === owner.metadata.uid) return false;
-  return zoneRefusal(cronJob, f.ledgerOf(owner)) !== undefined;
+  if (f.cronJob === undefined || !mayStay(f, owner)) return false;
+  return zoneRefusal(f.cronJob, f.ledgerOf(owner)) !== undefined;
 }
 
 /** The one that has the hold, or else the oldest. */

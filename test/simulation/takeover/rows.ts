@@ -96,6 +96,12 @@ const LATE_HOLD = {
 const OLD = { do: "oldWatches", ...at(2, 45), forMs: 30 * SECOND } as const;
 const FLEET = { isFleet: true, hasPolicy: true };
 const US = { site: 1 };
+/** No CronJob has a timeZone, and the last time of one does not fit this schedule. */
+const EVEN_FLEET = {
+  ...FLEET,
+  cronJob: { schedule: "*/2 * * * *", concurrencyPolicy: "Forbid" },
+} as const;
+const ODD_TIME = { do: "deploy", at: 500, ranAt: -MINUTE } as const;
 const NAMESAKE: TakeoverStep[] = [
   { do: "namesake", at: 500 },
   { do: "deploy", ...at(0, 20) },
@@ -610,6 +616,55 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     ],
     { runs: runs("1c 2o 3o") },
     FLEET,
+  ),
+  "ref-fleet-standby-of-unknown-zone": plan(
+    4,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, ...ODD_TIME, suspend: true },
+      { ...US, do: "refer", ...at(1, 10) },
+      { do: "refer", ...at(1, 20) },
+      { ...US, do: "resumeCronJob", ...at(1, 40) },
+    ],
+    { runs: runs("2o 4o") },
+    EVEN_FLEET,
+  ),
+  "ref-fleet-standby-of-unknown-zone-joins-late": plan(
+    4,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, ...ODD_TIME, suspend: true },
+      REFER,
+      { do: "suspendCronJob", ...at(2, 20) },
+      { ...US, do: "refer", ...at(2, 40) },
+      { ...US, do: "resumeCronJob", ...at(3, 20) },
+    ],
+    { runs: runs("2o 4o") },
+    EVEN_FLEET,
+  ),
+  "ref-fleet-all-of-unknown-zone": plan(
+    1,
+    [
+      ODD_TIME,
+      { ...US, ...ODD_TIME },
+      { ...US, do: "refer", ...at(0, 10) },
+      { do: "refer", ...at(0, 20) },
+    ],
+    { runs: [], ready: "UnknownTimeZone" },
+    { ...FLEET, cronJob: { schedule: "0 2 * * *" } },
+  ),
+  "ref-fleet-standby-refuses-jobs": plan(
+    4,
+    [
+      { do: "deploy", at: 500 },
+      { ...US, do: "deploy", at: 500, suspend: true },
+      REFER,
+      { ...US, do: "webhookRefuses", ...at(1, 25), forMs: 90 * SECOND },
+      { ...US, do: "refer", ...at(1, 30) },
+      { ...US, do: "resumeCronJob", ...at(1, 40) },
+    ],
+    { runs: runs("2o 4o") },
+    EVEN_FLEET,
   ),
   "no-reference": plan(
     3,
