@@ -7,9 +7,10 @@ import { handOverAt } from "../ledger/backlog.ts";
 import { activeRuns, hasUnsettled } from "../ledger/ledger.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { Run } from "../formats/run.ts";
+import { collect } from "./collect.ts";
 import { endMove } from "./end-move.ts";
 import { refers, type TakeoverFacts, type TakeoverStep } from "./facts.ts";
-import { holdIn, lastTimeOf, openAfter, SETTLE_MS, timeUpTo, type Hold } from "./hold.ts";
+import { holdIn, lastTimeOf, openAfter, timeUpTo, type Hold } from "./hold.ts";
 import { fallsBack, keep, statusStep } from "./keep.ts";
 import { nextLease } from "./lease.ts";
 import { doneUntilOf } from "./move.ts";
@@ -73,11 +74,9 @@ function releaseOf(f: TakeoverFacts, cronJob: CronJob, hold: Hold): TakeoverStep
     const news = statusNews(cronJob, own);
     if (news !== undefined) return statusStep(cronJob, hold, news);
     const jobs = own.filter(({ ownerUid, deleting }) => ownerUid === uid && !deleting);
-    if (jobs.length > 0 && !f.lives(by, uid) && !isOrphan(f.takeover)) {
-      // The name of a new Job keeps the controller from its time, until the controller has seen the status.
-      const at = Math.max(...jobs.map(({ createdAt }) => createdAt)) + SETTLE_MS + 1_000;
-      return f.now < at ? { do: "nothing", at } : { do: "collect", by, jobs };
-    }
+    const isCascade = !f.lives(by, uid) && !isOrphan(f.takeover);
+    const step = isCascade ? collect(cronJob, by, jobs, f.now) : undefined;
+    if (step !== undefined) return step;
     // An old copy of a living LockedCronJob may still start the time that it holds.
     if (!isIntact || f.lives(by, uid)) return { do: "release", by, until: last };
     const until = last > f.now + NOT_BEGUN_MS ? openAfter(cronJob, f.now, last) : last;

@@ -379,6 +379,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { work: lasting(2, 70) },
   ),
   "ref-deleted": plan(3, [REFER, { do: "delete", ...at(2, 50) }], { runs: runs("1c 2o 3c") }),
+  "ref-deleted-while-the-controller-lags": plan(
+    4,
+    [REFER, { do: "lag", ...at(1, 56), forMs: 40 * SECOND }, { do: "delete", ...at(2, 6) }],
+    { runs: runs("1c 2o 3c 4c") },
+    { ...FALLS_BACK, findsJobs: true },
+  ),
   "ref-second": plan(3, [REFER, { ...REFER, name: "second" }, { do: "delete", ...at(2, 50) }], {
     runs: runs("1c 2o 3o"),
   }),
