@@ -2,10 +2,11 @@
 import { IGNORE_HEALTH_ANNOTATION, isToCover, type CronJob } from "../../api/cron-job.ts";
 import { TAKEOVER_LABEL } from "../../api/names.ts";
 import type { KubeObject } from "../../api/types.ts";
-import { present } from "../../base/present.ts";
+import { orNone, present } from "../../base/present.ts";
 import { clipped, cut } from "../../base/text.ts";
 import { workOf } from "../../domain/objects/work.ts";
 import { MAX_EXPRESSION } from "../../domain/schedule/index.ts";
+import { handedOverIn } from "../../domain/takeover/collect.ts";
 import { holdIn, lastTimeOf, type HeldCronJob, type Hold } from "../../domain/takeover/hold.ts";
 import { imagesOf } from "../../domain/takeover/reference.ts";
 import { retryOfMove } from "../../domain/takeover/retry.ts";
@@ -52,5 +53,11 @@ export function keptOfCronJob(
   // In a list, that looks as if a tool had put an old annotation back. So only a watched change leaves the time with the holder.
   const lostHold =
     before && !isListed && !fits(holdIn(kept)) && [holdIn(before), before.lostHold].find(fits);
-  return { ...kept, ...sizeFacts(metadata, kept.spec), ...(lostHold && { lostHold }) };
+  const handedOver = orNone(handedOverIn(kept, before));
+  return {
+    ...kept,
+    ...sizeFacts(metadata, kept.spec),
+    ...(lostHold && { lostHold }),
+    ...present({ handedOver }),
+  };
 }

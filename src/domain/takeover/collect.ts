@@ -1,7 +1,7 @@
 /** The Jobs of a deleted reference, which the operator deletes because their CronJob owns them (docs/design/extensions.md#whose-jobs). Pure. */
 import type { JobView } from "../job/job.ts";
 import type { TakeoverStep } from "./facts.ts";
-import { SETTLE_MS, type HeldCronJob } from "./hold.ts";
+import { holdIn, SETTLE_MS, type HeldCronJob } from "./hold.ts";
 
 /** @returns undefined if no Job is left to delete */
 export function collect(
@@ -13,7 +13,8 @@ export function collect(
   // The name of a new Job keeps the controller from its time, until the controller has seen the status.
   const at = Math.max(...all.map(({ createdAt }) => createdAt)) + SETTLE_MS + 1_000;
   if (now < at) return { do: "nothing", at };
-  const jobs = all.filter((job) => !isUnnoticed(cronJob, job));
+  const { handedOver = [] } = cronJob;
+  const jobs = all.filter((job) => !handedOver.includes(job.uid) && !isUnnoticed(cronJob, job));
   return jobs.length === 0 ? undefined : { do: "collect", by, jobs };
 }
 
@@ -23,3 +24,14 @@ export function collect(
  */
 const isUnnoticed = ({ status }: HeldCronJob, { uid, outcome }: JobView): boolean =>
   outcome !== undefined && status?.active?.some((one) => one.uid === uid) === true;
+
+/**
+ * The active Jobs that a hold has left to the CronJob. It is given back at 02:10 with the run of 02:00, and at 02:30 a tool applies an
+ * export of 02:05. The old hold in it looks like that of a reference that was deleted with its Jobs.
+ * @param before the version of the CronJob that the replica had until now
+ */
+export function handedOverIn(cronJob: HeldCronJob, before: HeldCronJob | undefined): string[] {
+  const active = cronJob.status?.active?.map(({ uid }) => uid) ?? [];
+  const hasEnded = holdIn(cronJob)?.uid === "";
+  return active.filter((uid) => hasEnded || before?.handedOver?.includes(uid) === true);
+}

@@ -43,6 +43,8 @@ export interface Hold {
 export interface HeldCronJob extends CronJob {
   /** The watch has shown that a tool has removed the annotation, or has put an old one back. */
   lostHold?: Hold;
+  /** The uids of the Jobs in status.active that were there at the end of a hold, as far as this replica has seen it. */
+  handedOver?: string[];
   /** The images of its containers, separated by commas. */
   images?: string;
   /** ttlSecondsAfterFinished of its Jobs. */

@@ -385,6 +385,12 @@ export const TAKEOVER_ROWS: Record<string, TakeoverPlan> = {
     { runs: runs("1c 2o 3c 4c") },
     { ...FALLS_BACK, findsJobs: true },
   ),
+  "ref-back-then-old-export": plan(
+    3,
+    [REFER, { do: "giveBack", ...at(2, 10) }, { do: "applyExport", ...at(3, 5) }],
+    { runs: runs("1c 2o") },
+    { ...TRUE, work: lasting(2, 120) },
+  ),
   "ref-second": plan(3, [REFER, { ...REFER, name: "second" }, { do: "delete", ...at(2, 50) }], {
     runs: runs("1c 2o 3o"),
   }),
