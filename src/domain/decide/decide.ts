@@ -9,7 +9,7 @@ import { decideMigration } from "./migrate.ts";
 import { clockSkewMessage, isClockWrong } from "../replicas/clock.ts";
 import { decideNextRun } from "./next-run.ts";
 import { decidePastTime } from "./past-time.ts";
-import { decidePause } from "./pause.ts";
+import { decideMark, decidePause } from "./pause.ts";
 import { endPodRetries } from "./pod-retries.ts";
 import { decideQueue } from "./queue.ts";
 import { decideInherit, decideRestore, decideMoves } from "./restore.ts";
@@ -121,6 +121,9 @@ function prepareNextRun(
   const first = decideInherit(input, ledger);
   if (first !== undefined) return first;
   if (schedule.ok) return { input, owner, ledger, schedule: schedule.schedule };
+  // A person suspends a broken job on Monday, which ends its alert, and forgets it. The alert after a week counts from the flag.
+  const mark = isClockWrong(input) ? undefined : decideMark({ input, owner, ledger });
+  if (mark !== undefined) return mark;
   const { reason, message } = schedule;
   const once = owner.spec.cronJobRef ? message : `generation ${owner.metadata.generation ?? 0}`;
   return warning(input, reason, reason, message, once);

@@ -4,7 +4,7 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import { whileStopped } from "../gates/pauses.ts";
-import { isMarked, resumeOf, stoppedUntil } from "../suspend/pause.ts";
+import { isMarked, isStopped, resumeOf, stoppedUntil } from "../suspend/pause.ts";
 import { nextPauseChange } from "../suspend/suspension.ts";
 import { MAX_CLOCK_SKEW_MS } from "../replicas/clock.ts";
 import type { PolicyInput } from "./types.ts";
@@ -12,28 +12,33 @@ import { isOurTurn } from "./timing.ts";
 import { nothing, type Decision } from "./steps.ts";
 
 /** The step `resetFailures`, `resume` or `noteSuspend`; undefined when the ledger is up to date, or another rank goes first. */
-export function decidePause({ input, owner, ledger }: PolicyInput): Decision | undefined {
+export function decidePause(known: PolicyInput): Decision | undefined {
+  const { input, owner, ledger } = known;
   const request = resumeOf(owner);
   const isNew = request !== undefined && ledger.resumes?.includes(request) !== true;
   if (isNew && isOurTurn(input, `resume ${request}`)) {
     const message = "a person resumes it: failures count from now on";
     return { do: "resetFailures", request, reason: Reason.Resumed, message };
   }
-  const stopped = whileStopped({ owner, ledger, now: input.now });
+  const mark = decideMark(known);
+  if (ledger.suspended !== true || isStopped(owner, ledger, input.now)) return mark;
+  // A pause is planned for 01:00, and a replica whose clock is ahead has set the flag already.
   const changeAt = nextPauseChange(owner, input.now, ledger);
-  input.wait(changeAt);
-  if (stopped.is !== "wait") {
-    if (ledger.suspended !== true) return undefined;
-    // A pause is planned for 01:00, and a replica whose clock is ahead has set the flag already.
-    const coming =
-      changeAt - input.now <= MAX_CLOCK_SKEW_MS && stoppedUntil(owner, ledger, changeAt);
-    if (coming && isMarked(ledger, coming)) return nothing(Reason.Suspended, "a pause begins");
-    const then =
-      owner.spec.onResume === "FromNow"
-        ? "runs count from now on"
-        : "the latest missed run starts late";
-    return { do: "resume", reason: Reason.Resumed, message: `it is resumed: ${then}` };
-  }
+  const coming = changeAt - input.now <= MAX_CLOCK_SKEW_MS && stoppedUntil(owner, ledger, changeAt);
+  if (coming && isMarked(ledger, coming)) return nothing(Reason.Suspended, "a pause begins");
+  const then =
+    owner.spec.onResume === "FromNow"
+      ? "runs count from now on"
+      : "the latest missed run starts late";
+  return { do: "resume", reason: Reason.Resumed, message: `it is resumed: ${then}` };
+}
+
+/** The step `noteSuspend`, which needs no schedule. */
+export function decideMark(known: Omit<PolicyInput, "schedule">): Decision | undefined {
+  const { input, owner, ledger } = known;
+  const stopped = whileStopped({ owner, ledger, now: input.now });
+  input.wait(nextPauseChange(owner, input.now, ledger));
+  if (stopped.is !== "wait") return undefined;
   const { until = Infinity, reason, message } = stopped;
   input.wait(until);
   // The suspension ends at 06:00, and a replica whose clock is ahead has removed the flag already. If this one set it again at its

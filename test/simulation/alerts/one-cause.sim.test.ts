@@ -2,7 +2,9 @@
 import { expect, it } from "vitest";
 import { DONE_UNTIL_ANNOTATION, FORMERLY_ANNOTATION } from "../../../src/api/names.ts";
 import type { Job } from "../../../src/api/types.ts";
+import { findProblems } from "../../../src/domain/status/problems/find.ts";
 import { resources } from "../../../src/kube/kinds.ts";
+import { factsOf } from "../requests/gauges.ts";
 import { DRAINED, withAlerts, type Watched } from "./watch.ts";
 
 const BILLING = { schedule: "*/10 * * * *", concurrencyPolicy: "Queue" };
@@ -141,5 +143,19 @@ it.each([
     w.create("new", BILLING, { [FORMERLY_ANNOTATION]: "old" });
     await w.until("12:27:00");
     expect(w.alerts()).toEqual(alerts);
+  }),
+);
+
+it.each([
+  ["an invalid schedule", { schedule: "61 * * * *" }],
+  ["a CronJob that does not exist", { cronJobRef: { name: "gone" }, jobTemplate: undefined }],
+])("a job with %s that is suspended alerts only after a week", (_, spec) =>
+  withAlerts({ billing: spec }, async (w) => {
+    w.edit("billing", { suspend: true });
+    await w.until("12:17:00");
+    const facts = factsOf(w, "billing");
+    const now = facts.now + 7 * 86_400_000;
+    const later = findProblems(facts.owner, { now }).flatMap(({ alert }) => alert ?? []);
+    expect([w.alerts(), later]).toEqual([[], ["Suspended"]]);
   }),
 );
