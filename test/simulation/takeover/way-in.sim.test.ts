@@ -251,3 +251,12 @@ describe("a copy that is cut short", () => {
       expect(s.runs).toEqual(["12:01 cronjob"]);
     }));
 });
+
+it("a CronJob goes on if the copy that is to replace it has no valid schedule", () =>
+  withSite(async (s) => {
+    s.deploy({});
+    s.create("bill", { ...MINUTELY, excludes: [{ calendar: "gone" }], suspend: true });
+    const { code, error } = await s.run("migrate bill --by copy");
+    expect([code, error]).toEqual([1, expect.stringContaining("gone")]);
+    expect(s.cronJob().spec.suspend).toBeUndefined();
+  }));

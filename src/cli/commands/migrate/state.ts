@@ -88,11 +88,12 @@ export async function answerTo(
 
 export const isTrue = ({ status }: Condition): boolean => status === "True";
 
-/** Waits until no replica can start a run any more. */
+/** Waits until no replica can start a run any more. A job without a valid schedule must not take the place of a CronJob that runs. */
 export const isSuspended = (move: Move): Promise<LockedCronJob> =>
   answerTo(move, {
     type: "Suspended",
-    isAnswer: isTrue,
+    isAnswer: (suspended, object) =>
+      isTrue(suspended) && conditionOf(object, "ScheduleValid")?.status !== "False",
     what: `suspend LockedCronJob ${move.name}`,
     why: "Ready",
   });
