@@ -301,7 +301,10 @@ export function awaitedWork(
 ): Run | Retry | undefined {
   const awaitsOlderRuns = request?.kind === "Retry" || request?.downstream !== undefined;
   const since = awaitsOlderRuns ? 0 : (request?.token ?? Infinity);
-  const same = activeRuns(ledger).find((run) => isSameWork(run, { tick }) && run.token > since);
+  // A run that has ended has its result, although lock.atLeastSeconds may keep it active.
+  const same = activeRuns(ledger).find(
+    (run) => !run.ended && isSameWork(run, { tick }) && run.token > since,
+  );
   if (same !== undefined) return same;
   // `whyServed` would not skip the time of these requests, so they have no reason to wait.
   const hasNoToken = since === Infinity && tokenOf(request) === Infinity;
