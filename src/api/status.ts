@@ -67,7 +67,7 @@ export interface FleetStatus {
   turn?: string;
   /** The other clusters that have it, and would start its runs. */
   active?: string[];
-  /** The other clusters that have it, and start no scheduled runs: it is suspended there, or the cluster is paused or drained. */
+  /** The other clusters that have it, and start no scheduled runs: it is suspended there, its CronJob is not taken over, or the cluster is paused or drained. */
   inactive?: string[];
   /** The cluster of `turn` runs it without spec.fleet, or another cluster has the schedule that counts. */
   standsBack?: "RunsOutsideFleet" | "ScheduleDiffers";

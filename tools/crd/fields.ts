@@ -375,7 +375,7 @@ function fleetStatusField(): Field {
     turn: text("Another cluster that owns the job: it starts a run, or has an active one."),
     active: clusters("The other clusters that have this LockedCronJob, and would start its runs."),
     inactive: clusters(
-      "The other clusters that have it, and start no scheduled runs. It is suspended there, or has a schedule that does not count. Or the cluster is paused or drained.",
+      "The other clusters that have it, and start no scheduled runs. It is suspended there, has a schedule that does not count, or has not taken its CronJob over. Or the cluster is paused or drained.",
     ),
     standsBack: text("Why its runs start elsewhere: RunsOutsideFleet or ScheduleDiffers."),
     passedOn: object("A trigger of this cluster that runs in the cluster that owns the job.", {

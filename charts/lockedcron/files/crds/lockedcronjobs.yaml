@@ -3189,7 +3189,7 @@ spec:
             items: {type: string}
             x-kubernetes-list-type: atomic
            inactive:
-            description: The other clusters that have it, and start no scheduled runs. It is suspended there, or has a schedule that does not count. Or the cluster is paused or drained.
+            description: The other clusters that have it, and start no scheduled runs. It is suspended there, has a schedule that does not count, or has not taken its CronJob over. Or the cluster is paused or drained.
             type: array
             items: {type: string}
             x-kubernetes-list-type: atomic
