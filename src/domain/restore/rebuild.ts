@@ -55,7 +55,7 @@ export function rebuildLedger(remains: Remains): Ledger {
   const { status } = owner;
   const resume = resumeOf(owner);
   const started = jobs.flatMap((job) => runOf(job, remains) ?? []).slice(0, MAX_RUNS);
-  const runs = uniqueRuns([...others, ...started]);
+  const runs = uniqueRuns([...others, ...started, ...vanishedRuns(remains)]);
   const launched = Math.max(
     parseTime(status?.lastScheduleTime),
     last?.lastLaunched ?? 0,
@@ -180,6 +180,22 @@ function entriesIn(status: LockedCronJobStatus | undefined): Entry[] {
         ...present({ job, outcome, mayHaveDone: parseTime(mayHaveDone) || undefined }),
       }),
     );
+}
+
+/**
+ * The runs of the last version whose Job is gone, and whose end is still to be recorded. A person deletes Monday's Job, and then the
+ * Ledger. Without its run, Monday would be neither done nor open. If another source is newer, the lost version may have had that end.
+ */
+function vanishedRuns({ owner: { status }, jobs, last, mark }: Remains): Run[] {
+  if (last === undefined || Math.max(status?.token ?? 0, mark?.token ?? 0) > last.token) return [];
+  const finished = decisionsOf(status).filter(({ decision }) => decision === "Finished");
+  return last.runs.filter(
+    ({ jobName, jobUID, ended }) =>
+      jobUID !== undefined &&
+      ended !== true &&
+      !jobs.some(({ uid }) => uid === jobUID) &&
+      !finished.some(({ job }) => job === jobName),
+  );
 }
 
 function uniqueRuns(runs: readonly Run[]): Run[] {

@@ -127,9 +127,17 @@ describe("a rebuilt ledger", () => {
       { lastTick: NOON, runs: [aRun({ runId: "r0" }), aRun()] },
     ],
     [
-      "does not open it if the run had a Job",
+      "does not open it if the run had a Job, and keeps the run until its end is recorded",
       { last: aLedger({ lastTick: NOON, runs: [aStartedRun()] }) },
-      { lastTick: NOON },
+      { lastTick: NOON, runs: [aStartedRun()] },
+    ],
+    [
+      "drops a run whose Job is gone if the status is newer than the last version",
+      {
+        last: aLedger({ lastTick: NOON, runs: [aStartedRun()] }),
+        status: { token: 2 },
+      },
+      { lastTick: NOON, token: 2 },
     ],
     [
       "does not open it for a run of a namesake",
