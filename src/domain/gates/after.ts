@@ -1,6 +1,7 @@
 /** spec.after: a run waits before its claim, so it holds nothing meanwhile. A trigger passes, and a try has passed before. */
 import { Reason } from "../../api/reasons.ts";
 import { rfc3339 } from "../../base/text.ts";
+import type { GraphTrouble } from "../after/graph.ts";
 import { isDroppedButNeeded } from "../after/left-out.ts";
 import { obstaclesOf, type Upstreams } from "../after/upstream.ts";
 import { mayHaveFinished } from "../history/doubt.ts";
@@ -12,6 +13,7 @@ import { jobWithComingRequest, offeredRequest } from "../after/adopt.ts";
 import { repeatOf } from "../requests/open.ts";
 import { requestName } from "../ledger/request-queue.ts";
 import { isManual } from "../schedule/index.ts";
+import { hasInheritedTimes } from "../schedule/spec.ts";
 import { catchUpOf } from "./lateness.ts";
 import { OPEN, waitOn, type Answer, type Candidate, type GateInput, type Wait } from "./types.ts";
 import { isPartlyDone, type Progress, type Upstream } from "../after/progress.ts";
@@ -59,14 +61,27 @@ const waitForJob = (name: string, message: string): Answer => ({
   endsWhen: "UpstreamSucceeds",
 });
 
+const waitForRepair = ({ reason, message, path }: GraphTrouble, { owner }: GateInput): Answer =>
+  waitOn({ kind: "LockedCronJob", name: path.at(-1) ?? owner.metadata.name }, reason, message);
+
+/**
+ * A job without a schedule has the zone of the job that gives it its times. The run of Tuesday 00:00 in Berlin has failed, and a deploy
+ * deletes that job for a minute. Without a zone, the try would bill Monday. A trigger needs no upstream job, so it does not wait for one.
+ */
+export function knownZone(run: Candidate, input: GateInput): Answer {
+  const { owner, schedule, upstream } = input;
+  const lacksZone = schedule?.ok === true && schedule.schedule.origin === undefined;
+  if (upstream === undefined || !hasInheritedTimes(owner.spec) || !lacksZone) return OPEN;
+  if (!upstream.ok) return isOfTrigger(run.request) ? OPEN : waitForRepair(upstream, input);
+  const name = upstream.jobs[0]?.name ?? "";
+  const message = `the schedule of LockedCronJob ${name} is not known or not valid, so this run has no time zone`;
+  return waitForJob(name, message);
+}
+
 export function upstreamSucceeded(run: Candidate, input: GateInput): Answer {
-  const { upstream, owner } = input;
+  const { upstream } = input;
   if (upstream === undefined || !hasToWait(run)) return OPEN;
-  if (!upstream.ok) {
-    const { reason, message, path } = upstream;
-    const name = path.at(-1) ?? owner.metadata.name;
-    return waitOn({ kind: "LockedCronJob", name }, reason, message);
-  }
+  if (!upstream.ok) return waitForRepair(upstream, input);
   const lost = run.due && lostTimes(upstream.jobs, run.due, input);
   if (lost !== undefined) return lost;
   const obstacle = obstacleOf(upstream.jobs, run.tick, run.due, input);

@@ -4,7 +4,7 @@
  */
 import { isSkipped } from "../ledger/lines.ts";
 import { activeRuns } from "./active-runs.ts";
-import { newResults, upstreamSucceeded } from "./after.ts";
+import { knownZone, newResults, upstreamSucceeded } from "./after.ts";
 import {
   apartFromBackfill,
   backfillAfterSchedule,
@@ -47,6 +47,7 @@ export function gateChain({ startedByOther, mayStartByOther }: GateExtensions): 
     retryDelay,
     newResults,
     upstreamSucceeded,
+    knownZone,
     activeRuns,
     sameTimeActive,
     ownSecond,
