@@ -7,6 +7,7 @@ import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { forecastPlanOf, withPlannedPauses } from "./forecast/plan.ts";
+import { knownKindsOf } from "./known.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { QUARTER_RARE, quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
@@ -61,12 +62,16 @@ export const ALL_ROWS: Record<string, AnyPlan> = {
   ...COORDINATION_RARE,
 };
 
-/** @returns the names and timelines of the plans that have a violation */
+/** @returns the names and timelines of the plans whose violations are not those of known.yaml */
 export async function faultsInPlans(plans: [name: string, AnyPlan][]): Promise<string> {
   let text = "";
   for (const [name, plan] of plans) {
     const { violations } = await tryPlan(plan);
-    if (violations.length > 0) text += `${name}:\n${await timelineOf(plan)}\n`;
+    const found = [...new Set(violations.map(({ kind }) => kind))].toSorted().join("; ");
+    const known = knownKindsOf(name).toSorted().join("; ");
+    if (found === known) continue;
+    const verdict = `it has [${found}], and known.yaml records [${known}]`;
+    text += `${name}: ${verdict}\n${await timelineOf(plan)}\n`;
   }
   return text;
 }

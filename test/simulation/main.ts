@@ -6,6 +6,7 @@ import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
 import { ALL_ROWS, familyOf, faultsInPlans, playAll, type Tally } from "./families.ts";
 import { LASTING_MS } from "./judge/alerts.ts";
+import { KNOWN_PLANS } from "./known.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
@@ -32,10 +33,11 @@ const USAGE = `node test/simulation/main.ts [options]
   --brief            only count the violations
   --seed N           shrink one plan, and print its timeline
   --kind TEXT        with --seed: the violation to keep (default: the first)
-  --plan             with --seed: print the shrunk plan, for rare.json
+  --plan             with --seed: print the shrunk plan, for rare.json or known.yaml
   --whole            with --seed: do not shrink
   --file PATH        print the timeline of a plan that --plan has printed
   --rare             play the fixed plans, with those of rare.json
+  --known NAME       print the timeline of a fault of known.yaml
   --row NAME         print the timeline of a fixed plan: ${Object.keys(ALL_ROWS).join(", ")}`;
 
 /** Each history makes many small objects that die young. */
@@ -133,6 +135,7 @@ async function main(): Promise<boolean> {
       seed: text,
       kind: text,
       row: text,
+      known: text,
       file: text,
       fleet: flag,
       takeover: flag,
@@ -155,9 +158,10 @@ async function main(): Promise<boolean> {
     .split("..")
     .map(Number);
   const processes = Number(values.processes ?? 1);
-  const row = ALL_ROWS[values.row ?? ""];
+  const name = values.row ?? values.known;
+  const row = values.row === undefined ? KNOWN_PLANS[name ?? ""] : ALL_ROWS[values.row];
   const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
-  if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
+  if (values.help === true || !isValid || (name !== undefined && row === undefined)) {
     console.log(USAGE);
     return values.help === true;
   }

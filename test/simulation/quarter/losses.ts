@@ -3,7 +3,7 @@ import type { LockedCronJob } from "../../../src/api/types.ts";
 import { resources } from "../../../src/kube/kinds.ts";
 import type { Stored } from "../world/api-server.ts";
 import { hasOpenRequest } from "./books/books.ts";
-import { placeOf } from "./manifests.ts";
+import { placeOfJob } from "./manifests.ts";
 import { anyJob, type Scene } from "./people.ts";
 
 /** The replica dies around the write that ends a run, before or after the History has its line. */
@@ -21,7 +21,7 @@ async function recreation(scene: Scene): Promise<void> {
   if (scene.jobs.some(hasOpenRequest)) return;
   const isUnseen = chance(0.5);
   if (isUnseen) operator.kill();
-  const place = placeOf(job.name);
+  const place = placeOfJob(job);
   const { spec } = stage.api.get("lockedcronjobs", place) as LockedCronJob;
   stage.say?.(`DELETE ${job.name}`);
   job.recreations.push({ at: stage.time.now, isUnseen });

@@ -9,6 +9,7 @@ import { podSpecWith } from "../world/spec.ts";
 import type { Stage } from "../world/stage.ts";
 import type { BookedJob, Books } from "./books/books.ts";
 import { POLICIES } from "./dates/policies.ts";
+import { deployedName } from "./names.ts";
 import type { TeamJob } from "./plan.ts";
 import { argumentsOf } from "./programs.ts";
 import { cronOf, type Timetable } from "./timetable.ts";
@@ -19,7 +20,9 @@ export const TRY_DELAY_SECONDS = 10;
 
 export const placeOf = (name: string) => ({ namespace: TEAM, name });
 
-const scheduleOf = (table: Timetable) => ({ schedule: cronOf(table), timeZone: table.zone });
+export const placeOfJob = (job: BookedJob) => placeOf(deployedName(job));
+
+export const scheduleOf = (table: Timetable) => ({ schedule: cronOf(table), timeZone: table.zone });
 
 const calendarOf = (name: string, holidays: string[]) => ({
   metadata: { namespace: NAMESPACE, name, labels: { "lockedcron.io/calendar": "true" } },
@@ -71,20 +74,24 @@ export function createJob(
   api.create(resources.lockedCronJobs, { metadata: placeOf(name), spec } as Stored);
 }
 
-export function editJob(
-  { api, time, say }: Stage,
-  { name, timetables, isReference }: BookedJob,
+/** The job has another timetable from now on. */
+export function bookEdit(
+  { time, say }: Stage,
+  { name, timetables }: BookedJob,
   change: Partial<Timetable>,
-): void {
-  const table = { ...timetables.at(-1)!, ...change, since: time.now };
+): Timetable {
   say?.(`EDIT ${name} ${JSON.stringify(change)}`);
-  timetables.push(table);
-  const calendar = change.holidays && calendarOf(name, change.holidays);
+  timetables.push({ ...timetables.at(-1)!, ...change, since: time.now });
+  return timetables.at(-1)!;
+}
+
+export function editJob(stage: Stage, job: BookedJob, change: Partial<Timetable>): void {
+  const { api } = stage;
+  const spec = scheduleOf(bookEdit(stage, job, change));
+  const calendar = change.holidays && calendarOf(job.name, change.holidays);
   if (calendar) api.patch("configmaps", calendar.metadata, calendar);
-  else
-    api.patch(isReference ? "cronjobs" : "lockedcronjobs", placeOf(name), {
-      spec: scheduleOf(table),
-    });
+  else if (job.isReference) api.patch("cronjobs", placeOf(job.name), { spec });
+  else api.patch("lockedcronjobs", placeOfJob(job), { spec });
 }
 
 /** The admission policy of the chart is always in force, so the quarter needs no CronJob controller. The operator asks by a dry run. */

@@ -3,6 +3,7 @@ import { JOB_GAUGES } from "../../../src/domain/status/job-gauges.ts";
 import type { Simulated } from "../world/command-line.ts";
 import type { Books, Gauges } from "./books/books.ts";
 import { TRY_DELAY_SECONDS } from "./manifests.ts";
+import { inTeamNames } from "./names.ts";
 import type { Job } from "../../../src/api/types.ts";
 
 export type Operator = ReturnType<typeof operatorOf>;
@@ -60,7 +61,9 @@ export function operatorOf({ stage: { time, api, say }, replicas }: Simulated, b
     kill,
     start,
     gaugesOf(name: string): Gauges {
-      const facts = [...replicas.factsOf(0)].find(({ owner }) => owner.metadata.name === name);
+      const facts = [...replicas.factsOf(0)].find(
+        ({ owner }) => inTeamNames(owner.metadata.name) === name,
+      );
       return Object.fromEntries(JOB_GAUGES.map((gauge) => [gauge.name, facts && gauge.of(facts)]));
     },
     async rest(): Promise<void> {

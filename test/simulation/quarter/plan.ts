@@ -3,6 +3,7 @@ import { RESTORES } from "./restores.ts";
 import { diceOf, type Dice } from "../plan.ts";
 import { BEGIN } from "../world/time.ts";
 import { BY_HAND } from "./by-hand.ts";
+import { COMBINATIONS, COMBINATIONS_OF_DATES } from "./combinations.ts";
 import { INCIDENTS, OF_PERIODS, type Incident } from "./incidents.ts";
 import rare from "./rare.json" with { type: "json" };
 import {
@@ -26,6 +27,7 @@ export const ALL_INCIDENTS = {
   ...BY_HAND,
   ...DATES_BY_HAND,
   ...RESTORES,
+  ...COMBINATIONS,
 };
 
 export interface TeamJob {
@@ -175,6 +177,12 @@ function stepsOf(
   );
 }
 
+/** An incident of several nights must begin early. */
+function firstThirdOf(pipeline: Pipeline): Pipeline {
+  const { from, to } = pipeline;
+  return { ...pipeline, to: from + (to - from) / 3 };
+}
+
 export function quarterPlanOf(seed: number): QuarterPlan {
   const dice = diceOf(seed);
   const isDaily = dice.chance(0.6);
@@ -204,6 +212,12 @@ export function quarterPlanOf(seed: number): QuarterPlan {
   steps.push(stepsOf(dice, dice.pick(pipelines[0]!, ...pipelines), 1, RESTORES)[0]!);
   for (const job of pipelines[0]!.jobs.slice(1))
     if (!job.namesPeriod && dice.chance(0.2)) job.hasDefaults = true;
+  if (dice.chance(0.5)) {
+    const dates = dice.pick<Policy>("defaults", "Queue");
+    dated.jobs.push({ name: "sum", after: [{ name: "bill" }], tries: 0, dates });
+  }
+  steps.push(stepsOf(dice, firstThirdOf(pipelines[0]!), 1, COMBINATIONS)[0]!);
+  steps.push(stepsOf(dice, firstThirdOf(dated), 1, COMBINATIONS_OF_DATES)[0]!);
   return { seed, failures, pipelines, steps: steps.toSorted((a, b) => a.at - b.at) };
 }
 

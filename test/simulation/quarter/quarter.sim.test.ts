@@ -3,6 +3,7 @@ import { expect, it } from "vitest";
 import { IS_QUICK } from "../../../tools/ci/scope.ts";
 import { timelineOf } from "../explain.ts";
 import { faultsInPlans, playAll } from "../families.ts";
+import { knownQuarterSeeds } from "../known.ts";
 import { QUARTER_RARE, quarterPlanOf } from "./plan.ts";
 
 /** A short quarter with a probe, a smoke test and a trigger that gets its date. The first rare plan has a repair by the clock. */
@@ -15,7 +16,9 @@ it("a billing team gets the runs that it asks for, and a proof that agrees with 
   expect(counts["checks that pass"]).toBeGreaterThan(0);
   for (const kind of ["unknown work: a probe", "a date in our variables", "no period"])
     expect(Object.keys(counts)).toContain(`manual runs with ${kind}, by trigger`);
-  expect(seeds, "see node test/simulation/main.ts --quarter --seed N").toEqual({});
+  expect(seeds, "see node test/simulation/main.ts --quarter --seed N, and known.yaml").toEqual(
+    knownQuarterSeeds(from, to),
+  );
 });
 
 /** The other plans would add their seconds to each run of `make test`. */

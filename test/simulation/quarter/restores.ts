@@ -9,7 +9,7 @@ import {
 } from "../world/restores.ts";
 import { hasOpenRequest } from "./books/books.ts";
 import { afterNextTime, retryAll } from "./incidents.ts";
-import { TEAM } from "./manifests.ts";
+import { placeOfJob, TEAM } from "./manifests.ts";
 import { anyJob, type Scene } from "./people.ts";
 import { repairOpenDates } from "./dates/incidents.ts";
 import { readHistory } from "./witness.ts";
@@ -34,6 +34,13 @@ const WAYS = {
   velero,
 };
 
+type Way = keyof typeof WAYS;
+
+interface Taken {
+  since: number;
+  backup: Backup;
+}
+
 /** Waits until each active Job has a pod. A restored Job without one would get it from Kubernetes, whatever the operator does. */
 async function untilRunning({ stage, operator }: Scene): Promise<void> {
   await operator.wait(2_000);
@@ -43,29 +50,43 @@ async function untilRunning({ stage, operator }: Scene): Promise<void> {
     await operator.wait(100);
 }
 
+export function backUp({ stage }: Scene): Taken {
+  stage.say?.("BACKUP");
+  return { since: stage.time.now, backup: stage.api.backUp() };
+}
+
+/** @param onLoss books what the restore takes back */
+export async function loseCluster(
+  scene: Scene,
+  way: Way,
+  { since, backup }: Taken,
+  onLoss?: () => unknown,
+): Promise<void> {
+  const { stage, books, operator } = scene;
+  for (const job of books.jobs)
+    if (stage.api.find("lockedcronjobs", placeOfJob(job))) await readHistory(scene.cluster, job);
+  operator.kill();
+  await operator.wait(DOWN_MS);
+  stage.say?.(`RESTORE ${way}`);
+  onLoss?.();
+  await WAYS[way](scene, backup);
+  books.restores.push({ way, since, at: stage.time.now });
+  await operator.rest();
+}
+
 /** The backup is from before the night, or from the middle of a run. The team may repair the night before the cluster is lost. */
 function restore(scene: Scene): Promise<void> {
-  const { stage, books, operator, chance, pick } = scene;
+  const { books, operator, chance, pick } = scene;
   afterNextTime(scene, anyJob(scene), async () => {
-    const way = pick(...(Object.keys(WAYS) as (keyof typeof WAYS)[]));
+    const way = pick(...(Object.keys(WAYS) as Way[]));
     // A request of the backup is cancelled by its restore, which other scenarios judge.
     if (books.jobs.some(hasOpenRequest)) return;
     if (chance(0.4)) await untilRunning(scene);
-    const [since, backup] = [stage.time.now, stage.api.backUp()];
-    stage.say?.("BACKUP");
+    const backup = backUp(scene);
     await operator.rest();
     if (chance(0.5)) await (scene.jobs[0]!.dates ? repairOpenDates(scene) : retryAll(scene));
     await operator.rest();
-    if (books.jobs.some(hasOpenRequest)) return;
-    for (const job of books.jobs)
-      if (stage.api.find("lockedcronjobs", { namespace: TEAM, name: job.name }))
-        await readHistory(scene.cluster, job);
-    operator.kill();
-    await operator.wait(DOWN_MS);
-    stage.say?.(`RESTORE ${way}`);
-    await WAYS[way](scene, backup);
-    books.restores.push({ way, since, at: stage.time.now });
-    await operator.rest();
+    if (!books.jobs.some(hasOpenRequest)) await loseCluster(scene, way, backup);
   });
   return Promise.resolve();
 }

@@ -15,7 +15,8 @@ import {
   type ShownRequest,
 } from "./books/books.ts";
 import { spanText } from "./books/entries.ts";
-import { placeOf } from "./manifests.ts";
+import { placeOfJob } from "./manifests.ts";
+import { inTeamNames } from "./names.ts";
 import { deedOfManualRun, variableOf, type Container } from "./programs.ts";
 
 const CAUSES: Record<string, Run["cause"]> = {
@@ -28,7 +29,8 @@ function runOf(books: Books, { metadata, spec }: Job, createdAt: number): Run {
   const { template } = spec as unknown as { template: { spec: { containers: Container[] } } };
   const container = template.spec.containers[0]!;
   const env = (name: string) => variableOf(container, name);
-  const own = metadata.labels?.["lockedcron.io/name"];
+  const label = metadata.labels?.["lockedcron.io/name"];
+  const own = label && inTeamNames(label);
   const [kind = "", id] = own
     ? (metadata.annotations?.["lockedcron.io/manual"]?.split("/") ?? [])
     : ["trigger", metadata.name];
@@ -97,7 +99,7 @@ const textOf = ({ id, state, skipped = 0, reason = "", message = "" }: ShownRequ
 export function watchStatus({ stage }: Simulated, books: Books): void {
   stage.api.on<Stored>("lockedcronjobs", ({ after, at }) => {
     if (after?.status === undefined) return;
-    const { name, shown } = jobOf(books, after.metadata.name);
+    const { name, shown } = jobOf(books, inTeamNames(after.metadata.name));
     for (const request of (after.status as { requests?: ShownRequest[] }).requests ?? []) {
       const old = shown.get(request.id);
       const endedAt = request.state === "Open" ? Infinity : Math.min(at, old?.endedAt ?? at);
@@ -175,6 +177,6 @@ export async function readProof(
 export async function readReview(cluster: Simulated, books: Books, name: string): Promise<void> {
   const { api, time } = cluster.stage;
   const { rows } = await readProof(cluster, books, name);
-  const { status } = api.get("lockedcronjobs", placeOf(name)) as LockedCronJob;
+  const { status } = api.get("lockedcronjobs", placeOfJob(jobOf(books, name))) as LockedCronJob;
   books.reviews.push({ name, at: time.now, rows, count: status?.openTimes?.count });
 }

@@ -19,7 +19,8 @@ import {
 import { isRepair } from "./books/manual-runs.ts";
 import { isSettled } from "./books/times.ts";
 import { closeBooks } from "./closing.ts";
-import { createJob, placeOf, refuseCronJobController, TEAM } from "./manifests.ts";
+import { createJob, placeOfJob, refuseCronJobController, TEAM } from "./manifests.ts";
+import { withTeamNames } from "./names.ts";
 import { operatorOf } from "./operator.ts";
 import type { Scene } from "./people.ts";
 import { ALL_INCIDENTS, type Pipeline, type QuarterPlan, type QuarterStep } from "./plan.ts";
@@ -34,7 +35,7 @@ import {
   watchPrograms,
   watchStatus,
 } from "./witness.ts";
-import { openTimesOf, repairOpenDates } from "./dates/incidents.ts";
+import { confirmRest, hasOpenDates, repairOpenDates } from "./dates/incidents.ts";
 
 /** A follower waits a day for a repair. */
 const LAST_WAIT_MS = DAY + HOUR;
@@ -156,18 +157,19 @@ async function playDays(plan: QuarterPlan, cluster: Simulated, books: Books, bro
       return;
     }
     for (const proof of proofs) proof.isFinal = true;
-    for (const { name } of pipeline.jobs) stage.api.delete("lockedcronjobs", placeOf(name));
+    for (const job of scene.jobs) stage.api.delete("lockedcronjobs", placeOfJob(job));
     await operator.wait(1_000);
   }
 
-  /** The team repairs what the status shows, and nothing else. */
+  /** The team repairs what the status shows, and nothing else, before the last check. */
   async function removeDated(pipeline: Pipeline): Promise<void> {
     const scene = sceneOf(pipeline, plan.seed);
     stage.say?.("CLOSING the dates");
-    for (let round = 0; round < MOST_REPAIRS && openTimesOf(scene)?.count; round++)
+    for (let round = 0; round < MOST_REPAIRS && hasOpenDates(scene); round++)
       await repairOpenDates(scene);
     await review(pipeline);
-    stage.api.delete("lockedcronjobs", placeOf(scene.jobs[0]!.name));
+    await confirmRest(scene);
+    for (const job of scene.jobs) stage.api.delete("lockedcronjobs", placeOfJob(job));
     await operator.wait(1_000);
   }
 
@@ -216,7 +218,7 @@ export async function playQuarter(plan: QuarterPlan, tell?: Tell): Promise<Books
       watchJobs(cluster, books, doubtful);
       watchPrograms(cluster, books);
       watchStatus(cluster, books);
-      return playDays(plan, cluster, books, broken);
+      return playDays(plan, withTeamNames(cluster, books), books, broken);
     });
   } catch (error) {
     books.error = messageOf(error);

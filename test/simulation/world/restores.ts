@@ -14,12 +14,13 @@ export function restoreEtcd({ stage, nodes }: Cluster, backup: Backup): void {
   nodes.restored();
 }
 
-/** Redis is lost too, so the administrator declares the restore. */
+/** Redis is lost too, so the administrator declares the restore. That replaces the Lease of an earlier one. */
 export function restoreDeclared(cluster: Cluster, backup: Backup): void {
   restoreEtcd(cluster, backup);
   cluster.replicas.wipeRedis();
   const labels = { [COMPONENT_LABEL]: RESTORE_COMPONENT };
   const metadata = { namespace: NAMESPACE, name: RESTORE_LEASE, labels };
+  if (cluster.stage.api.find("leases", metadata)) cluster.stage.api.delete("leases", metadata);
   cluster.stage.api.create(resources.leases, { metadata } as unknown as Stored);
 }
 

@@ -29,6 +29,8 @@ export interface BookedJob extends Omit<TeamJob, "timetable"> {
   createdAt: number;
   /** All that was due by then has had the time to end. */
   closedAt: number;
+  /** It has its new name in the cluster. */
+  isRenamed?: boolean;
   /** One for each edit. Empty if the job inherits its times. */
   timetables: (Timetable & { since: number })[];
   /** When it was deleted, to be created again some seconds later. `isUnseen`: no replica ran. */

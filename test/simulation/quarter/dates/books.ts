@@ -1,5 +1,5 @@
 /** The accounts of a program that books its date, and the dates that the team's timetables ask for. */
-import type { BookedJob, Books, Run } from "../books/books.ts";
+import { originOf, type BookedJob, type Books, type Run } from "../books/books.ts";
 import { dateOf, DAY, hasTime, timesIn, type Timetable } from "../timetable.ts";
 
 export const runsOfJob = ({ runs }: Books, { name }: BookedJob): Run[] =>
@@ -13,7 +13,8 @@ export const bookedRuns = (books: Books, job: BookedJob, by = Infinity): Run[] =
 
 /** The date that its Job has got, or else the one in the zone that has had this time. */
 export function dateOfTime(books: Books, job: BookedJob, time: number): string {
-  const { zone } = job.timetables.find((one) => hasTime(one, time)) ?? job.timetables.at(-1)!;
+  const { timetables } = originOf(books, job);
+  const { zone } = timetables.find((one) => hasTime(one, time)) ?? timetables.at(-1)!;
   const run = runsOfJob(books, job).find((one) => one.time === time && !one.manual);
   return run?.date ?? dateOf(zone, time);
 }

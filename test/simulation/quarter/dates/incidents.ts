@@ -1,14 +1,18 @@
 /** What happens to a job that books its date. Its team never backfills, so only a manual run may book a date twice. */
 import type { LockedCronJob } from "../../../../src/api/types.ts";
-import { IN_DOUBT } from "../books/books.ts";
+import { adviceIn } from "../books/advice.ts";
+import { IN_DOUBT, type BookedJob } from "../books/books.ts";
 import { LOSSES } from "../losses.ts";
-import { editJob, placeOf } from "../manifests.ts";
+import { editJob, placeOfJob } from "../manifests.ts";
 import { editFrequency, type Scene } from "../people.ts";
 import { DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
 import { bookedRuns, dateOfTime } from "./books.ts";
 
-export const openTimesOf = ({ stage, jobs }: Scene) =>
-  (stage.api.get("lockedcronjobs", placeOf(jobs[0]!.name)) as LockedCronJob).status?.openTimes;
+const openTimesOf = ({ stage }: Scene, job: BookedJob) =>
+  (stage.api.get("lockedcronjobs", placeOfJob(job)) as LockedCronJob).status?.openTimes;
+
+export const hasOpenDates = (scene: Scene): boolean =>
+  scene.jobs.some((job) => openTimesOf(scene, job)?.count);
 
 function editHour({ stage, jobs: [job], pick }: Scene): void {
   const { hour } = job!.timetables.at(-1)!;
@@ -42,10 +46,9 @@ async function moveWhileSuspended(scene: Scene): Promise<void> {
 }
 
 /** The team knows only what the status shows. It looks into its books for a time in doubt. */
-export async function repairOpenDates(scene: Scene): Promise<void> {
-  const { books, jobs, operator, type } = scene;
-  const job = jobs[0]!;
-  for (const { first, state } of openTimesOf(scene)?.ranges ?? []) {
+async function repairDatesOf(scene: Scene, job: BookedJob): Promise<void> {
+  const { books, operator, type } = scene;
+  for (const { first, state } of openTimesOf(scene, job)?.ranges ?? []) {
     if (!IN_DOUBT.has(state)) continue;
     const date = dateOfTime(books, job, Date.parse(first));
     const isBooked = bookedRuns(books, job).some((run) => run.date === date);
@@ -53,8 +56,21 @@ export async function repairOpenDates(scene: Scene): Promise<void> {
     await type(isBooked ? `confirm ${target}` : `retry ${target} --unfinished`);
     await operator.rest();
   }
-  if (openTimesOf(scene)?.count) await type(`retry ${job.name} --all`);
+  if (openTimesOf(scene, job)?.count) await type(`retry ${job.name} --all`);
   await operator.rest();
+}
+
+export async function repairOpenDates(scene: Scene): Promise<void> {
+  for (const job of scene.jobs) await repairDatesOf(scene, job);
+}
+
+/** The team pastes the first confirmation that each proof still recommends. That books no date, so no check may follow it. */
+export async function confirmRest({ jobs, type }: Scene): Promise<void> {
+  for (const { name } of jobs.toReversed()) {
+    const advisedBy = await type(`history ${name} --periods --check`);
+    const line = adviceIn(advisedBy).find((one) => one.startsWith("confirm "));
+    if (line !== undefined) await type(line, { advisedBy });
+  }
 }
 
 export const OF_DATES = {

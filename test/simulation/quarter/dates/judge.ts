@@ -1,6 +1,7 @@
 /** Judges a job that books its date by its dates: none twice, and none lost without a word. */
 import type { Violation } from "../../judge/seen.ts";
 import {
+  originOf,
   runsOf,
   timeOf,
   writesOf,
@@ -22,7 +23,9 @@ const BUSY_MS = 60_000;
 function repeatsOf(books: Books, job: BookedJob, by = Infinity): { first: Run; second: Run }[] {
   const isOneOfTwo = ({ time, manual }: Run): boolean =>
     !manual &&
-    job.timetables.some((table) => table.cadence === "twiceDaily" && hasTime(table, time));
+    originOf(books, job).timetables.some(
+      (table) => table.cadence === "twiceDaily" && hasTime(table, time),
+    );
   const runs = bookedRuns(books, job, by).toSorted((a, b) => a.finishedAt! - b.finishedAt!);
   return runs.flatMap((second, index) =>
     runs
@@ -68,8 +71,9 @@ function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boole
 
 function lackingDates(books: Books, job: BookedJob, dueBy: number, at: number): OwedDate[] {
   const booked = new Set(bookedRuns(books, job, at).map(({ date }) => date));
-  return owedDates(job, dueBy).filter(
-    (owed) => !booked.has(owed.date) && !isWaived(books, job, owed),
+  const origin = originOf(books, job);
+  return owedDates(origin, dueBy).filter(
+    (owed) => !booked.has(owed.date) && !isWaived(books, origin, owed),
   );
 }
 
@@ -80,7 +84,7 @@ function* losses(books: Books, job: BookedJob): Iterable<Violation> {
     yield { kind: "a date is lost", at: job.closedAt, text: `${job.name} ${date}` };
 }
 
-/** A date that its rows show as done, that a run which was told it has doubled, and that no person has put right since. */
+/** A date that its rows show as done, that is doubled, and that no person has put right since. Nobody can know a date in a run's arguments. */
 function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string | undefined {
   const dates = new Set(
     rows
@@ -96,7 +100,7 @@ function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string 
     );
   return repeatsOf(books, job, at).find(
     ({ first, second }) =>
-      [first.manual, second.manual].includes("variables") &&
+      ![first.manual, second.manual].includes("arguments") &&
       dates.has(second.date!) &&
       !isConfirmed(second),
   )?.second.date;

@@ -39,6 +39,16 @@ function fallsShort(books: Books, command: Command): boolean {
   return (wroteAt !== undefined || argv.includes("--all")) && meetsBlockedJob(books, command);
 }
 
+/** The proof recommends a confirmation, which exits with 0 and changes nothing. */
+export function* idleConfirmations(books: Books): Iterable<Violation> {
+  for (const command of books.commands) {
+    const { advisedBy, code, argv, wroteAt } = command;
+    const isIdle = argv[0] === "confirm" && code === 0 && wroteAt === undefined;
+    if (isIdle && advisedBy?.argv[0] === "history" && !isOvertaken(books, command, advisedBy))
+      yield ofCommand("a confirm that the check recommends does nothing", command);
+  }
+}
+
 export function* failedAdvice(books: Books): Iterable<Violation> {
   for (const command of books.commands) {
     const { advisedBy, code, argv } = command;

@@ -4,12 +4,13 @@ import type { Books, Run } from "../books/books.ts";
 import { isApproved, isQuestion } from "../books/questions.ts";
 import { requestsIn } from "../books/requests.ts";
 import { withoutDatedJobs, wrongDates } from "../dates/judge.ts";
-import { failedAdvice } from "./advice.ts";
+import { failedAdvice, idleConfirmations } from "./advice.ts";
 import { falseAnswers, needlessDoubts } from "./answers.ts";
 import { unaskedJobs } from "./asked.ts";
 import { deadEnds } from "./dead-ends.ts";
 import { doubleBookings } from "./doubles.ts";
 import { falseSuccesses, isRetryOfAll } from "./exit-codes.ts";
+import { shiftedRepairs } from "./repairs.ts";
 import { isAlone, probesThatCount } from "./probes.ts";
 import { wrongQuestions } from "./questions.ts";
 import { wrongOpenCounts } from "./open-count.ts";
@@ -22,6 +23,7 @@ const RULES = [
   doubleBookings,
   deadEnds,
   falseAlarms,
+  shiftedRepairs,
   unaskedJobs,
   lostRuns,
   falseAnswers,
@@ -30,7 +32,13 @@ const RULES = [
   wrongOpenCounts,
 ];
 /** These hold for a job that books its date too. */
-const RULES_OF_ALL = [wrongDates, wrongQuestions, falseSuccesses, probesThatCount];
+const RULES_OF_ALL = [
+  wrongDates,
+  wrongQuestions,
+  falseSuccesses,
+  probesThatCount,
+  idleConfirmations,
+];
 
 const MANUAL_RUNS: Record<NonNullable<Run["manual"]>, string> = {
   probe: "unknown work: a probe",
