@@ -10,7 +10,6 @@ import { missedRuns, missedText } from "../../domain/ledger/missed-text.ts";
 import { parseTime, rfc3339 } from "../../base/text.ts";
 import { editWarningText } from "../../domain/periods/edit-warning.ts";
 import type { Ledger } from "../../domain/formats/ledger.ts";
-import { needsEachTime } from "../../domain/ledger/open-times.ts";
 import { miss } from "../../domain/ledger/ledger.ts";
 import { withMovedTimesStored } from "../../domain/periods/moved-periods.ts";
 import { skipAt, voidSkips, voidSkipText } from "../../domain/periods/open-times/skips.ts";
@@ -43,6 +42,7 @@ import {
   type Cure,
 } from "../../domain/periods/edit-cure.ts";
 import type { ScheduleEdit } from "../../domain/periods/edited-dates.ts";
+import { neededAfter } from "./needed-after.ts";
 import { liveOwner, STALE, writeMissed } from "./change.ts";
 
 /** A job that runs each minute may have been suspended for weeks, and its dropped times must not fill the History. */
@@ -76,7 +76,7 @@ export async function rebase(
     after,
     old,
     edited: calendar.schedule,
-    isNeededAfter: isNeededAfter(context, input.key),
+    ...neededAfter(context, input.key, now),
   };
   const cure = cureOf(owner, edit);
   const cured = { ...edit, after: cure.ledger };
@@ -111,21 +111,6 @@ export async function rebase(
   // Before its first time a job has no cursor, and the edited schedule would leave the dropped periods out.
   const previous = beginOfFirstDropped(owner, ledger, old);
   return (await writeMissed(context, input, next, { ...missed, previous }, decided)) ?? done();
-}
-
-/** A dependent job without a schedule has the dates of this one, and cannot skip or add one for an edit that it does not see. */
-function isNeededAfter(context: Needs<"owners" | "relations">, key: Key): boolean {
-  const { namespace, name } = splitKey(key);
-  const followers = (context.relations?.followersOf(key) ?? []).flatMap(
-    (one) => context.owners.cached(keyOf(namespace, one)) ?? [],
-  );
-  const sameTimes = new Set([name]);
-  for (const origin of sameTimes)
-    for (const follower of followers.filter(({ spec }) => timesFrom(spec) === origin)) {
-      if (needsEachTime(follower)) return true;
-      sameTimes.add(follower.metadata.name);
-    }
-  return false;
 }
 
 const LACKS_DATE = "the edited schedule has no run on that date";

@@ -18,6 +18,7 @@ import {
   specText,
   type Schedule,
 } from "../schedule/index.ts";
+import { formerDate } from "../periods/former-dates.ts";
 import { timeAddedSince } from "../periods/last-time.ts";
 import { previousTime } from "../periods/period.ts";
 import type { Piece } from "../periods/coverage.ts";
@@ -110,6 +111,7 @@ export function resultsOf(
     ...(!hasInheritedTimes(owner.spec) && {
       origin: ofSpec,
       firstTick: firstTickOf(ledger, schedule, recorded),
+      formerDate: (tick: number) => formerDate(ledger?.openTimes, tick),
       addedSince: (instant: number) => ledger && timeAddedSince(ledger, instant),
     }),
     intervalSeconds: null,

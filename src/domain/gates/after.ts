@@ -70,8 +70,11 @@ const waitForRepair = ({ reason, message, path }: GraphTrouble, { owner }: GateI
  */
 export function knownZone(run: Candidate, input: GateInput): Answer {
   const { owner, schedule, upstream } = input;
-  const lacksZone = schedule?.ok === true && schedule.schedule.origin === undefined;
-  if (upstream === undefined || !hasInheritedTimes(owner.spec) || !lacksZone) return OPEN;
+  if (upstream === undefined || schedule?.ok !== true || !hasInheritedTimes(owner.spec))
+    return OPEN;
+  // Only the ledger of that job tells which dates an edit of its zone has kept.
+  if (schedule.schedule.origin !== undefined && schedule.schedule.isIncomplete !== true)
+    return OPEN;
   if (!upstream.ok) return isOfTrigger(run.request) ? OPEN : waitForRepair(upstream, input);
   const name = upstream.jobs[0]?.name ?? "";
   const message = `the schedule of LockedCronJob ${name} is not known or not valid, so this run has no time zone`;

@@ -41,13 +41,14 @@ export interface Cure {
 export function cureOf(owner: LockedCronJob, edit: ScheduleEdit): Cure {
   const { editWarning: _, ...after } = withSkipsOfEdit(edit.after, []);
   const hasOwnWork = unitOfWork(owner.spec) !== undefined;
-  const ledger = hasOwnWork
+  const isNeeded = hasOwnWork || edit.isNeededAfter === true;
+  const ledger = isNeeded
     ? withFormerDates(after, edit, [lastRunOf(edit), lastDecided(edit)])
     : after;
   const found = editedDates(owner, { ...edit, after });
   const cure = { ledger, told: [] };
   if (found === undefined) return cure;
-  const job = { ...owner, isNeeded: hasOwnWork || edit.isNeededAfter === true };
+  const job = { ...owner, isNeeded };
   const skips = job.isNeeded || (found.isLong && hasAddedRun(edit.before, found));
   const longer =
     found.dropped.length > 0 ? undefined : editedLongerUnits(owner, { ...edit, after });

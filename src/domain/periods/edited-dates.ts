@@ -41,6 +41,8 @@ export interface ScheduleEdit {
   edited: Schedule;
   /** A dependent job that gets its times from this one needs each time. */
   isNeededAfter?: boolean;
+  /** The past times that such jobs have still to run. */
+  timesAfter?: readonly number[];
 }
 
 export interface EditedDates {

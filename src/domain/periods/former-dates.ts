@@ -5,11 +5,14 @@
 import { orNone } from "../../base/present.ts";
 import type { Ledger } from "../formats/ledger.ts";
 import type { OpenTimes } from "../formats/open-times.ts";
+import { listTimes } from "../ledger/backlog.ts";
+import { ticksFrom } from "../ledger/ledger.ts";
 import { periodsOf, withList } from "../ledger/open-times.ts";
 import { workUnderWay } from "../ledger/retries.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { localDate } from "../schedule/units.ts";
 import { resultsIn } from "../formats/past-run.ts";
+import type { ScheduleEdit } from "./edited-dates.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 const MAX_FORMER_DATES = 100;
@@ -19,25 +22,35 @@ export const formerDate = (list: OpenTimes | undefined, time: number): string | 
 
 /** As in LOCKEDCRON_SCHEDULED_DATE. */
 export const dateOfTime = (list: OpenTimes | undefined, schedule: Schedule, tick: number): string =>
-  formerDate(list, tick) ?? localDate(schedule, tick);
+  formerDate(list, tick) ?? schedule.formerDate?.(tick) ?? localDate(schedule, tick);
+
+const undoneIn = (ledger: Ledger): number[] =>
+  [...periodsOf(ledger.openTimes?.ranges ?? []), ...workUnderWay(ledger)].map(({ tick }) => tick);
+
+/** The times of a dependent job that are open, or that have come and wait. */
+export const timesToRun = (ledger: Ledger, inherited: Schedule, now: number): number[] => [
+  ...undoneIn(ledger),
+  ...listTimes(inherited, inherited.next(ticksFrom(ledger)), { to: now, most: MAX_FORMER_DATES }),
+];
 
 /**
- * The edited ledger, with the dates that differ in the edited zone, of the times that may still get a run, and of the newest others.
+ * The edited ledger, with the dates that differ in the edited zone, of the times that may still get a run, here or in a dependent job,
+ * and of the newest others.
  * @param last the newest times that had one, which the next edit has to know
  */
 export function withFormerDates(
   ledger: Ledger,
-  { before, old, edited }: { before: Ledger; old: Schedule; edited: Schedule },
+  { before, old, edited, timesAfter = [] }: ScheduleEdit,
   last: readonly number[],
 ): Ledger {
   // Without the old schedule, no date is known.
   if (old === NO_TIMES) return ledger;
-  const undone = [...periodsOf(before.openTimes?.ranges ?? []), ...workUnderWay(before)];
+  const undone = [...undoneIn(before), ...timesAfter];
   // A person may give a manual run the date of one of these, and the next edit has to know the date of a trigger.
   const recent = resultsIn(before.past).filter(
     ({ previous, outcome }) => previous !== undefined || outcome === "Succeeded",
   );
-  const formerDates = [...new Set([...[...undone, ...recent].map(({ tick }) => tick), ...last])]
+  const formerDates = [...new Set([...undone, ...recent.map(({ tick }) => tick), ...last])]
     .filter((tick) => tick > 0)
     .toSorted((a, b) => a - b)
     .map((tick) => ({ tick, date: dateOfTime(before.openTimes, old, tick) }))

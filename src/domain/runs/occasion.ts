@@ -22,7 +22,7 @@ export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
       previousMoved: previous && storedMovedTime(ledger, schedule, previous),
     }),
     previous,
-    formerDate: formerDate(ledger.openTimes, run.tick),
+    formerDate: formerDate(ledger.openTimes, run.tick) ?? schedule.formerDate?.(run.tick),
     lastSuccess: lastSuccessBefore(facts, run),
     backfill: pendingBackfills(facts.owner, ledger, schedule).find(
       ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,

@@ -65,6 +65,8 @@ export interface Schedule {
   readonly firstTick?: number | undefined;
   /** Its ticks come from another job, through all steps. The past time that an edit after this instant has given that job. */
   readonly addedSince?: ((instant: number) => number | undefined) | undefined;
+  /** Its ticks come from another job, through all steps. The date of a tick, if that job had another zone then. */
+  readonly formerDate?: ((tick: number) => string | undefined) | undefined;
   /** Its ticks come from another job. These also have the times that only a backfill of that job has had. */
   readonly withRequested?: Schedule | undefined;
   /** Whether two ticks can be in the same minute. Then the name of a Job must have the second. */

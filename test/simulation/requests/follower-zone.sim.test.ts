@@ -73,3 +73,26 @@ it("a trigger waits only if the upstream job exists", () =>
     await w.wait(10);
     expect(dates).toHaveLength(1);
   }));
+
+const MINUTELY = { ...LOAD, schedule: "* * * * *" };
+const NEEDY = { after: [{ name: "load" }] };
+
+/** The ledger of `load` has only its last few runs. */
+it.each([
+  ["that has failed", (w: World) => w.pods("sum", { fails: true }), "retry sum --all"],
+  ["that waits", (w: World) => w.ask("suspend sum"), "resume sum"],
+])("a run %s keeps its date through edits of the upstream job's zone", (_, hold, repair) =>
+  withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" }, sum: NEEDY }, async (w) => {
+    await hold(w);
+    await w.until("12:15:30");
+    for (const timeZone of ["UTC", "Europe/Berlin"]) {
+      w.edit("load", { timeZone, schedule: "0 3 * * *" });
+      await w.wait(5);
+    }
+    const dates = datesOfSum(w);
+    w.pods("sum", {});
+    await w.ask(repair);
+    await w.wait(120);
+    expect(dates).toEqual(Array.from({ length: 15 }, () => "2027-01-15"));
+  }),
+);
