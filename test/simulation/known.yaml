@@ -69,12 +69,29 @@ faults:
     severe: true
     kinds: [a date is lost]
     plan: '{"seed":59,"failures":0,"pipelines":[{"jobs":[{"name":"bill","timetable":{"cadence":"weekdays","hour":6,"zone":"America/New_York"},"after":[],"tries":0,"dates":"Skip"},{"name":"sum","after":[{"name":"bill"}],"tries":0,"dates":"defaults"}],"from":1806235500000,"to":1806926700000}],"steps":[{"at":1806573595750,"pipeline":"bill","incident":"moveRun","seed":509055626}]}'
-  zone-edit-moves-follower:
-    what: "The zone is edited between the run of a job and that of its follower, which then gets another date."
+  trigger-in-pause-follower:
+    what: "A trigger does the date of a paused job, whose hour is then edited. The follower never gets that date, and its proof passes."
     severe: true
-    kinds:
-      [a confirm that the check recommends does nothing, a date is booked twice, a date is lost]
-    plan: '{"seed":32,"failures":0.25,"pipelines":[{"jobs":[{"name":"bill","timetable":{"cadence":"weekdays","hour":4,"zone":"Asia/Kolkata"},"after":[],"tries":0,"dates":"Skip","isReference":true},{"name":"sum","after":[{"name":"bill"}],"tries":0,"dates":"Queue"}],"from":1804853100000,"to":1805412566549}],"steps":[{"at":1804925100000,"pipeline":"bill","incident":"editInLongPause","seed":410143715},{"at":1805408966549,"pipeline":"bill","incident":"moveZone","seed":335063454}]}'
+    kinds: [a date is lost, the check passes over a date]
+    plan: '{"seed":200198,"failures":0,"pipelines":[{"jobs":[{"name":"bill","timetable":{"cadence":"weekdays","hour":18,"zone":"UTC"},"after":[],"tries":1,"dates":"defaults"},{"name":"sum","after":[{"name":"bill"}],"tries":0,"dates":"Queue"}],"from":1803643500000,"to":1804334700000}],"steps":[{"at":1803931500000,"pipeline":"bill","incident":"dateInVariable","seed":49136849},{"at":1803942300000,"pipeline":"bill","incident":"moveWhileSuspended","seed":269411940}]}'
+  backfill-between-edits:
+    what: "A paused job is edited, backfilled and edited again. The backfill repeats hours without a question, and so does the next scheduled run."
+    severe: true
+    kinds: [a backfill repeats work unasked, the schedule books an instant twice]
+    plan: '{"seed":200162,"failures":0,"pipelines":[{"jobs":[{"name":"load","timetable":{"cadence":"daily","hour":6,"zone":"Asia/Kolkata"},"after":[],"tries":0}],"from":1803643500000,"to":1804334700000}],"steps":[{"at":1804097100000,"pipeline":"load","incident":"editWhileSuspended","seed":603609961},{"at":1804206576130,"pipeline":"load","incident":"editWhileSuspended","seed":470934685},{"at":1804241100000,"pipeline":"load","incident":"editThenRequest","seed":868400751}]}'
+  restore-hides-double:
+    what: "After a restore across an edit, an approved backfill repeats hours. The proof of a part that has some of them passes."
+    severe: true
+    kinds: [the check passes over a double]
+    plan: '{"seed":200131,"failures":0,"pipelines":[{"jobs":[{"name":"load","timetable":{"cadence":"weekdays","hour":6,"zone":"UTC"},"after":[],"tries":2,"isReference":true}],"from":1806235500000,"to":1806498300000}],"steps":[{"at":1806390300000,"pipeline":"load","incident":"restoreOverEdit","seed":825110175},{"at":1806472788606,"pipeline":"load","incident":"changeFrequency","seed":936134578},{"at":1806494700000,"pipeline":"load","incident":"usedId","seed":971286306}]}'
+  restore-moves-downstream:
+    what: "After a restore across an edit, `--downstream` repeats a time that the follower has never had, and not the one that it has run."
+    kinds: [a Job runs that no command has asked for, a backfill loses a run of a follower]
+    plan: '{"seed":200263,"failures":0,"pipelines":[{"jobs":[{"name":"load","timetable":{"cadence":"weekdays","hour":22,"zone":"Asia/Kolkata"},"after":[],"tries":2},{"name":"rate","after":[{"name":"load"}],"tries":0,"namesPeriod":true},{"name":"close","timetable":{"cadence":"daily","hour":0,"zone":"Australia/Sydney"},"after":[{"name":"rate","require":"All","waitSeconds":0}],"tries":0,"namesPeriod":true}],"from":1804766700000,"to":1804932300000}],"steps":[{"at":1804907100000,"pipeline":"load","incident":"restoreOverEdit","seed":625464286},{"at":1804928700000,"pipeline":"load","incident":"repeatWhileTryWaits","seed":731281196}]}'
+  follower-stays-unknown:
+    what: "After a rename, a restore and two edits, no confirmation closes the unknown row of a follower."
+    kinds: [the advice ends in a failing check]
+    plan: '{"seed":200074,"failures":0,"pipelines":[{"jobs":[{"name":"load","timetable":{"cadence":"daily","hour":22,"zone":"Australia/Sydney"},"after":[],"tries":1},{"name":"mail","after":[{"name":"load"}],"tries":0}],"from":1801224300000,"to":1801551900000},{"jobs":[{"name":"bill","timetable":{"cadence":"weekdays","hour":6,"zone":"UTC"},"after":[],"tries":0,"dates":"defaults"}],"from":1801224300000,"to":1801551900000}],"steps":[{"at":1801303500000,"pipeline":"load","incident":"renameAfterFailure","seed":737358598},{"at":1801371900000,"pipeline":"bill","incident":"restoreOverEdit","seed":936229703},{"at":1801397100000,"pipeline":"load","incident":"changeFrequency","seed":619471843},{"at":1801548300000,"pipeline":"load","incident":"editWhileWaiting","seed":489214885}]}'
   edits-in-pause-hide-day:
     what: "After several edits in a pause, the proof of a day whose hours a later run has done has no row."
     kinds: [the check fails on right books]
@@ -341,14 +358,14 @@ quarterSeeds:
   a backfill loses a run: [64]
   a backfill of a failed day gets other hours: [26, 28, 34, 40, 71, 81, 92]
   a confirm that the check recommends does nothing: [32]
-  a date is booked twice: [24, 32, 49, 68, 74, 80, 82, 87]
-  a date is lost: [8, 19, 21, 32, 35, 44, 47, 49, 53, 55, 59, 66, 80, 89, 92, 93, 95]
+  a date is booked twice: [24, 68, 74, 82, 87]
+  a date is lost: [8, 21, 32, 35, 44, 47, 53, 55, 59, 66, 92, 93]
   a killed command loses a run: [53]
   a retry that status recommends fails: [13]
   a scheduled time has no Job and no reason: [13, 21, 61]
   the check fails on right books: [1, 30, 46]
-  the check passes over a date: [8, 19, 49, 53, 55, 80]
-  the check passes over a doubled date: [24, 49, 68, 74, 80, 82, 87]
+  the check passes over a date: [8, 53, 55]
+  the check passes over a doubled date: [24, 68, 74, 82, 87]
   the check passes over a gap: [5, 23, 29, 30, 46, 87]
   the schedule starts a time that it never had: [64, 86]
   the status counts other open times: [29, 30, 57, 85, 98]
