@@ -310,6 +310,10 @@ faults:
     what: *zone
     kinds: ["status at rest: UnknownTimeZone, not Ready", the CronJob runs while it is taken over]
     plan: '{"seed":1598,"replicas":1,"hasPolicy":false,"isFleet":false,"lagMs":2000,"cronJob":{"schedule":"* * * * *","concurrencyPolicy":"Replace"},"own":{"concurrencyPolicy":"Queue"},"fallsBack":true,"findsJobs":true,"jobsVanish":false,"work":[{"lastsMs":1000,"stopsMs":100,"fails":false}],"steps":[{"do":"deploy","at":500},{"at":120169,"do":"editSchedule","schedule":"*/3 * * * *"},{"do":"refer","at":134856,"name":"pay"}],"lastsMs":134856}'
+  coordination-279:
+    what: "A run is stopped by a re-creation, and its job succeeds again. The follower still waits for that run, and has no alert until the wait ends."
+    kinds: [NoRecentSuccess would last without an alert]
+    plan: '{"seed":279,"replicas":1,"jobs":[{"name":"import","every":20,"rules":{"policy":"Allow","catchUp":"Latest","onResume":"CatchUp"},"work":[{"lastsMs":553,"stopsMs":100,"fails":false},{"lastsMs":23029,"stopsMs":100,"fails":false},{"lastsMs":853,"stopsMs":615,"fails":false},{"lastsMs":457,"stopsMs":100,"fails":false},{"lastsMs":30675,"stopsMs":2297,"fails":false}],"isInterval":false,"notAfterMs":103000,"hasDefaultBackoff":true},{"name":"report0","every":20,"rules":{"policy":"Queue","catchUp":"All","onResume":"CatchUp","after":[{"name":"import"}],"times":"after"},"work":[{"lastsMs":11205,"stopsMs":5505,"fails":false},{"lastsMs":5976,"stopsMs":5928,"fails":false},{"lastsMs":570,"stopsMs":100,"fails":false},{"lastsMs":5806,"stopsMs":1642,"fails":false},{"lastsMs":5224,"stopsMs":2599,"fails":false}],"hasDefaultBackoff":true}],"steps":[{"do":"createAgain","afterMs":5,"at":49694,"job":0}],"lastsMs":96295,"endsMs":108000,"isCoordinated":true}'
   coordination-1248:
     what: "A backfill skips a time whose Job began after the request, as the manual says. The checker goes by the claim, which came 3 ms earlier."
     kinds: [a request does not get its turn]
