@@ -113,7 +113,7 @@ function triggerWarnings({ object, ledger }: Seen, wanted: RunNow, work: ManualW
   const { after } = object.spec;
   const replaced = replacedJob({ object, ledger }, wanted);
   const first = replaced === undefined ? AFTER_OTHERS : `It stops Job ${replaced} first.`;
-  const passes = after === undefined ? [] : ["It does not wait for the jobs in spec.after."];
+  const passes = after === undefined ? [] : ["It needs no result of the jobs in spec.after."];
   const { count = 0 } = object.status?.openTimes ?? {};
   const repair = `${openText(count)}, and a trigger does not count as a retry.`;
   const tick = parseTime(object.status?.lastScheduleTime);

@@ -41,7 +41,7 @@ import {
   timeBehindLastRun,
   type Cure,
 } from "../../domain/periods/edit-cure.ts";
-import type { ScheduleEdit } from "../../domain/periods/edited-dates.ts";
+import type { ScheduleEdit } from "../../domain/periods/facts.ts";
 import { neededAfter } from "./needed-after.ts";
 import { liveOwner, STALE, writeMissed } from "./change.ts";
 
@@ -76,7 +76,7 @@ export async function rebase(
     after,
     old,
     edited: calendar.schedule,
-    ...neededAfter(context, input.key, now),
+    ...neededAfter(context, input.key, old, now),
   };
   const cure = cureOf(owner, edit);
   const cured = { ...edit, after: cure.ledger };

@@ -18,6 +18,7 @@ import { againIn, decideAgain, type StepInput, type StepResult } from "../contex
 import type { LedgerRecord } from "../ports/interfaces.ts";
 import { casLost, reportPast } from "./cas.ts";
 import { isCorrupt } from "./object.ts";
+import { neededAfter } from "./needed-after.ts";
 import { sceneOf } from "./scene.ts";
 import { resultsIn } from "../../domain/formats/past-run.ts";
 import { newIn } from "../../domain/ledger/results.ts";
@@ -114,7 +115,10 @@ async function fill(
   const pods = await context.jobs.livePods(key);
   if (formerName !== undefined)
     pods.push(...(await context.jobs.livePods(keyOf(namespace, formerName))));
-  const scene = sceneOf(context, key, owner, jobs);
+  const scene: RestoreFacts = {
+    ...sceneOf(context, key, owner, jobs),
+    neededAfter: (old) => neededAfter(context, key, old, context.correctedClock.now()),
+  };
   const own = last?.ledger.owner === uid && old === undefined ? last.ledger : undefined;
   const first = firstLedgerAfter(
     formerName,

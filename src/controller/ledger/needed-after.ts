@@ -1,8 +1,9 @@
 /** A dependent job without a schedule has the dates of the job before it, and cannot skip, add or keep one for an edit that it does not see. */
 import { keyOf, splitKey, type Key } from "../../api/names.ts";
 import { needsEachTime } from "../../domain/ledger/open-times.ts";
-import type { ScheduleEdit } from "../../domain/periods/edited-dates.ts";
+import type { NeededAfter } from "../../domain/periods/facts.ts";
 import { timesToRun } from "../../domain/periods/former-dates.ts";
+import type { Schedule } from "../../domain/schedule/index.ts";
 import { timesFrom } from "../../domain/schedule/spec.ts";
 import type { Needs } from "../context/context.ts";
 
@@ -10,8 +11,9 @@ import type { Needs } from "../context/context.ts";
 export function neededAfter(
   context: Needs<"owners" | "relations">,
   key: Key,
+  old: Schedule,
   now: number,
-): Pick<ScheduleEdit, "isNeededAfter" | "timesAfter"> {
+): NeededAfter {
   const { namespace, name } = splitKey(key);
   const followers = (context.relations?.followersOf(key) ?? []).flatMap(
     (one) => context.owners.cached(keyOf(namespace, one)) ?? [],
@@ -27,7 +29,7 @@ export function neededAfter(
       const upstream = context.relations?.upstreamOf(keyOf(namespace, follower.metadata.name));
       const records = upstream?.ok === true ? upstream.jobs[0]?.follower() : undefined;
       if (records?.ledger !== undefined && records.schedule !== undefined)
-        timesAfter.push(...timesToRun(records.ledger, records.schedule, now));
+        timesAfter.push(...timesToRun(records.ledger, [records.schedule, old], now));
     }
   return { isNeededAfter, timesAfter };
 }

@@ -26,8 +26,8 @@ import {
   namesOf,
   promisedTimes,
   type EditedDates,
-  type ScheduleEdit,
 } from "./edited-dates.ts";
+import type { ScheduleEdit } from "./facts.ts";
 import { resultsIn } from "../formats/past-run.ts";
 import { hasStarted, isDroppedByEdit } from "../ledger/lines.ts";
 

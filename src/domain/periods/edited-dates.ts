@@ -9,7 +9,6 @@
  */
 import { Reason } from "../../api/reasons.ts";
 import type { LockedCronJob } from "../../api/types.ts";
-import type { Ledger } from "../formats/ledger.ts";
 import { resultsIn } from "../formats/past-run.ts";
 import { backlogOf, hasTime, listTimes, MAX_CARRIED } from "../ledger/backlog.ts";
 import { newestTime, skippedPeriod } from "../ledger/cursor.ts";
@@ -29,21 +28,10 @@ import {
   unitOf,
   type Unit,
 } from "../schedule/units.ts";
+import type { ScheduleEdit } from "./facts.ts";
 import { cursorOfPeriods } from "./cursor-record.ts";
 import { skipAt } from "./open-times/skips.ts";
 import { requestsIn } from "../ledger/request-queue.ts";
-
-export interface ScheduleEdit {
-  before: Ledger;
-  /** `before`, with the edit. */
-  after: Ledger;
-  old: Schedule;
-  edited: Schedule;
-  /** A dependent job that gets its times from this one needs each time. */
-  isNeededAfter?: boolean;
-  /** The past times that such jobs have still to run. */
-  timesAfter?: readonly number[];
-}
 
 export interface EditedDates {
   names: Names;

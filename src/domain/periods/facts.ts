@@ -49,3 +49,18 @@ export interface ManualFacts {
   /** The lines of past runs, oldest first. Default: those of the ledger. */
   past?: readonly PastRun[] | undefined;
 }
+
+export interface ScheduleEdit extends NeededAfter {
+  before: Ledger;
+  /** `before`, with the edit. */
+  after: Ledger;
+  old: Schedule;
+  edited: Schedule;
+}
+
+export interface NeededAfter {
+  /** A dependent job that gets its times from this one needs each time. */
+  isNeededAfter?: boolean;
+  /** The past times that such jobs have still to run. */
+  timesAfter?: readonly number[];
+}

@@ -12,7 +12,7 @@ import { workUnderWay } from "../ledger/retries.ts";
 import { NO_TIMES, type Schedule } from "../schedule/schedule.ts";
 import { localDate } from "../schedule/units.ts";
 import { resultsIn } from "../formats/past-run.ts";
-import type { ScheduleEdit } from "./edited-dates.ts";
+import type { ScheduleEdit } from "./facts.ts";
 
 /** Each run writes the ledger, so it has to stay small. */
 const MAX_FORMER_DATES = 100;
@@ -27,10 +27,15 @@ export const dateOfTime = (list: OpenTimes | undefined, schedule: Schedule, tick
 const undoneIn = (ledger: Ledger): number[] =>
   [...periodsOf(ledger.openTimes?.ranges ?? []), ...workUnderWay(ledger)].map(({ tick }) => tick);
 
-/** The times of a dependent job that are open, or that have come and wait. */
-export const timesToRun = (ledger: Ledger, inherited: Schedule, now: number): number[] => [
+/**
+ * The times of a dependent job that are open, or that have come and wait.
+ * @param sources the records of the job before it name times of older schedules, but a job that is created again has none yet
+ */
+export const timesToRun = (ledger: Ledger, sources: readonly Schedule[], now: number): number[] => [
   ...undoneIn(ledger),
-  ...listTimes(inherited, inherited.next(ticksFrom(ledger)), { to: now, most: MAX_FORMER_DATES }),
+  ...sources.flatMap((times) =>
+    listTimes(times, times.next(ticksFrom(ledger)), { to: now, most: MAX_FORMER_DATES }),
+  ),
 ];
 
 /**

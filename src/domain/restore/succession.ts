@@ -101,7 +101,8 @@ export function withOwnTimes(
     const edit = carryOver({ ...ledger, schedule }, old, scene.schedule, created);
     const after = withFirstPeriodKept(scene.owner, ledger, edit, { old, now: created });
     const before = { ...ledger, ...present({ openTimes }) };
-    return cureOf(scene.owner, { before, after, old, edited: scene.schedule }).ledger;
+    const needs = scene.neededAfter?.(old);
+    return cureOf(scene.owner, { before, after, old, edited: scene.schedule, ...needs }).ledger;
   }
   const { carried: _, ...rest } = ledger;
   const anchorsBySchedule = schedule === ledger.schedule || scene.schedule?.isMoved === true;

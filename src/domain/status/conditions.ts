@@ -13,6 +13,7 @@ import { conditionOf } from "../objects/conditions.ts";
 import { mistakeAmong, type Mistake } from "./mistakes.ts";
 import { activeLimit, MAX_RUNS } from "../ledger/ledger.ts";
 import type { Run } from "../formats/run.ts";
+import { timesFrom } from "../schedule/spec.ts";
 import { asIdiom, asTemplate, lacksOrigin, withoutNextTime } from "./no-next-time.ts";
 import { nodeLost } from "./lost-node.ts";
 import { heldByRename } from "./rename-wait.ts";
@@ -313,6 +314,11 @@ function overdueAt(facts: StatusFacts): number {
 
 const STILL: readonly string[] = [Reason.RunOverdue, Reason.ReconcileFailed];
 
+const withoutJob = ({ owner, schedule }: StatusFacts): string =>
+  schedule.ok && lacksOrigin(owner, schedule.schedule)
+    ? `has no Job, because the schedule of ${timesFrom(owner.spec)} is missing or not valid`
+    : "has no Job";
+
 /** Judges by the outcome, so it needs to know no cause. */
 function standsStill(facts: StatusFacts): Verdict | undefined {
   const { owner, setback, sharing, now } = facts;
@@ -329,7 +335,7 @@ function standsStill(facts: StatusFacts): Verdict | undefined {
   const request = requestOverdueAt(facts) <= now ? facts.request?.name : undefined;
   const run = tick === undefined ? request : `run ${rfc3339(tick)}`;
   const isKeptOut = tick === undefined && sharing?.elsewhere !== undefined;
-  const where = isKeptOut ? sharing.keptOut : (sharing?.overdue ?? "has no Job");
+  const where = isKeptOut ? sharing.keptOut : (sharing?.overdue ?? withoutJob(facts));
   return run === undefined
     ? no(Reason.ReconcileFailed, `the operator cannot continue, and tries again${error}`)
     : no(Reason.RunOverdue, `${run} is due, and ${where}${error}`);

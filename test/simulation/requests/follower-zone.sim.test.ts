@@ -67,8 +67,9 @@ it("a trigger waits only if the upstream job exists", () =>
     const dates = datesOfSum(w);
     INVALID.lose(w);
     await w.run("trigger sum");
-    await w.wait(10);
+    await w.wait(60);
     expect(dates).toHaveLength(0);
+    expect((await w.run("status sum")).out).toMatch(/^State: .*schedule of load/m);
     DELETED.lose(w);
     await w.wait(10);
     expect(dates).toHaveLength(1);
@@ -77,22 +78,46 @@ it("a trigger waits only if the upstream job exists", () =>
 const MINUTELY = { ...LOAD, schedule: "* * * * *" };
 const NEEDY = { after: [{ name: "load" }] };
 
-/** The ledger of `load` has only its last few runs. */
+const IN_UTC = { schedule: "0 3 * * *", timeZone: "UTC", concurrencyPolicy: "Forbid" };
+
+async function editTwice(w: World): Promise<void> {
+  for (const timeZone of ["UTC", "Europe/Berlin"]) {
+    w.edit("load", { ...IN_UTC, timeZone });
+    await w.wait(5);
+  }
+}
+
+async function createAgain(w: World): Promise<void> {
+  DELETED.lose(w);
+  await w.wait(5);
+  w.create("load", IN_UTC);
+  await w.wait(5);
+}
+
+const HELD = [
+  {
+    run: "has failed",
+    hold: (w: World) => w.pods("sum", { fails: true }),
+    repair: "retry sum --all",
+  },
+  { run: "waits", hold: (w: World) => w.ask("suspend sum"), repair: "resume sum" },
+];
+
+/** The ledger of `load` has only its last few runs, and its checkpoint ten. */
 it.each([
-  ["that has failed", (w: World) => w.pods("sum", { fails: true }), "retry sum --all"],
-  ["that waits", (w: World) => w.ask("suspend sum"), "resume sum"],
-])("a run %s keeps its date through edits of the upstream job's zone", (_, hold, repair) =>
-  withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" }, sum: NEEDY }, async (w) => {
-    await hold(w);
-    await w.until("12:15:30");
-    for (const timeZone of ["UTC", "Europe/Berlin"]) {
-      w.edit("load", { timeZone, schedule: "0 3 * * *" });
-      await w.wait(5);
-    }
-    const dates = datesOfSum(w);
-    w.pods("sum", {});
-    await w.ask(repair);
-    await w.wait(120);
-    expect(dates).toEqual(Array.from({ length: 15 }, () => "2027-01-15"));
-  }),
+  ...HELD.map((one) => ({ ...one, how: "two edits", move: editTwice, runs: 15 })),
+  ...HELD.map((one) => ({ ...one, how: "a new creation", move: createAgain, runs: 10 })),
+])(
+  "a run that $run keeps its date when the upstream job gets another zone by $how",
+  ({ hold, move, repair, runs }) =>
+    withJobs({ load: { ...MINUTELY, concurrencyPolicy: "Forbid" }, sum: NEEDY }, async (w) => {
+      await hold(w);
+      await w.until(`12:${runs}:30`);
+      await move(w);
+      const dates = datesOfSum(w);
+      w.pods("sum", {});
+      await w.ask(repair);
+      await w.wait(120);
+      expect(dates).toEqual(Array.from({ length: runs }, () => "2027-01-15"));
+    }),
 );
