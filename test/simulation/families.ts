@@ -7,7 +7,7 @@ import { timelineOf } from "./explain.ts";
 import { fleetPlanOf } from "./fleet/plan.ts";
 import { FLEET_RARE, FLEET_ROWS } from "./fleet/rows.ts";
 import { forecastPlanOf, withPlannedPauses } from "./forecast/plan.ts";
-import { knownKindsOf } from "./known.ts";
+import { KNOWN_FAULTS } from "./known.ts";
 import type { Exemption } from "./judge/exemptions.ts";
 import { QUARTER_RARE, quarterPlanOf } from "./quarter/plan.ts";
 import { RARE, ROWS } from "./rows.ts";
@@ -62,13 +62,20 @@ export const ALL_ROWS: Record<string, AnyPlan> = {
   ...COORDINATION_RARE,
 };
 
+/** @returns undefined if known.yaml has no such fault */
+export function planOfFault(name: string): AnyPlan | undefined {
+  const fault = KNOWN_FAULTS[name];
+  if (fault?.plan !== undefined) return JSON.parse(fault.plan) as AnyPlan;
+  return fault && FAMILIES.find(({ fixed }) => name in fixed)?.fixed[name];
+}
+
 /** @returns the names and timelines of the plans whose violations are not those of known.yaml */
 export async function faultsInPlans(plans: [name: string, AnyPlan][]): Promise<string> {
   let text = "";
   for (const [name, plan] of plans) {
     const { violations } = await tryPlan(plan);
     const found = [...new Set(violations.map(({ kind }) => kind))].toSorted().join("; ");
-    const known = knownKindsOf(name).toSorted().join("; ");
+    const known = (KNOWN_FAULTS[name]?.kinds ?? []).toSorted().join("; ");
     if (found === known) continue;
     const verdict = `it has [${found}], and known.yaml records [${known}]`;
     text += `${name}: ${verdict}\n${await timelineOf(plan)}\n`;

@@ -1,7 +1,6 @@
 /** The faults of `known.yaml`, which the product or a checker has today. */
 import { readFileSync } from "node:fs";
 import { parse } from "yaml";
-import type { AnyPlan } from "./trial.ts";
 
 interface Fault {
   what: string;
@@ -18,15 +17,7 @@ const stored = parse(readFileSync(new URL("known.yaml", import.meta.url), "utf8"
   quarterSeeds: Record<string, number[]>;
 };
 
-export const KNOWN_PLANS: Record<string, AnyPlan> = Object.fromEntries(
-  Object.entries(stored.faults).flatMap(([name, { plan }]) =>
-    plan === undefined ? [] : [[name, JSON.parse(plan) as AnyPlan]],
-  ),
-);
-
-export const isSevere = (name: string): boolean => stored.faults[name]?.severe === true;
-
-export const knownKindsOf = (name: string): string[] => stored.faults[name]?.kinds ?? [];
+export const KNOWN_FAULTS = stored.faults;
 
 /** The quarter's seeds that fail, by the kind of violation, as a sweep from `from` to `to` counts them. */
 export function knownQuarterSeeds(from: number, to: number): Record<string, number[]> {

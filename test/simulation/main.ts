@@ -4,9 +4,9 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
-import { ALL_ROWS, familyOf, faultsInPlans, playAll, type Tally } from "./families.ts";
+import { ALL_ROWS, familyOf, faultsInPlans, playAll, planOfFault, type Tally } from "./families.ts";
 import { LASTING_MS } from "./judge/alerts.ts";
-import { KNOWN_PLANS } from "./known.ts";
+import { KNOWN_FAULTS } from "./known.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
 import { tryPlan, type AnyPlan } from "./trial.ts";
 
@@ -73,6 +73,19 @@ async function printPlan(seed: number, wanted = ""): Promise<boolean> {
   const kind = violations.find((one) => one.kind.includes(wanted))?.kind;
   console.log(JSON.stringify(kind === undefined ? plan : await shrink(plan, kind)));
   return true;
+}
+
+async function printKnown(name: string): Promise<boolean> {
+  const plan = planOfFault(name);
+  if (plan === undefined) {
+    console.log(`known.yaml has no fault ${name}. It has: ${Object.keys(KNOWN_FAULTS).join(", ")}`);
+    return false;
+  }
+  const { what, kinds } = KNOWN_FAULTS[name]!;
+  console.log(`${await timelineOf(plan)}\n\n${what}`);
+  const isSame = (await faultsInPlans([[name, plan]])) === "";
+  console.log(`Recorded: ${kinds.join("; ")}. ${isSame ? "That holds" : "That has CHANGED"}.`);
+  return isSame;
 }
 
 function printExemptions(tallies: readonly Tally[], histories: number): boolean {
@@ -158,13 +171,13 @@ async function main(): Promise<boolean> {
     .split("..")
     .map(Number);
   const processes = Number(values.processes ?? 1);
-  const name = values.row ?? values.known;
-  const row = values.row === undefined ? KNOWN_PLANS[name ?? ""] : ALL_ROWS[values.row];
+  const row = ALL_ROWS[values.row ?? ""];
   const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
-  if (values.help === true || !isValid || (name !== undefined && row === undefined)) {
+  if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
     console.log(USAGE);
     return values.help === true;
   }
+  if (values.known !== undefined) return printKnown(values.known);
   const given =
     values.file === undefined ? row : (JSON.parse(readFileSync(values.file, "utf8")) as AnyPlan);
   if (given !== undefined) {
