@@ -27,7 +27,6 @@ it("the later jobs start a time off the rhythm only for a backfill of their own"
 it.each([
   ["unchanged", {}],
   ["edited", { schedule: "0 * * * *" }],
-  ["not valid", { timeZone: "Europe/Nowhere" }],
 ])("a job that catches up inherits no time off the rhythm, if the schedule is %s", (_, edit) =>
   withJobs(PIPELINE, async (w) => {
     await w.ask("suspend bill");
@@ -41,6 +40,22 @@ it.each([
     expect(w.times("bill")).toEqual(SCHEDULED);
   }),
 );
+
+it("such a job waits while the schedule is not valid, and then inherits none either", () =>
+  withJobs(PIPELINE, async (w) => {
+    await w.ask("suspend bill");
+    await w.until("12:06:20");
+    await w.ask(BACKFILL);
+    await w.wait();
+    w.edit("load", { timeZone: "Europe/Nowhere" });
+    await w.wait(5);
+    await w.ask("resume bill");
+    await w.wait(10);
+    expect(w.times("bill")).toEqual([]);
+    w.edit("load", { timeZone: null });
+    await w.wait();
+    expect(w.times("bill")).toEqual(SCHEDULED);
+  }));
 
 it.each([
   ["a backfill off the rhythm", BACKFILL, {}],
