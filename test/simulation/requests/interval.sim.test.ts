@@ -57,6 +57,19 @@ it("such a job waits while the schedule is not valid, and then inherits none eit
     expect(w.times("bill")).toEqual(SCHEDULED);
   }));
 
+it("a job with a deadline misses no time off the rhythm while the schedule is not valid", () =>
+  withJobs({ ...PIPELINE, bill: { ...PIPELINE.bill, startingDeadlineSeconds: 20 } }, async (w) => {
+    await w.ask("suspend bill");
+    await w.until("12:06:20");
+    await w.ask(BACKFILL);
+    await w.wait();
+    w.edit("load", { timeZone: "Europe/Nowhere" });
+    await w.wait(5);
+    await w.ask("resume bill");
+    await w.wait();
+    expect(w.get("bill").status?.openTimes?.count).toBe(SCHEDULED.length);
+  }));
+
 it.each([
   ["a backfill off the rhythm", BACKFILL, {}],
   ["such a backfill and an edit", BACKFILL, { timeZone: "Etc/UTC" }],
