@@ -20,9 +20,16 @@ const MAX_FORMER_DATES = 100;
 export const formerDate = (list: OpenTimes | undefined, time: number): string | undefined =>
   list?.formerDates?.find(({ tick }) => tick === time)?.date;
 
+/** From the job's own list, or from that of the job which gives it its times. */
+export const keptDate = (
+  list: OpenTimes | undefined,
+  schedule: Schedule,
+  tick: number,
+): string | undefined => formerDate(list, tick) ?? schedule.formerDate?.(tick);
+
 /** As in LOCKEDCRON_SCHEDULED_DATE. */
 export const dateOfTime = (list: OpenTimes | undefined, schedule: Schedule, tick: number): string =>
-  formerDate(list, tick) ?? schedule.formerDate?.(tick) ?? localDate(schedule, tick);
+  keptDate(list, schedule, tick) ?? localDate(schedule, tick);
 
 const undoneIn = (ledger: Ledger): number[] =>
   [...periodsOf(ledger.openTimes?.ranges ?? []), ...workUnderWay(ledger)].map(({ tick }) => tick);

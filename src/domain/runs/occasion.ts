@@ -2,7 +2,7 @@
 import type { Run } from "../formats/run.ts";
 import type { PeriodFacts } from "../periods/facts.ts";
 import { type Occasion, occasionOf } from "../job/build.ts";
-import { formerDate } from "../periods/former-dates.ts";
+import { keptDate } from "../periods/former-dates.ts";
 import { periodStart } from "../periods/period.ts";
 import { hasMovedPeriods, storedMovedTime } from "../periods/moved-periods.ts";
 import { isOfTrigger } from "../ledger/retries.ts";
@@ -22,7 +22,7 @@ export function occasionWithPeriod(run: Run, facts: PeriodFacts): Occasion {
       previousMoved: previous && storedMovedTime(ledger, schedule, previous),
     }),
     previous,
-    formerDate: formerDate(ledger.openTimes, run.tick) ?? schedule.formerDate?.(run.tick),
+    formerDate: keptDate(ledger.openTimes, schedule, run.tick),
     lastSuccess: lastSuccessBefore(facts, run),
     backfill: pendingBackfills(facts.owner, ledger, schedule).find(
       ({ has, request }) => has(run.tick) && request?.claimed?.includes(run.jobName) !== true,
