@@ -69,16 +69,20 @@ export function planOfFault(name: string): AnyPlan | undefined {
   return fault && FAMILIES.find(({ fixed }) => name in fixed)?.fixed[name];
 }
 
+/** @returns how the violations of the plan differ from those of known.yaml; undefined if they do not */
+export async function surpriseIn(name: string, plan: AnyPlan): Promise<string | undefined> {
+  const { violations } = await tryPlan(plan);
+  const found = [...new Set(violations.map(({ kind }) => kind))].toSorted().join("; ");
+  const known = (KNOWN_FAULTS[name]?.kinds ?? []).toSorted().join("; ");
+  return found === known ? undefined : `it has [${found}], and known.yaml records [${known}]`;
+}
+
 /** @returns the names and timelines of the plans whose violations are not those of known.yaml */
 export async function faultsInPlans(plans: [name: string, AnyPlan][]): Promise<string> {
   let text = "";
   for (const [name, plan] of plans) {
-    const { violations } = await tryPlan(plan);
-    const found = [...new Set(violations.map(({ kind }) => kind))].toSorted().join("; ");
-    const known = (KNOWN_FAULTS[name]?.kinds ?? []).toSorted().join("; ");
-    if (found === known) continue;
-    const verdict = `it has [${found}], and known.yaml records [${known}]`;
-    text += `${name}: ${verdict}\n${await timelineOf(plan)}\n`;
+    const surprise = await surpriseIn(name, plan);
+    if (surprise !== undefined) text += `${name}: ${surprise}\n${await timelineOf(plan)}\n`;
   }
   return text;
 }

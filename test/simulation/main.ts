@@ -4,7 +4,15 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { parseArgs } from "node:util";
 import { shrink, timelineOf } from "./explain.ts";
-import { ALL_ROWS, familyOf, faultsInPlans, playAll, planOfFault, type Tally } from "./families.ts";
+import {
+  ALL_ROWS,
+  familyOf,
+  faultsInPlans,
+  playAll,
+  planOfFault,
+  surpriseIn,
+  type Tally,
+} from "./families.ts";
 import { LASTING_MS } from "./judge/alerts.ts";
 import { KNOWN_FAULTS } from "./known.ts";
 import { ALLOWANCES, usageOf } from "./limits.ts";
@@ -83,7 +91,7 @@ async function printKnown(name: string): Promise<boolean> {
   }
   const { what, kinds } = KNOWN_FAULTS[name]!;
   console.log(`${await timelineOf(plan)}\n\n${what}`);
-  const isSame = (await faultsInPlans([[name, plan]])) === "";
+  const isSame = (await surpriseIn(name, plan)) === undefined;
   console.log(`Recorded: ${kinds.join("; ")}. ${isSame ? "That holds" : "That has CHANGED"}.`);
   return isSame;
 }

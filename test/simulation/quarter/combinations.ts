@@ -3,16 +3,21 @@ import { hasOpenRequest, originOf, runsOf, type BookedJob } from "./books/books.
 import { repairOpenDates } from "./dates/incidents.ts";
 import { afterNextTime, afterNight } from "./incidents.ts";
 import { bookEdit, editJob } from "./manifests.ts";
-import { anyJob, ask, editFrequency, maybeDownstream, wholeDays, type Scene } from "./people.ts";
+import {
+  anyJob,
+  ask,
+  editFrequency,
+  maybeDownstream,
+  otherHour,
+  wholeDays,
+  type Scene,
+} from "./people.ts";
 import { rename } from "./renames.ts";
 import { backUp, loseCluster } from "./restores.ts";
-import { DAY, HOUR, HOURS, timeAfter, ZONES, type Timetable } from "./timetable.ts";
+import { DAY, HOUR, timeAfter, ZONES, type Timetable } from "./timetable.ts";
 
 const tableOf = ({ books }: Scene, job: BookedJob): Timetable =>
   originOf(books, job).timetables.at(-1)!;
-
-const otherHour = (scene: Scene, job: BookedJob): number =>
-  scene.pick(...HOURS.filter((hour) => hour !== tableOf(scene, job).hour));
 
 /** Mostly its hour, and otherwise its zone or its frequency. */
 function move(scene: Scene, job: BookedJob): void {

@@ -88,16 +88,20 @@ export function requestLine(scene: Scene, job: BookedJob): string {
   return `retry ${job.name} --run ${stamp(scene.pick(...times))}${maybeDownstream(scene)}`;
 }
 
+export function otherHour({ books, pick }: Scene, job: BookedJob): number {
+  const { hour } = originOf(books, job).timetables.at(-1)!;
+  return pick(...HOURS.filter((one) => one !== hour));
+}
+
 /** Changes the hour, the zone or the calendar. */
 export function edit(scene: Scene, job: BookedJob): void {
   const { books, stage, pick, chance } = scene;
   const origin = originOf(books, job);
-  const { hour, zone, holidays } = origin.timetables.at(-1)!;
+  const { zone, holidays } = origin.timetables.at(-1)!;
   if (holidays !== undefined && chance(0.6)) {
     const time = pick(recentTime(scene, job, pick(0, 1, 2)), stage.time.now + DAY);
     editJob(stage, origin, { holidays: [...new Set([...holidays, dateOf(zone, time)])] });
-  } else if (chance(0.6))
-    editJob(stage, origin, { hour: pick(...HOURS.filter((one) => one !== hour)) });
+  } else if (chance(0.6)) editJob(stage, origin, { hour: otherHour(scene, job) });
   else editJob(stage, origin, { zone: pick(...ZONES.filter((one) => one !== zone)) });
 }
 

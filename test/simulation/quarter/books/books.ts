@@ -204,6 +204,12 @@ export const hasOpenRequest = ({ shown }: BookedJob): boolean =>
 export const flagOf = ({ argv }: Pick<Command, "argv">, flag: string): string | undefined =>
   argv.includes(flag) ? argv[argv.indexOf(flag) + 1] : undefined;
 
+/** `--from` and `--to`; NaN without them. */
+export const rangeOf = (command: Pick<Command, "argv">): { from: number; to: number } => ({
+  from: Date.parse(flagOf(command, "--from") ?? ""),
+  to: Date.parse(flagOf(command, "--to") ?? ""),
+});
+
 /** The commands with this verb that have changed the job, whatever their exit code. */
 export const writesOf = ({ commands }: Books, verb: string, name?: string) =>
   commands.filter(
@@ -223,11 +229,11 @@ export function timeOf({ runs }: Books, command: Pick<Command, "argv" | "output"
 
 /** With `--from` and `--to`, `skip` closes the rows that were open, and `confirm` also the repeated and unknown ones. */
 export function timesClosedBy(books: Books, command: Command): number[] {
-  const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag) ?? ""));
+  const { from, to } = rangeOf(command);
   if (Number.isNaN(from)) return [timeOf(books, command)];
   const unproven = command.argv[0] === "confirm" ? ["Repeated", "Unknown"] : [];
   const times = timesWith(command.rows ?? [], new Set([...OPEN, ...unproven]));
-  return times.filter((time) => from! <= time && time <= to!);
+  return times.filter((time) => from <= time && time <= to);
 }
 
 /** The confirmations and skips of one time that were not refused, and not taken back. */

@@ -2,10 +2,10 @@
 import { dateOf, DAY, timeBefore, timesIn, type Timetable, hasTime } from "../timetable.ts";
 import {
   closingsOf,
-  flagOf,
   isOrFollows,
   jobOf,
   originOf,
+  rangeOf,
   runsOf,
   timeOf,
   writesOf,
@@ -192,7 +192,7 @@ const hasSameDate = ({ timetables }: BookedJob, time: number, date: string): boo
 export function isDroppedTime(books: Books, job: BookedJob, time: number): boolean {
   const origin = originOf(books, job);
   return writesOf(books, "backfill", origin.name).some((command) => {
-    const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag)!));
+    const { from, to } = rangeOf(command);
     return (
       startedTimes(books, job, command.startedAt).every((one) => one < time) &&
       origin.timetables
@@ -201,7 +201,7 @@ export function isDroppedTime(books: Books, job: BookedJob, time: number): boole
           (table) =>
             knownBy(books, table.since) > time &&
             table.since <= command.wroteAt &&
-            timesIn(table, from!, Math.min(to!, command.wroteAt)).join() === String(time),
+            timesIn(table, from, Math.min(to, command.wroteAt)).join() === String(time),
         )
     );
   });

@@ -4,8 +4,8 @@ import { adviceIn } from "../books/advice.ts";
 import { IN_DOUBT, type BookedJob } from "../books/books.ts";
 import { LOSSES } from "../losses.ts";
 import { editJob, placeOfJob } from "../manifests.ts";
-import { editFrequency, type Scene } from "../people.ts";
-import { DAY, HOUR, HOURS, ZONES } from "../timetable.ts";
+import { editFrequency, otherHour, type Scene } from "../people.ts";
+import { DAY, HOUR, ZONES } from "../timetable.ts";
 import { bookedRuns, dateOfTime } from "./books.ts";
 
 const openTimesOf = ({ stage }: Scene, job: BookedJob) =>
@@ -14,9 +14,8 @@ const openTimesOf = ({ stage }: Scene, job: BookedJob) =>
 export const hasOpenDates = (scene: Scene): boolean =>
   scene.jobs.some((job) => openTimesOf(scene, job)?.count);
 
-function editHour({ stage, jobs: [job], pick }: Scene): void {
-  const { hour } = job!.timetables.at(-1)!;
-  editJob(stage, job!, { hour: pick(...HOURS.filter((one) => one !== hour)) });
+function editHour(scene: Scene, job: BookedJob): void {
+  editJob(scene.stage, job, { hour: otherHour(scene, job) });
 }
 
 /** The times of the outage before this day may still wait. */

@@ -1,6 +1,6 @@
 /** A backfill of days that have only failed is a repair. Its Jobs get the hours that those days lack, and none of the days beside them. */
 import type { Violation } from "../../judge/seen.ts";
-import { flagOf, runsOf, type Books } from "../books/books.ts";
+import { rangeOf, runsOf, type Books } from "../books/books.ts";
 import { spanText, type Span } from "../books/entries.ts";
 import { requestOfRun, type Request } from "../books/requests.ts";
 
@@ -14,9 +14,9 @@ export function* shiftedRepairs(books: Books, requests: Request[]): Iterable<Vio
   for (const run of books.runs) {
     const { command } = requestOfRun(requests, run) ?? {};
     if (command?.argv[0] !== "backfill" || run.work === undefined) continue;
-    const [from, to] = ["--from", "--to"].map((flag) => Date.parse(flagOf(command, flag)!));
+    const { from, to } = rangeOf(command);
     const earlier = runsOf(books, run.name).filter(
-      ({ time, createdAt }) => from! <= time && time <= to! && createdAt < command.startedAt,
+      ({ time, createdAt }) => from <= time && time <= to && createdAt < command.startedAt,
     );
     if (!earlier.every(({ outcome }) => outcome === "failed")) continue;
     const failed = earlier.find(({ work }) => work !== undefined && cross(work, run.work!));
