@@ -236,10 +236,11 @@ export async function writePast(
         consecutiveFailures: consecutive,
         decisions: [...ledger.decisions, ...saidOf(runs.at(-1))],
       });
-      await client.update(resources.ledgers, { ...record, spec: { ...record.spec, contents } });
       const kept = { ...addRuns(EMPTY_HISTORY, lines), logs };
       const object = await objectWith(kept, keyOf(namespace, name), ledger.owner, undefined);
+      // ORDER: the operator reads the History as soon as the ledger has lines. Without it, all but the last ten runs stay unknown.
       await client.create(resources.histories, object).catch(unlessThere);
+      await client.update(resources.ledgers, { ...record, spec: { ...record.spec, contents } });
       return true;
     } catch (error) {
       if (hasReason(error, "NotFound", "Conflict")) return false;
