@@ -1,13 +1,14 @@
 /** Keys with leases, in the place of the quorum lock, and the marks. */
 import type { Locks, MarkStore } from "../../../src/controller/ports/interfaces.ts";
 import type { Host } from "./host.ts";
-import type { Time } from "./time.ts";
+import type { Stage } from "./stage.ts";
 
 const ANSWER_MS = 1;
 /** How long the lock needs to find that most nodes do not answer. */
 const GIVE_UP_MS = 250;
 
-export function createRedis(time: Time, isAway: () => boolean) {
+export function createRedis(stage: Stage, isAway: () => boolean) {
+  const { time } = stage;
   const keys = new Map<string, { value: string; until: number }>();
   /** As the real lock does, a process repeats the releases that the nodes have missed. */
   let missedReleases: (() => void)[] = [];
@@ -40,7 +41,10 @@ export function createRedis(time: Time, isAway: () => boolean) {
           const old = marks.get(key) ?? text;
           const refusal = isAway() ? undefined : answers.refusalFor(host.slot);
           const isTaken = !isAway() && refusal === undefined;
-          if (isTaken && (old === replaces || !isLater(old, text))) marks.set(key, text);
+          if (isTaken && (old === replaces || !isLater(old, text))) {
+            marks.set(key, text);
+            stage.onCheckpoint?.({ key, text });
+          }
           queueMicrotask(() => answered?.(refusal));
           resolve();
         }),
@@ -89,7 +93,10 @@ export function createRedis(time: Time, isAway: () => boolean) {
     marksOf,
     answers,
     comeBack(isEmpty: boolean): void {
-      if (isEmpty) [keys, marks].forEach((all) => all.clear());
+      if (isEmpty) {
+        [keys, marks].forEach((all) => all.clear());
+        stage.onCheckpoint?.();
+      }
       for (const release of missedReleases) release();
       missedReleases = [];
     },

@@ -65,7 +65,7 @@ export type Connect = (o: {
 export function createReplicas(stage: Stage, seen: Seen, connect?: Connect) {
   const { time, api, say } = stage;
   const isRedisAway = (): boolean => stage.fault("redisAway") !== undefined;
-  const redis = createRedis(time, isRedisAway);
+  const redis = createRedis(stage, isRedisAway);
   const slots: Replica[] = [];
   /** Of the next process. */
   const release = { createController };

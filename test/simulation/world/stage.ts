@@ -12,6 +12,9 @@ export type Tell = ((at: number, line: string) => void) | undefined;
 /** `hangs`: requests get no answer, not even a refusal. */
 export type Ongoing = Disturbance & { until: number; hangs?: boolean };
 
+/** Each gets every new stage, before anything has happened on it. */
+export const spectators = new Set<(stage: Stage) => void>();
+
 /** @param index of the cluster in its fleet */
 export function createStage(seed: number, tell: Tell, time = createTime(), index = 0) {
   const disturbances = new Set<Ongoing>();
@@ -54,6 +57,8 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
     /** What programs have really done, which Kubernetes may never learn. */
     programs: [] as { job: string; what: "finished" | "quit" | "lost"; at: number }[],
     onProgramFinished: undefined as ((job: string) => void) | undefined,
+    /** Redis has stored a checkpoint, or has lost them all. */
+    onCheckpoint: undefined as ((stored?: { key: string; text: string }) => void) | undefined,
     /** Without access reviews, the operator takes itself to lack the rights that keep a History after its job. */
     answersAccessReviews: false,
     /** How often etcd went down for a restore. No request outlasts that. */
@@ -75,5 +80,6 @@ export function createStage(seed: number, tell: Tell, time = createTime(), index
       }
     },
   };
+  for (const spectator of spectators) spectator(stage);
   return stage;
 }

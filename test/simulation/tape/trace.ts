@@ -1,0 +1,59 @@
+/** Records what a simulated cluster has stored, in order. The shadow follows that record afterwards, so it cannot change a history. */
+import type { Stored } from "../world/api-server.ts";
+import { spectators, type Stage } from "../world/stage.ts";
+
+const WATCHED = ["ledgers", "lockedcronjobs", "cronjobs", "configmaps", "leases", "jobs"] as const;
+export type Plural = (typeof WATCHED)[number];
+
+export type Sighting = { at: number; site: number } & (
+  | { is: "stored"; plural: Plural; object: Stored; isNew: boolean }
+  | { is: "deleted"; plural: Plural; object: Stored }
+  | { is: "restored"; objects: [Plural, Stored][] }
+  /** Without a text, Redis has lost all checkpoints. */
+  | { is: "checkpoint"; key?: string; text?: string }
+);
+
+export interface Trace {
+  sightings: Sighting[];
+  programs: (Stage["programs"][number] & { site: number })[];
+}
+
+const isOfInterest = (plural: Plural, { metadata }: Stored): boolean =>
+  plural !== "leases" || metadata.name.endsWith("restore");
+
+function watch(stage: Stage, site: number, sightings: Sighting[]): void {
+  const { api, time } = stage;
+  for (const plural of WATCHED)
+    api.on<Stored>(plural, ({ before, after, at }) => {
+      const object = (after ?? before)!;
+      const isOnlyStatus =
+        plural === "lockedcronjobs" &&
+        before?.spec === after?.spec &&
+        before?.metadata.annotations === after?.metadata.annotations;
+      if (isOnlyStatus || !isOfInterest(plural, object)) return;
+      const change = after ? { is: "stored", isNew: !before } : { is: "deleted" };
+      sightings.push({ at, site, plural, object, ...change } as Sighting);
+    });
+  const { restore } = api;
+  api.restore = (...backup) => {
+    restore(...backup);
+    const objects = WATCHED.flatMap((plural) =>
+      [...api.table(plural).objects.values()]
+        .filter((object) => isOfInterest(plural, object))
+        .map((object): [Plural, Stored] => [plural, object]),
+    );
+    sightings.push({ at: time.now, site, is: "restored", objects });
+  };
+  stage.onCheckpoint = (stored) => sightings.push({ at: time.now, site, is: "checkpoint", ...stored });
+}
+
+/** The result of `play`, with the record of each cluster that it has set up. */
+export async function traced<T>(play: () => Promise<T>): Promise<[T, Trace]> {
+  const sightings: Sighting[] = [];
+  const stages: Stage[] = [];
+  const spectator = (stage: Stage): void => watch(stage, stages.push(stage) - 1, sightings);
+  spectators.add(spectator);
+  const result = await play().finally(() => spectators.delete(spectator));
+  const programs = stages.flatMap((stage, site) => stage.programs.map((one) => ({ ...one, site })));
+  return [result, { sightings, programs }];
+}
