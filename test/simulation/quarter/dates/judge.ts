@@ -48,7 +48,7 @@ function* doubles(books: Books, job: BookedJob): Iterable<Violation> {
 }
 
 /** Whether a person or a written policy wants no run of this date. */
-function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boolean {
+export function isWaived(books: Books, job: BookedJob, { date, time }: OwedDate): boolean {
   const isSkipped = writesOf(books, "skip", job.name).some((command) => {
     const skipped = timeOf(books, command);
     if (Number.isNaN(skipped)) return false;
@@ -106,7 +106,7 @@ function doubledDate(books: Books, job: BookedJob, { rows, at }: Proof): string 
   )?.second.date;
 }
 
-function* falseProofs(books: Books, job: BookedJob): Iterable<Violation> {
+export function* falseProofsOfDates(books: Books, job: BookedJob): Iterable<Violation> {
   for (const proof of books.proofs.filter(({ name, passes }) => name === job.name && passes)) {
     const { rows, at } = proof;
     const [first, last] = [rows[0]?.time ?? 0, rows.at(-1)?.time ?? 0];
@@ -120,7 +120,7 @@ function* falseProofs(books: Books, job: BookedJob): Iterable<Violation> {
 export const wrongDates = (books: Books): Violation[] =>
   books.jobs
     .filter(({ dates }) => dates !== undefined)
-    .flatMap((job) => [doubles, losses, falseProofs].flatMap((rule) => [...rule(books, job)]));
+    .flatMap((job) => [doubles, losses, falseProofsOfDates].flatMap((rule) => [...rule(books, job)]));
 
 /** The books of the programs that book their periods. */
 export function withoutDatedJobs(books: Books): Books {

@@ -1,0 +1,145 @@
+/** The objects of one cluster at a moment of a trace, and what the tapes of its jobs say then. */
+import type { ConfigMap, CronJob, LockedCronJob } from "../../../src/api/types.ts";
+import { filesOf } from "../../../src/calendars/files.ts";
+import { readPlain } from "../../../src/calendars/plain.ts";
+import { memoized } from "../../../src/base/memo.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
+import { isOpenRequest, requestsIn } from "../../../src/domain/ledger/request-queue.ts";
+import { workUnderWay } from "../../../src/domain/ledger/retries.ts";
+import { parseSpec, specOfText, type Schedule } from "../../../src/domain/schedule/index.ts";
+import { timesFrom } from "../../../src/domain/schedule/spec.ts";
+import { specWith } from "../../../src/domain/takeover/reference.ts";
+import type { Stored } from "../world/api-server.ts";
+import type { Upstream } from "./rules/needs.ts";
+import type { Tape } from "./rules/tape.ts";
+import { ofSchedule, ofUpstream, withTimes, type Source } from "./rules/times.ts";
+import type { Plural } from "./trace.ts";
+
+/** One version of a ledger, with what it would hold in the place of its books. */
+export interface Version {
+  ledger: Ledger;
+  tape: Tape;
+  /** The text of the schedule that gives the tape its next times, and the name that seeds it. */
+  schedule: string;
+  seed: string;
+  /** Of the first job in its line of predecessors. */
+  created: number;
+  /** For each request, what no result has struck. */
+  unstruck: Readonly<Record<string, readonly TimeSpan[]>>;
+  /** The Jobs whose result a checkpoint has told, and which a restore has brought back. */
+  ended?: readonly string[];
+}
+
+export const keyOf = ({ metadata }: Stored): string => `${metadata.namespace}/${metadata.name}`;
+export const besideKey = (key: string, name: string): string => `${key.split("/")[0]}/${name}`;
+
+const calendarIn = memoized((object: Stored) => readPlain(filesOf(object as ConfigMap)));
+
+export type Cluster = ReturnType<typeof createCluster>;
+
+export function createCluster() {
+  const objects = new Map<string, Stored>();
+  /** The newest version under each name, also after its deletion. */
+  const versions = new Map<string, Version>();
+  const parsed = new Map<string, Schedule | undefined>();
+  const find = (plural: Plural, key: string) => objects.get(`${plural} ${key}`);
+  const all = (plural: Plural): Stored[] =>
+    [...objects].filter(([id]) => id.startsWith(`${plural} `)).map(([, object]) => object);
+
+  function store(plural: Plural, object: Stored, isGone = false): void {
+    objects[isGone ? "delete" : "set"](`${plural} ${keyOf(object)}`, object);
+    if (plural === "configmaps") parsed.clear();
+  }
+
+  /** With the fields of the CronJob that it has taken over. */
+  function ownerOf(key: string): LockedCronJob | undefined {
+    const owner = find("lockedcronjobs", key) as LockedCronJob | undefined;
+    const name = owner?.spec.cronJobRef?.name;
+    const cronJob = name && (find("cronjobs", besideKey(key, name)) as CronJob | undefined);
+    if (!owner || !cronJob) return owner;
+    const { jobTemplate } = cronJob.spec;
+    return { ...owner, spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate } };
+  }
+
+  const scheduleOf = (text: string, seed: string): Schedule | undefined =>
+    parsed.getOrInsertComputed(`${seed} ${text}`, () => {
+      const result = parseSpec(specOfText(text) ?? {}, seed, (name) => {
+        const object = all("configmaps").find(({ metadata }) => metadata.name === name);
+        return object ? calendarIn(object) : { ok: false, message: "" };
+      });
+      return result.ok ? result.schedule : undefined;
+    });
+
+  /** The key of the job that a schedule of this text has its times from. */
+  function sourceKey(key: string, text: string): string | undefined {
+    const name = timesFrom(specOfText(text) ?? {});
+    return name && besideKey(key, name);
+  }
+
+  /** @param seen the jobs after this one, in case of a cycle */
+  function originOf(key: string, seen: string[] = []): string {
+    const next = sourceKey(key, versions.get(key)?.schedule ?? "");
+    return next === undefined || seen.includes(next) ? key : originOf(next, [...seen, key]);
+  }
+
+  /** Where the next times of this version come from, and up to which one they are due. */
+  function sourceOf(key: string, { schedule, seed }: Version, now: number, seen: string[] = []) {
+    const upstream = sourceKey(key, schedule);
+    if (upstream === undefined) {
+      const own = scheduleOf(schedule, seed);
+      return own && { source: ofSchedule(own), due: own.unmovedAt(now) };
+    }
+    const tape = seen.includes(upstream) ? undefined : tapeAt(upstream, now, [...seen, key]);
+    return tape && { source: ofUpstream(tape) as Source, due: Infinity };
+  }
+
+  /** With the times that are due. */
+  function withDue(key: string, version: Version, now: number, seen?: string[]): Tape {
+    const { source, due = now } = sourceOf(key, version, now, seen) ?? {};
+    return source ? withTimes(version.tape, source, due) : version.tape;
+  }
+
+  function tapeAt(key: string, now: number, seen?: string[]): Tape | undefined {
+    const version = find("ledgers", key) && versions.get(key);
+    return version && withDue(key, version, now, seen);
+  }
+
+  /** @param request the id of the dependent job's request */
+  function upstreamsOf(key: string, now: number, request?: string): (Upstream & { key: string })[] {
+    return (ownerOf(key)?.spec.after ?? []).flatMap(({ name, require }) => {
+      const other = besideKey(key, name);
+      const [tape, version] = [tapeAt(other, now), versions.get(other)];
+      if (!tape || !version) return [];
+      const isSame = originOf(other) === originOf(key);
+      const needs = isSame ? "SameTime" : (require ?? "Latest");
+      const busy = [...atWork(version.ledger), ...waitingIn(version)];
+      const unrepeated = version.unstruck[request ?? ""] ?? [];
+      return { key: other, tape, busy, unrepeated, needs } as Upstream & { key: string };
+    });
+  }
+
+  return {
+    objects,
+    versions,
+    find,
+    all,
+    store,
+    ownerOf,
+    scheduleOf,
+    sourceKey,
+    originOf,
+    sourceOf,
+    withDue,
+    tapeAt,
+    upstreamsOf,
+  };
+}
+
+export const atWork = (ledger: Ledger): TimeSpan[] => workUnderWay(ledger).map(spanOf);
+
+/** What the open requests have still to start. */
+export const waitingIn = ({ ledger, unstruck }: Version): TimeSpan[] =>
+  requestsIn(ledger)
+    .filter(isOpenRequest)
+    .flatMap(({ id, reached = 0 }) => (unstruck[id] ?? []).filter(({ to }) => to > reached));

@@ -1,0 +1,33 @@
+/** Books the result that a step hands in. No earlier result is read. Pure. */
+import { Reason } from "../../../../src/api/reasons.ts";
+import type { LockedCronJob } from "../../../../src/api/types.ts";
+import type { PastRun } from "../../../../src/domain/formats/past-run.ts";
+import { isPassedOver, stateOfLine } from "../../../../src/domain/history/outcome.ts";
+import { kindOfMiss } from "../../../../src/domain/ledger/misses.ts";
+import { needsEachTime } from "../../../../src/domain/ledger/open-times.ts";
+import type { Fact } from "./cell.ts";
+
+export function factOf(owner: LockedCronJob, result: PastRun): Fact {
+  const state = stateOfLine(result);
+  const isOpen = needsEachTime(owner);
+  switch (state) {
+    case "Done":
+      return "Succeeded";
+    case "InDoubt":
+    case "Unknown":
+      return "MayHaveRun";
+    case "Skipped":
+      return result.reason === Reason.GivenUp ? state : "LeftOut";
+    case "LeftOut":
+    case "PassedOn":
+      return isOpen && isPassedOver(result) ? "Missed" : "LeftOut";
+    case "Missed":
+      return !isOpen && kindOfMiss(result, owner.spec) === "tolerated" ? "Late" : state;
+    case "Confirmed":
+    case "Failed":
+    case "Stopped":
+    case "Outdated":
+    case "MayHaveRun":
+      return state;
+  }
+}

@@ -1,0 +1,186 @@
+/**
+ * Keeps a tape beside each version of each ledger in a trace, and gives it what the write of that version had in hand: the schedule, the
+ * claims, the requests and the results of that one write.
+ */
+import { RESTORE_LEASE } from "../../../src/api/names.ts";
+import type { LockedCronJob } from "../../../src/api/types.ts";
+import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { parseMark } from "../../../src/domain/formats/mark-json.ts";
+import type { Mark } from "../../../src/domain/formats/mark.ts";
+import { spanOf } from "../../../src/domain/formats/span.ts";
+import { namesDate, unitOfWork } from "../../../src/domain/ledger/each-time.ts";
+import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
+import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
+import { shortUid } from "../../../src/domain/restore/mark.ts";
+import type { Stored } from "../world/api-server.ts";
+import { besideKey, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
+import { withinBounds } from "./rules/bound.ts";
+import { withEdit } from "./rules/edit.ts";
+import { withLostRuns, withUnknownUntil } from "./rules/restore.ts";
+import type { Sighting, Trace } from "./trace.ts";
+import { datesOfJobs, withWrite, type Observer, type Write } from "./writes.ts";
+
+const contentsOf = ({ spec }: Stored): string => (spec as { contents?: string }).contents ?? "";
+
+function ledgerIn(object: Stored): Ledger | undefined {
+  try {
+    const ledger = JSON.parse(contentsOf(object)) as Ledger;
+    return Array.isArray(ledger.runs) ? ledger : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+/** A job that gets its times from this one needs each time. */
+const isNeededAfter = (cluster: Cluster, key: string): boolean =>
+  cluster.all("lockedcronjobs").some((one) => {
+    const { spec } = cluster.ownerOf(keyOf(one))!;
+    return cluster.originOf(keyOf(one)) === key && unitOfWork(spec) !== undefined;
+  });
+
+/** The version with the schedule that the ledger has now. */
+function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owner }: Write): Version {
+  const { schedule } = ledger;
+  if (schedule === before.schedule && key === before.seed) return before;
+  const next = { ...before, schedule, seed: key };
+  const [from, to] = [before, next].map((one) => cluster.sourceKey(key, one.schedule));
+  const names = to && cluster.versions.get(to)?.ledger.formerNames;
+  // The job that gives it its times has another name, and the same tape.
+  const isSameSource =
+    from !== undefined &&
+    to !== undefined &&
+    (from === to || !cluster.find("ledgers", from) || names?.includes(from.split("/")[1]!));
+  if (isSameSource) return next;
+  const tape = cluster.withDue(key, before, at);
+  const [old, edited] = [
+    [from, before],
+    [to, next],
+  ].map(([source, own]) => {
+    const version = (source ? cluster.versions.get(cluster.originOf(source as string)) : own) as Version;
+    return version && cluster.scheduleOf(version.schedule, version.seed);
+  });
+  if (!old || !edited) return { ...next, tape: { ...tape, anchor: at } };
+  const { spec } = owner;
+  const isNeeded = unitOfWork(spec) !== undefined || isNeededAfter(cluster, key);
+  const carries =
+    spec.onScheduleChange === "FromNow" ? "none" : isNeeded || spec.cronJobRef ? "all" : "long";
+  const { created } = before;
+  const edit = { old, edited, now: at, created, isNeeded, namesDate: namesDate(spec), carries } as const;
+  return { ...next, tape: withEdit(tape, edit) };
+}
+
+/** The version of a checkpoint goes on in this ledger, which may have other runs. */
+function fromCheckpoint(newest: Version, { runs }: Ledger, stale?: Version): Version {
+  const lost = runsAtWork(newest.ledger).filter(
+    ({ runId, attempts }) => attempts.length > 0 && !runs.some((run) => run.runId === runId),
+  );
+  const ended = (stale?.ledger.runs ?? [])
+    .filter(({ runId }) => !runsAtWork(newest.ledger).some((run) => run.runId === runId))
+    .map(({ jobName }) => jobName);
+  return { ...newest, ended, tape: withLostRuns(newest.tape, lost.map(spanOf)) };
+}
+
+export function createShadow(trace: Trace, observer: Observer) {
+  const cluster = createCluster();
+  const dates = datesOfJobs(trace);
+  const byContents = new Map<string, Version>();
+  const byPosition = new Map<string, Version>();
+  const checkpoints = new Map<string, Mark>();
+  /** The uids of the Ledgers that were created with contents. */
+  const copies = new Set<string>();
+  const owners = new Map<string, LockedCronJob>();
+  const positionOf = ({ owners: uids, token, generation }: Mark): string =>
+    `${uids.at(-1)} ${token} ${generation}`;
+
+  function checkpointFor(key: string, ledger: Ledger): { mark: Mark; version: Version } | undefined {
+    const keys = [key, ...(ledger.formerNames ?? []).map((name) => besideKey(key, name))];
+    const [mark] = keys.flatMap((one) => checkpoints.get(one) ?? []).toSorted((a, b) => b.token - a.token);
+    const version = mark && byPosition.get(positionOf(mark));
+    return version && { mark, version };
+  }
+
+  function declaredAt(): number {
+    const lease = cluster.all("leases").find(({ metadata }) => metadata.name === RESTORE_LEASE);
+    return lease ? Date.parse(lease.metadata.creationTimestamp) : 0;
+  }
+
+  /** The version that this write continues. The operator's own rules tell whether versions are lost, and they stay with a tape. */
+  function baseOf(write: Write, object: Stored, stored: Version | undefined): Version {
+    const { key, ledger, at, owner } = write;
+    const isFirst = stored?.ledger.owner !== ledger.owner;
+    const isRestored = ledger.restore?.at !== stored?.ledger.restore?.at;
+    if (!isFirst && !isRestored) return stored;
+    const { mark, version } = checkpointFor(key, ledger) ?? {};
+    const isAhead = version && version !== stored && version.ledger.token >= (stored?.ledger.token ?? 0);
+    const created = Date.parse(owner.metadata.creationTimestamp);
+    const remembered = cluster.versions.get(key);
+    const known = isAhead
+      ? fromCheckpoint(version, ledger, stored)
+      : (stored ?? (ledger.past && remembered?.ledger.owner === ledger.owner ? remembered : undefined));
+    if (known === undefined) {
+      const tape = { stretches: [], anchor: ticksFrom(ledger) };
+      return { ledger, tape, schedule: ledger.schedule, seed: key, created, unstruck: {} };
+    }
+    const isWhole = (stored && !copies.has(object.metadata.uid)) || mark?.endedAt !== undefined;
+    const isDeclared = known.ledger.token < declaredAt();
+    const isGap = !isFirst && mark === undefined;
+    const until = isDeclared ? declaredAt() : isFirst && !isWhole ? created : isGap ? at : undefined;
+    if (until === undefined) return known;
+    const rerun = [...waitingIn(known), ...(known.ledger.retries ?? []).map(spanOf)];
+    const held = { ...known, tape: withUnknownUntil(withLostRuns(known.tape, rerun), until) };
+    return { ...held, tape: cluster.withDue(key, held, until) };
+  }
+
+  function ledgerStored(object: Stored, at: number, isNew: boolean): void {
+    const [key, ledger] = [keyOf(object), ledgerIn(object)];
+    const old = cluster.find("ledgers", key);
+    const stored = old && byContents.get(contentsOf(old));
+    if (ledger === undefined) return;
+    if (isNew) {
+      copies.add(object.metadata.uid);
+      return void cluster.versions.set(key, byContents.get(contentsOf(object))!);
+    }
+    const living = cluster.ownerOf(key);
+    if (living?.metadata.uid === ledger.owner) owners.set(ledger.owner, living);
+    const owner = owners.get(ledger.owner) ?? owners.get(stored?.ledger.owner ?? "")!;
+    const isSame = old !== undefined && contentsOf(old) === contentsOf(object);
+    const write = { key, at, ledger, owner, dates, before: stored?.ledger };
+    let version = stored!;
+    if (!isSame) {
+      const base = baseOf(write, object, stored);
+      const next = withWrite(cluster, base, write, observer, (one) => withSchedule(cluster, one, write));
+      version = { ...next, ledger, tape: withinBounds(next.tape) };
+    }
+    cluster.versions.set(key, version);
+    byContents.set(contentsOf(object), version);
+    byPosition.set(`${shortUid(ledger.owner)} ${ledger.token} ${object.metadata.generation}`, version);
+  }
+
+  function see(sighting: Sighting): void {
+    if (sighting.is === "checkpoint") {
+      const mark = parseMark(sighting.text ?? "");
+      if (sighting.key === undefined) checkpoints.clear();
+      else if (mark) checkpoints.set(sighting.key.split(":").at(-1)!, mark);
+    } else if (sighting.is === "restored") {
+      cluster.objects.clear();
+      for (const [plural, object] of sighting.objects) {
+        cluster.store(plural, object);
+        const version = plural === "ledgers" && byContents.get(contentsOf(object));
+        if (version) cluster.versions.set(keyOf(object), version);
+      }
+    } else if (sighting.plural !== "jobs") {
+      const { plural, object, at } = sighting;
+      if (plural === "ledgers" && sighting.is === "stored") ledgerStored(object, at, sighting.isNew);
+      cluster.store(plural, object, sighting.is === "deleted");
+    }
+  }
+
+  let seen = 0;
+  return {
+    cluster,
+    /** Follows the trace up to this instant. */
+    goTo(instant: number): void {
+      for (let one; (one = trace.sightings[seen]) && one.at <= instant; seen++) see(one);
+    },
+  };
+}
