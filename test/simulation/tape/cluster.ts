@@ -1,10 +1,11 @@
 /** The objects of one cluster at a moment of a trace, and what the tapes of its jobs say then. */
+import { RESTORE_LEASE } from "../../../src/api/names.ts";
 import type { ConfigMap, CronJob, LockedCronJob } from "../../../src/api/types.ts";
 import { filesOf } from "../../../src/calendars/files.ts";
 import { readPlain } from "../../../src/calendars/plain.ts";
 import { memoized } from "../../../src/base/memo.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
-import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
+import { overlaps, spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { isOpenRequest, requestsIn } from "../../../src/domain/ledger/request-queue.ts";
 import { workUnderWay } from "../../../src/domain/ledger/retries.ts";
 import { parseSpec, specOfText, type Schedule } from "../../../src/domain/schedule/index.ts";
@@ -12,6 +13,7 @@ import { timesFrom } from "../../../src/domain/schedule/spec.ts";
 import { specWith } from "../../../src/domain/takeover/reference.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Upstream } from "./rules/needs.ts";
+import { lastPeriod } from "./rules/periods.ts";
 import type { Tape } from "./rules/tape.ts";
 import { ofSchedule, ofUpstream, withTimes, type Source } from "./rules/times.ts";
 import type { Plural } from "./trace.ts";
@@ -27,12 +29,19 @@ export interface Version {
   created: number;
   /** For each request, what no result has struck. */
   unstruck: Readonly<Record<string, readonly TimeSpan[]>>;
+  /** The hours in which the rule of the tape differs from today's on purpose: around an edit, and in a backfill across one. */
+  differs: readonly TimeSpan[];
   /** The Jobs whose result a checkpoint has told, and which a restore has brought back. */
   ended?: readonly string[];
 }
 
 export const keyOf = ({ metadata }: Stored): string => `${metadata.namespace}/${metadata.name}`;
 export const besideKey = (key: string, name: string): string => `${key.split("/")[0]}/${name}`;
+
+export const contentsOf = (ledger: Stored | undefined): string =>
+  (ledger?.spec as { contents?: string } | undefined)?.contents ?? "";
+
+const NO_TAPE: Tape = { stretches: [], anchor: 0 };
 
 const calendarIn = memoized((object: Stored) => readPlain(filesOf(object as ConfigMap)));
 
@@ -46,6 +55,18 @@ export function createCluster() {
   const find = (plural: Plural, key: string) => objects.get(`${plural} ${key}`);
   const all = (plural: Plural): Stored[] =>
     [...objects].filter(([id]) => id.startsWith(`${plural} `)).map(([, object]) => object);
+
+  function declaredAt(): number {
+    const lease = all("leases").find(({ metadata }) => metadata.name === RESTORE_LEASE);
+    return lease ? Date.parse(lease.metadata.creationTimestamp) : 0;
+  }
+
+  /** A restored ledger tells other jobs nothing until it has been moved forward. */
+  function hasLedger(key: string): boolean {
+    const { owner, token = 0 } = versions.get(key)?.ledger ?? {};
+    const isOwn = owner === find("lockedcronjobs", key)?.metadata.uid && token >= declaredAt();
+    return isOwn && contentsOf(find("ledgers", key)).startsWith("{");
+  }
 
   function store(plural: Plural, object: Stored, isGone = false): void {
     objects[isGone ? "delete" : "set"](`${plural} ${keyOf(object)}`, object);
@@ -79,13 +100,14 @@ export function createCluster() {
 
   /** @param seen the jobs after this one, in case of a cycle */
   function originOf(key: string, seen: string[] = []): string {
-    const next = sourceKey(key, versions.get(key)?.schedule ?? "");
+    const next = sourceKey(key, versions.get(key)?.ledger.schedule ?? "");
     return next === undefined || seen.includes(next) ? key : originOf(next, [...seen, key]);
   }
 
   /** Where the next times of this version come from, and up to which one they are due. */
-  function sourceOf(key: string, { schedule, seed }: Version, now: number, seen: string[] = []) {
-    const upstream = sourceKey(key, schedule);
+  function sourceOf(key: string, { schedule, seed, ledger }: Version, now: number, seen: string[] = []) {
+    const old = sourceKey(key, schedule);
+    const upstream = old && !hasLedger(old) ? (sourceKey(key, ledger.schedule) ?? old) : old;
     if (upstream === undefined) {
       const own = scheduleOf(schedule, seed);
       return own && { source: ofSchedule(own), due: own.unmovedAt(now) };
@@ -101,7 +123,7 @@ export function createCluster() {
   }
 
   function tapeAt(key: string, now: number, seen?: string[]): Tape | undefined {
-    const version = find("ledgers", key) && versions.get(key);
+    const version = hasLedger(key) ? versions.get(key) : undefined;
     return version && withDue(key, version, now, seen);
   }
 
@@ -119,10 +141,23 @@ export function createCluster() {
     });
   }
 
+  function differsAt(key: string, span: TimeSpan, own = versions.get(key), seen: string[] = []): boolean {
+    if (own?.differs.some((one) => overlaps(one, span))) return true;
+    const before = (ownerOf(key)?.spec.after ?? []).map(({ name }) => besideKey(key, name));
+    return before.some((other) => {
+      const latest = lastPeriod(versions.get(other)?.tape ?? NO_TAPE, span.to);
+      const needed = originOf(other) === originOf(key) ? span : { ...span, from: Math.min(span.from, latest?.from ?? Infinity) };
+      return !seen.includes(other) && differsAt(other, needed, undefined, [...seen, key]);
+    });
+  }
+
   return {
+    differsAt,
     objects,
     versions,
     find,
+    hasLedger,
+    declaredAt,
     all,
     store,
     ownerOf,

@@ -4,7 +4,7 @@ import { spanOf, without, type TimeSpan } from "../../../src/domain/formats/span
 import { namesOnlyDate } from "../../../src/domain/ledger/each-time.ts";
 import { findRequest } from "../../../src/domain/ledger/request-queue.ts";
 import { spanText } from "../quarter/books/entries.ts";
-import type { Cluster } from "./cluster.ts";
+import type { Cluster, Version } from "./cluster.ts";
 import { stateOf, whyNoRetry } from "./rules/cell.ts";
 import { progressOf } from "./rules/needs.ts";
 import { periodAt, periodsIn, spanOfRun } from "./rules/periods.ts";
@@ -23,39 +23,49 @@ export function createComparison() {
 
   function observerOf(cluster: () => Cluster): Observer {
     const obstacleOf = ({ key, at }: Write, span: TimeSpan, request?: string) =>
-      cluster().upstreamsOf(key, at, request).map((one) => progressOf(one, span).is).find((is) => is !== "succeeded");
+      cluster().upstreamsOf(key, at, request).map((one) => progressOf(one, span).is).filter((is) => is !== "succeeded").toSorted((a, b) => Number(a === "pending") - Number(b === "pending"))[0];
+
+    /** @param other what the tape says, if that is not what the operator has done */
+    function tell({ key, at }: Write, version: Version, span: TimeSpan, what: string, other: string | undefined): void {
+      const is = other === undefined ? "the same" : cluster().differsAt(key, span, version) ? "other, near an edit" : `UNEXPLAINED ${other}`;
+      count(`${what}: ${is}`, at, `${key} ${spanText(span)}`);
+    }
+
     return {
-      claimed(write, { tape, unstruck }, run, span) {
-        const { key, at, owner, ledger } = write;
-        const text = `${key} ${spanText(spanOf(run))}`;
+      claimed(write, version, run, span) {
+        const { owner, ledger } = write;
+        const { tape, unstruck } = version;
         const period = periodAt(tape, span.to);
         const { kind, id = "" } = run.manual ?? {};
-        if (owner.spec.after && kind !== "retry") count(`dependent start: ${obstacleOf(write, span, id) ?? "same"}`, at, text);
+        if (owner.spec.after && kind !== "retry") tell(write, version, span, "starts of dependent jobs", obstacleOf(write, span, id));
         if (kind === undefined) {
           const isDue = period?.cell.lacks === "Due" && !period.isPassedOn && period.to === span.to;
-          const is = !isDue ? `not due (${period?.isPassedOn ? "passed on" : period && stateOf(period.cell)})` : isSame(spanOfRun(tape, period), spanOf(run)) ? "same" : "other hours";
-          count(`scheduled${namesOnlyDate(owner.spec) ? " dated" : ""}: ${is}`, at, text);
+          const isRight = isDue && (tape.isByDate || isSame(spanOfRun(tape, period), span));
+          tell(write, version, span, "scheduled runs", isRight ? undefined : isDue ? "hours" : "not due");
         } else if (kind === "backfill") {
           const request = findRequest(ledger, id);
           const why = request?.kind === "Retry" && request.source !== "Upstream" ? periodsIn(tape, span).map(({ cell }) => whyNoRetry(cell, request.unfinished)).find(Boolean) : undefined;
-          count(`requested: ${without(span, unstruck[id] ?? []).length > 0 ? "struck" : (why ?? "same")}`, at, text);
+          tell(write, version, span, "requested runs", without(span, unstruck[id] ?? []).length > 0 ? "struck" : why);
         }
       },
-      missed(write, { tape }, { reason, tick, previous }) {
+      missed(write, version, { reason, tick, previous }) {
         if (reason !== Reason.UpstreamFailed && reason !== Reason.UpstreamSkipped) return;
-        const period = periodAt(tape, tick);
-        const span = period ? spanOfRun(tape, period) : spanOf({ tick, previous });
-        count(`dependent ${reason}: ${obstacleOf(write, span) ?? "ready"}`, write.at, `${write.key} ${spanText(span)}`);
+        const period = periodAt(version.tape, tick);
+        const span = period ? spanOfRun(version.tape, period) : spanOf({ tick, previous });
+        const is = obstacleOf(write, span) ?? "ready";
+        tell(write, version, span, "misses of dependent jobs", is === "ready" || is === "pending" ? is : undefined);
       },
-      accepted({ key, at }, { tape }, { kind, from, to }, spans) {
-        if (kind !== "Backfill") return;
-        const own = runsOfRange(tape, from, Math.min(to, at));
-        const past = spans.filter((one) => one.to <= at);
-        count(`backfill: ${own.length === past.length && own.every((one, i) => isSame(one, past[i]!)) ? "same" : "other periods"}`, at, `${key} ${own.map(spanText)} / ${past.map(spanText)}`);
+      accepted({ key, at }, _, { kind }, hasSamePeriods) {
+        if (kind === "Backfill") count(`periods of backfills: ${hasSamePeriods ? "the same" : "other"}`, at, key);
       },
-      passed({ key, at }, { tape }, request, spans) {
-        if (request.state !== "Open" && request.state !== "Done") return;
-        for (const span of spans) count(`passed ${request.kind}: ${obstacleOf({key, at} as Write, span, request.id) ?? stateOf(periodAt(tape, span.to)?.cell ?? {done: 0, lacks: "Due"})}`, at, `${key} ${request.id} ${spanText(span)}`);
+      passed(write, version, { state, id, kind, source }, spans) {
+        if (state !== "Open" && state !== "Done") return;
+        for (const span of spans) {
+          const cells = periodsIn(version.tape, span).map(({ cell }) => cell).toArray();
+          const isRefused = kind === "Retry" && source !== "Upstream" && cells.some((cell) => whyNoRetry(cell));
+          const isLeft = isRefused || cells.some(({ lacks }) => lacks === "Due") || obstacleOf(write, span, id) !== undefined;
+          tell(write, version, span, "times that a request passes", isLeft ? undefined : "would run");
+        }
       },
     };
   }

@@ -2,25 +2,25 @@
  * Keeps a tape beside each version of each ledger in a trace, and gives it what the write of that version had in hand: the schedule, the
  * claims, the requests and the results of that one write.
  */
-import { RESTORE_LEASE } from "../../../src/api/names.ts";
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import { parseMark } from "../../../src/domain/formats/mark-json.ts";
 import type { Mark } from "../../../src/domain/formats/mark.ts";
-import { spanOf } from "../../../src/domain/formats/span.ts";
+import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { namesDate, unitOfWork } from "../../../src/domain/ledger/each-time.ts";
 import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
 import type { Stored } from "../world/api-server.ts";
-import { besideKey, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
+import { besideKey, contentsOf, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
 import { withinBounds } from "./rules/bound.ts";
 import { withEdit } from "./rules/edit.ts";
+import { duePeriods, periodAt } from "./rules/periods.ts";
+import { endOf } from "./rules/tape.ts";
+import { withSkip } from "./rules/times.ts";
 import { withLostRuns, withUnknownUntil } from "./rules/restore.ts";
 import type { Sighting, Trace } from "./trace.ts";
 import { datesOfJobs, withWrite, type Observer, type Write } from "./writes.ts";
-
-const contentsOf = ({ spec }: Stored): string => (spec as { contents?: string }).contents ?? "";
 
 function ledgerIn(object: Stored): Ledger | undefined {
   try {
@@ -44,14 +44,25 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
   if (schedule === before.schedule && key === before.seed) return before;
   const next = { ...before, schedule, seed: key };
   const [from, to] = [before, next].map((one) => cluster.sourceKey(key, one.schedule));
+  // Only the ledger of the new job tells whether it continues the old one.
+  if (to !== undefined && !cluster.hasLedger(to)) return before;
   const names = to && cluster.versions.get(to)?.ledger.formerNames;
   // The job that gives it its times has another name, and the same tape.
   const isSameSource =
     from !== undefined &&
     to !== undefined &&
-    (from === to || !cluster.find("ledgers", from) || names?.includes(from.split("/")[1]!));
-  if (isSameSource) return next;
-  const tape = cluster.withDue(key, before, at);
+    (from === to || !cluster.hasLedger(from) || names?.includes(from.split("/")[1]!));
+  const [waits] = duePeriods(cluster.withDue(key, before, at));
+  const differs = (until: number): TimeSpan[] => [...before.differs, { from: waits?.from ?? endOf(before.tape), to: until }];
+  if (isSameSource) return waits ? { ...next, differs: differs(at + 1) } : next;
+  // Today's edit drops a skip with its time. On a tape, both stay.
+  const tape = (before.ledger.openTimes?.skips ?? []).reduce(
+    (one, { tick }) => {
+      const period = periodAt(one, tick);
+      return period?.to === tick ? withSkip(one, period) : one;
+    },
+    cluster.withDue(key, before, at),
+  );
   const [old, edited] = [
     [from, before],
     [to, next],
@@ -66,7 +77,9 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
     spec.onScheduleChange === "FromNow" ? "none" : isNeeded || spec.cronJobRef ? "all" : "long";
   const { created } = before;
   const edit = { old, edited, now: at, created, isNeeded, namesDate: namesDate(spec), carries } as const;
-  return { ...next, tape: withEdit(tape, edit) };
+  const isLost = ledger.restore?.at === at || ledger.restore?.at !== before.ledger.restore?.at;
+  const until = edited.next(edited.next(at) ?? at) ?? at;
+  return { ...next, tape: withEdit(tape, edit), ...((waits || isLost) && { differs: differs(until) }) };
 }
 
 /** The version of a checkpoint goes on in this ledger, which may have other runs. */
@@ -82,6 +95,7 @@ function fromCheckpoint(newest: Version, { runs }: Ledger, stale?: Version): Ver
 
 export function createShadow(trace: Trace, observer: Observer) {
   const cluster = createCluster();
+  const { declaredAt } = cluster;
   const dates = datesOfJobs(trace);
   const byContents = new Map<string, Version>();
   const byPosition = new Map<string, Version>();
@@ -92,16 +106,23 @@ export function createShadow(trace: Trace, observer: Observer) {
   const positionOf = ({ owners: uids, token, generation }: Mark): string =>
     `${uids.at(-1)} ${token} ${generation}`;
 
+  /** A replica has seen their deletion. Redis may get that checkpoint a moment after the replica has used it. */
+  const endedLedgers = new Set(
+    trace.sightings.flatMap((one) => {
+      const mark = one.is === "checkpoint" && one.text?.includes('"endedAt"') && parseMark(one.text);
+      return mark ? `${mark.owners.at(-1)} ${mark.token}` : [];
+    }),
+  );
+
   function checkpointFor(key: string, ledger: Ledger): { mark: Mark; version: Version } | undefined {
     const keys = [key, ...(ledger.formerNames ?? []).map((name) => besideKey(key, name))];
     const [mark] = keys.flatMap((one) => checkpoints.get(one) ?? []).toSorted((a, b) => b.token - a.token);
-    const version = mark && byPosition.get(positionOf(mark));
+    // The checkpoint of a ledger that has ended counts as one more write.
+    const version =
+      mark &&
+      (byPosition.get(positionOf(mark)) ??
+        byPosition.get(positionOf({ ...mark, generation: mark.generation - 1 })));
     return version && { mark, version };
-  }
-
-  function declaredAt(): number {
-    const lease = cluster.all("leases").find(({ metadata }) => metadata.name === RESTORE_LEASE);
-    return lease ? Date.parse(lease.metadata.creationTimestamp) : 0;
   }
 
   /** The version that this write continues. The operator's own rules tell whether versions are lost, and they stay with a tape. */
@@ -119,9 +140,11 @@ export function createShadow(trace: Trace, observer: Observer) {
       : (stored ?? (ledger.past && remembered?.ledger.owner === ledger.owner ? remembered : undefined));
     if (known === undefined) {
       const tape = { stretches: [], anchor: ticksFrom(ledger) };
-      return { ledger, tape, schedule: ledger.schedule, seed: key, created, unstruck: {} };
+      return { ledger, tape, schedule: ledger.schedule, seed: key, created, unstruck: {}, differs: [] };
     }
-    const isWhole = (stored && !copies.has(object.metadata.uid)) || mark?.endedAt !== undefined;
+    // The end of a renamed ledger may be only in the memory of the replica.
+    const isRenamed = known.seed !== key && ledger.heldBack?.at === known.ledger.heldBack?.at && !ledger.unknownUntil && !ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun");
+    const isWhole = isRenamed || (stored && !copies.has(object.metadata.uid)) || endedLedgers.has(`${shortUid(known.ledger.owner)} ${known.ledger.token}`);
     const isDeclared = known.ledger.token < declaredAt();
     const isGap = !isFirst && mark === undefined;
     const until = isDeclared ? declaredAt() : isFirst && !isWhole ? created : isGap ? at : undefined;

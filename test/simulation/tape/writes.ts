@@ -24,11 +24,11 @@ import { atWork, type Cluster, type Version } from "./cluster.ts";
 import type { Fact } from "./rules/cell.ts";
 import { periodsOfDate, withClockRun, withToldRun } from "./rules/manual.ts";
 import { restsOn } from "./rules/needs.ts";
-import { duePeriods, periodAt, spanOfRun } from "./rules/periods.ts";
-import { accepted, struck } from "./rules/requests.ts";
+import { duePeriods, periodAt, periodsIn, spanOfRun } from "./rules/periods.ts";
+import { accepted, runsOfRange, struck } from "./rules/requests.ts";
 import { factOf } from "./rules/results.ts";
 import { rhythmOf } from "./rules/rhythm.ts";
-import { endOf, record, type Stamp, type Tape } from "./rules/tape.ts";
+import { endOf, record, withOwnRun, type Stamp, type Tape } from "./rules/tape.ts";
 import { withCuts, withEarlyTimes, withSkip, withTimes } from "./rules/times.ts";
 import type { Trace } from "./trace.ts";
 
@@ -47,7 +47,7 @@ export interface Write {
 export interface Observer {
   claimed(write: Write, version: Version, run: Run, span: TimeSpan): void;
   missed(write: Write, version: Version, result: PastRun): void;
-  accepted(write: Write, version: Version, request: RunRequest, spans: TimeSpan[]): void;
+  accepted(write: Write, version: Version, request: RunRequest, isSame: boolean): void;
   /** The request has passed these spans without a run. */
   passed(write: Write, version: Version, request: RunRequest, spans: TimeSpan[]): void;
 }
@@ -69,7 +69,7 @@ export function datesOfJobs({ sightings }: Trace): Map<string, string> {
 
 function createStep(cluster: Cluster, start: Version, write: Write, observer: Observer) {
   const { key, at, owner, ledger, dates } = write;
-  let version = start;
+  let version = { ...start, tape: { ...start.tape, isByDate: namesOnlyDate(owner.spec) } as Tape };
   const set = (tape: Tape): void => void (version = { ...version, tape });
   function presentSchedule() {
     const origin = cluster.sourceKey(key, version.schedule) ? cluster.versions.get(cluster.originOf(key)) : version;
@@ -88,7 +88,7 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     cutUpTo(tick);
     if (namesOnlyDate(owner.spec)) {
       const own = periodAt(version.tape, tick);
-      const isOwn = own?.to === tick && (dates.get(job) ?? own.date) === own.date;
+      const isOwn = own?.to === tick && (!own.isPassedOn || own.cell.done === 0) && (dates.get(job) ?? own.date) === own.date;
       if (!isOwn) set(cluster.withDue(key, version, at));
       const date = dates.get(job) ?? (schedule ? localDate(schedule, tick) : "");
       const same = isOwn ? [own] : periodsOfDate(version.tape, date);
@@ -97,14 +97,15 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     }
     if (tick > endOf(version.tape) && schedule) {
       const isPassedOn = isManual(owner.spec) ? undefined : true;
-      set(withCuts(version.tape, [{ ...spanOf(time), rhythm: rhythmOf(schedule, tick), isPassedOn }]));
+      set(withCuts(version.tape, [{ ...spanOf(time), rhythm: rhythmOf(schedule, tick), isPassedOn, isPart: isPassedOn }]));
     }
     const period = time.previous === undefined ? periodAt(version.tape, tick) : undefined;
     return period?.to === tick && period.from > -Infinity ? spanOfRun(version.tape, period) : spanOf(time);
   }
 
   function book(span: TimeSpan, fact: Fact, stamp?: Stamp): void {
-    const entries = Object.entries(version.unstruck).map(([id, left]) => [id, struck(left, span, fact)]);
+    const isNewer = (id: string): boolean => (stamp?.token ?? Infinity) > (findRequest(ledger, id)?.token ?? 0);
+    const entries = Object.entries(version.unstruck).map(([id, left]) => [id, isNewer(id) ? struck(left, span, fact) : left]);
     version = { ...version, tape: record(version.tape, span, fact, stamp), unstruck: Object.fromEntries(entries) as Version["unstruck"] };
   }
 
@@ -145,7 +146,11 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
       const isWide = spanFrom !== undefined || (result.count ?? 1) > 1;
       const { from } = isWide ? spanOfEqual({ previous: spanFrom, ...result }) : last;
       book({ from, to: last.to }, factOf(owner, result), stamp);
-    } else if (hasStarted(result) || job !== undefined) {
+    } else if (!hasStarted(result) && job !== undefined) {
+      // A run that a request never starts changes nothing, except before the job's first period.
+      for (const one of periodsIn(version.tape, spanOfEqual(result)))
+        if (one.cell.lacks === "Early" && one.from > -Infinity) book(one, "Missed");
+    } else if (hasStarted(result)) {
       const span = place({ previous: run?.previous, ...result }, job);
       // A program that goes by its date leaves a skipped one to the person who has skipped it.
       const own = periodAt(version.tape, span.to);
@@ -154,16 +159,24 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     } else if (isLostInRestore(reason) && ledger.restore) {
       // The tape has its own rule for these.
       cutUpTo(result.tick);
-    } else if (reason !== Reason.ScheduleChanged && reason !== Reason.Backfill) bookMissed(result);
+    } else if (reason !== Reason.ScheduleChanged) bookMissed(result);
   }
 
   function accept(request: RunRequest): void {
     const { id, from, token = ledger.token } = request;
     const { source } = cluster.sourceOf(key, version, at) ?? {};
     if (source) set(withEarlyTimes(version.tape, source, from - 1));
+    const known = cluster.withDue(key, version, at);
     const periods = periodsOfRanges(request.periods);
     const asked = periods.map((one) => (one.tick <= at ? place(one) : spanOf(one)));
-    observer.accepted(write, version, request, asked);
+    const isForeign = ({ from: begin, to }: TimeSpan): boolean => {
+      const period = periodAt(known, to);
+      return period?.to !== to || (period.from !== begin && spanOfRun(known, period).from !== begin);
+    };
+    const range = request.kind === "Backfill" ? runsOfRange(known, from, Math.min(at, request.to)) : [];
+    const others = [...asked.filter((one) => one.to <= at && isForeign(one)), ...range.filter((one) => !asked.some(({ to }) => to === one.to))];
+    version = { ...version, differs: [...version.differs, ...others] };
+    observer.accepted(write, version, request, others.length === 0);
     const spans = accepted(version.tape, asked, token) ?? [];
     if (request.unfinished) for (const span of spans) book(span, "Unfinished");
     version = { ...version, unstruck: { ...version.unstruck, [id]: spans } };
@@ -180,8 +193,9 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
       .filter((span) => !ledger.runs.some(({ manual, tick }) => manual?.id === id && tick === reached && overlaps(span, place({ tick, previous: tick - 1 }))));
     if (left.length === 0) return;
     observer.passed(write, version, request, left);
-    for (const upstream of request.upstream ? cluster.upstreamsOf(key, at, id) : []) {
-      const asked = request.upstream?.find(({ name }) => upstream.key.endsWith(`/${name}`))?.periods ?? [];
+    const reruns = old?.upstream ?? request.upstream;
+    for (const upstream of reruns ? cluster.upstreamsOf(key, at, id) : []) {
+      const asked = reruns?.find(({ name }) => upstream.key.endsWith(`/${name}`))?.periods ?? [];
       const isKept = (span: TimeSpan): boolean =>
         without(span, upstream.unrepeated).length === 0 &&
         !upstream.busy.some((one) => overlaps(one, span)) &&
@@ -195,6 +209,8 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     if (isOfTrigger(run.manual) && !isManual(owner.spec)) return;
     const span = place(run, run.jobName);
     observer.claimed(write, version, run, span);
+    const own = periodAt(version.tape, span.to);
+    if (own?.isPassedOn && own.to === span.to) set(withOwnRun(version.tape, own));
   }
 
   return { bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };

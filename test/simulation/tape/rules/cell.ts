@@ -33,6 +33,7 @@ export type Fact =
   | "Unfinished"
   | Exclude<Lack, "Due" | "Early">;
 
+export const DONE: Cell = { done: 1 };
 export const DUE: Cell = { done: 0, lacks: "Due" };
 export const EARLY: Cell = { done: 0, lacks: "Early" };
 
@@ -55,15 +56,15 @@ export function withFact(cell: Cell, fact: Fact): Cell {
       return lacks === undefined && done > 0 ? { ...cell, lacks: fact } : cell;
     case "Told":
       if (isRepeat) return { ...cell, done: 2 };
-      return maybe === "Run" ? { ...cell, done: 1 } : { ...cell, maybe: fact };
+      return maybe === "Run" ? present({ done: 1, maybe, lacks }) : { ...cell, maybe: fact };
     case "Clock":
       return done > 0 || maybe || word ? cell : { ...cell, maybe: fact };
     case "Confirmed":
       return { done: 1, word: fact };
     case "Skipped":
-      return done > 0 ? present({ done, maybe }) : { done, word: fact };
+      return present({ done, maybe, word: done > 0 ? undefined : fact });
     case "Unfinished":
-      return lacks === undefined ? cell : present({ done, lacks });
+      return lacks === undefined && done > 0 ? cell : present({ done, lacks, word });
   }
 }
 
@@ -71,6 +72,7 @@ export type State = "Done" | "Confirmed" | "Skipped" | "Repeated" | "InDoubt" | 
 
 export function stateOf({ done, maybe, lacks, word }: Cell): State {
   if (lacks === "Due") return lacks;
+  if (word === "Skipped" && done === 0) return word;
   if (done === 2 && lacks === undefined) return "Repeated";
   if (maybe !== undefined || lacks === "Early") return "InDoubt";
   if (lacks !== undefined) return done > 0 && lacks !== "Outdated" ? "InDoubt" : lacks;
@@ -90,5 +92,6 @@ export const isSameCell = (a: Cell, b: Cell): boolean =>
 export function whyNoRetry(cell: Cell, isChecked = false): "Closed" | "Due" | "InDoubt" | undefined {
   if (cell.lacks === "Due") return "Due";
   if (cell.lacks === undefined && cell.done > 0) return "Closed";
-  return stateOf(cell) === "InDoubt" && !isChecked ? "InDoubt" : undefined;
+  const isInDoubt = cell.maybe !== undefined || stateOf(cell) === "InDoubt";
+  return isInDoubt && !isChecked ? "InDoubt" : undefined;
 }

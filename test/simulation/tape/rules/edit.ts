@@ -46,11 +46,11 @@ export function withEdit(before: Tape, edit: Edit): Tape {
   return single && edit.isNeeded ? { ...cured, seconds: secondTimes(cured, edit, single) } : cured;
 }
 
-/** A policy that has left today's 02:00 out leaves the date to a run at 22:00. */
+/** A skipped 02:00 leaves its date to a run at 22:00, unless a person or a manual run has done it. */
 const servesDate = (period: Period): boolean =>
   period.cell.maybe !== undefined ||
   period.cell.word === "Confirmed" ||
-  (hasOwnRun(period) && period.cell.lacks !== "LeftOut" && period.cell.lacks !== "Early");
+  (hasOwnRun(period) && period.cell.lacks !== "Early");
 
 function servedUnit(tape: Tape, unit: Unit): string {
   const { date } = lastPeriod(tape, Infinity, servesDate) ?? {};

@@ -1,5 +1,6 @@
 /** What a run of a dependent job needs of one upstream job, and how far that job is with it. It reads only that job's tape. Pure. */
 import { overlaps, type TimeSpan } from "../../../../src/domain/formats/span.ts";
+import { passes } from "./cell.ts";
 import { hasOwnRun, lastPeriod, periodAt, periodsIn, type Period } from "./periods.ts";
 import type { Tape } from "./tape.ts";
 
@@ -48,6 +49,10 @@ export function progressOf(upstream: Upstream, run: TimeSpan): Progress {
     const period = periodAt(tape, run.to);
     return period === undefined ? without("pending") : progressAt(upstream, period);
   }
+  // With `All`, January's run also needs the days before the upstream job's first one.
+  const [early] = tape.stretches;
+  if (needs === "All" && early !== undefined && early.to > run.from && !passes(early.cell))
+    return without("absent");
   const obstacles = periodsIn(tape, run)
     .filter((period) => hasOwnRun(period) && period.to <= run.to && isRequired(upstream, period))
     .map((period) => progressAt(upstream, period))

@@ -13,7 +13,7 @@ export const runsOfRange = (tape: Tape, first: number, last: number): TimeSpan[]
 
 const NEWS: readonly Fact[] = ["Succeeded", "MayHaveRun", "Told", "Clock", "Confirmed", "Skipped"];
 
-/** What still waits after this fact. */
+/** What still waits after a word, or after the end of a run that has begun since the request. */
 export const struck = (waiting: readonly TimeSpan[], span: TimeSpan, fact: Fact): TimeSpan[] =>
   waiting.flatMap((one) => (NEWS.includes(fact) ? without(one, [span]) : one));
 

@@ -12,6 +12,8 @@ export interface Stretch {
   isOne?: true | undefined;
   /** Its periods have no run of their own, because a person has skipped them. The next run has their hours. */
   isPassedOn?: true | undefined;
+  /** Its end is no scheduled time. A manual run, or a run of an older release, has had only this part of a period. */
+  isPart?: true | undefined;
   /** Only if the rhythm would give it another one. */
   date?: string | undefined;
   /** Of its result, while that is among the newest: see bound.ts. */
@@ -28,8 +30,10 @@ export interface Tape {
   stretches: readonly Stretch[];
   /** The schedule has no times up to here but those on the tape. */
   anchor: number;
-  /** Coming times that an edit has given a date which has had its run. */
+  /** Coming times that are passed on, because an edit has given them a date which has had its run. */
   seconds?: readonly number[] | undefined;
+  /** The program is told only its date, and knows nothing of hours. */
+  isByDate?: boolean | undefined;
   /** What manual runs have done of periods that have no cut yet. */
   ahead?: readonly (TimeSpan | string)[] | undefined;
   /** Records are lost, so each time up to here may have run. */
@@ -53,8 +57,8 @@ export function withEndAt(tape: Tape, instant: number): Tape {
     ? undefined
     : beatsOf(stretch.rhythm).lastIn(beginOf(tape, index), instant);
   const parts: Stretch[] = [
-    ...(cut === undefined ? [] : [{ ...stretch, to: cut }]),
-    ...(cut === instant ? [] : [{ ...stretch, to: instant, isPassedOn: true as const }]),
+    ...(cut === undefined ? [] : [{ ...stretch, to: cut, isPart: undefined }]),
+    ...(cut === instant ? [] : [{ ...stretch, to: instant, isPassedOn: true, isPart: true } as const]),
   ];
   return { ...tape, stretches: tape.stretches.toSpliced(index, 0, ...parts) };
 }
@@ -75,6 +79,10 @@ export const record = (tape: Tape, span: TimeSpan, fact: Fact, stamp?: Stamp): T
     stamp: stamp ?? one.stamp,
   }));
 
+/** A backfill starts a skipped time, which is then a time like any other. */
+export const withOwnRun = (tape: Tape, period: TimeSpan): Tape =>
+  withChange(tape, period, (one) => (one.isPart ? one : { ...one, isPassedOn: undefined }));
+
 /** Neighbors that say the same become one, so a healthy year is one stretch. */
 export function withStretches(tape: Tape, stretches: readonly Stretch[]): Tape {
   const newestFirst: Stretch[] = [];
@@ -93,7 +101,7 @@ const isStranded = (one: Stretch, next: Stretch): boolean =>
 const asMissed = (one: Stretch): Stretch => ({ ...one, cell: withFact(one.cell, "Missed") });
 
 const continues = (one: Stretch, next: Stretch): boolean =>
-  [one, next].every(({ isOne, date, stamp }) => (isOne ?? date ?? stamp) === undefined) &&
+  [one, next].every(({ isOne, isPart, date, stamp }) => (isOne ?? isPart ?? date ?? stamp) === undefined) &&
   one.isPassedOn === next.isPassedOn &&
   one.rhythm === next.rhythm &&
   isSameCell(one.cell, next.cell) &&

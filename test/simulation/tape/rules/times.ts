@@ -1,13 +1,13 @@
 /** Adds cuts at the end of a tape: the times that have come, by a schedule or by the tape of an upstream job. Pure. */
 import type { TimeSpan } from "../../../../src/domain/formats/span.ts";
 import type { Schedule } from "../../../../src/domain/schedule/index.ts";
-import { DUE, EARLY, withFact } from "./cell.ts";
-import { periodsIn } from "./periods.ts";
+import { DONE, DUE, EARLY, withFact, type Cell } from "./cell.ts";
+import { lastPeriod, periodsIn } from "./periods.ts";
 import { beatsOf, rhythmOf } from "./rhythm.ts";
 import { endOf, record, withChange, withStretches, type Stretch, type Tape } from "./tape.ts";
 
 /** A period that a source has. */
-export type Time = TimeSpan & Pick<Stretch, "rhythm" | "isPassedOn" | "date">;
+export type Time = TimeSpan & Pick<Stretch, "rhythm" | "isPassedOn" | "isPart" | "date"> & { cell?: Cell };
 
 /** The times of a job in a span, oldest first. */
 export type Source = (span: TimeSpan) => Iterable<Time>;
@@ -38,16 +38,25 @@ export const withTimes = (tape: Tape, source: Source, until: number): Tape =>
 /** @param times after the end of the tape */
 export function withCuts(tape: Tape, times: Iterable<Time>): Tape {
   const stretches = [...tape.stretches];
-  for (const { from, to, rhythm, date, isPassedOn } of times) {
+  let served = tape.isByDate ? lastPeriod(tape, Infinity)?.date : undefined;
+  for (const { from, to, rhythm, ...time } of times) {
     if (stretches.length === 0) stretches.push({ to: from, cell: EARLY, rhythm, isOne: true });
     const beats = beatsOf(rhythm);
+    const { date = beats.dateOf(to), isPassedOn = tape.seconds?.includes(to) || undefined } = time;
+    // A program that goes by its date has nothing to do for a second time of that date, so any run of it is a repetition.
+    const hasNoWork = tape.isByDate && isPassedOn && date <= (served ?? "");
+    if (!isPassedOn) served = date;
+    // No dependent job has run a time that its upstream job has surely skipped.
+    const isLeftOut = time.isPassedOn && time.cell?.maybe === undefined;
+    const isHeld = to <= (tape.unknownUntil ?? 0) && !isLeftOut;
     stretches.push({
       to,
       rhythm,
-      cell: to <= (tape.unknownUntil ?? 0) ? withFact(DUE, "MayHaveRun") : DUE,
+      cell: hasNoWork ? DONE : isHeld ? withFact(DUE, "MayHaveRun") : DUE,
       isOne: beats.after(stretches.at(-1)?.to ?? from) < to || undefined,
-      isPassedOn: isPassedOn ?? (tape.seconds?.includes(to) || undefined),
-      date: date === undefined || date === beats.dateOf(to) ? undefined : date,
+      isPassedOn,
+      isPart: time.isPart,
+      date: date === beats.dateOf(to) ? undefined : date,
     });
   }
   if (stretches.length === tape.stretches.length) return tape;
