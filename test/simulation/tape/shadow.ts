@@ -10,15 +10,15 @@ import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { namesDate, unitOfWork } from "../../../src/domain/ledger/each-time.ts";
 import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
+import { isOfEdit } from "../../../src/domain/periods/open-times/skips.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
 import type { Stored } from "../world/api-server.ts";
 import { besideKey, contentsOf, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
 import { withinBounds } from "./rules/bound.ts";
 import { withEdit } from "./rules/edit.ts";
-import { duePeriods, periodAt } from "./rules/periods.ts";
-import { endOf } from "./rules/tape.ts";
+import { duePeriods, lastPeriod, periodAt } from "./rules/periods.ts";
 import { withSkip } from "./rules/times.ts";
-import { withLostRuns, withUnknownUntil } from "./rules/restore.ts";
+import { withHeldTimes, withLostRuns, withUnknownUntil } from "./rules/restore.ts";
 import type { Sighting, Trace } from "./trace.ts";
 import { datesOfJobs, withWrite, type Observer, type Write } from "./writes.ts";
 
@@ -53,10 +53,10 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
     to !== undefined &&
     (from === to || !cluster.hasLedger(from) || names?.includes(from.split("/")[1]!));
   const [waits] = duePeriods(cluster.withDue(key, before, at));
-  const differs = (until: number): TimeSpan[] => [...before.differs, { from: waits?.from ?? endOf(before.tape), to: until }];
+  const differs = (until: number): TimeSpan[] => [...before.differs, { from: waits?.from ?? lastPeriod(before.tape, at)?.from ?? 0, to: until }];
   if (isSameSource) return waits ? { ...next, differs: differs(at + 1) } : next;
   // Today's edit drops a skip with its time. On a tape, both stay.
-  const tape = (before.ledger.openTimes?.skips ?? []).reduce(
+  const tape = (before.ledger.openTimes?.skips ?? []).filter((skip) => !isOfEdit(skip)).reduce(
     (one, { tick }) => {
       const period = periodAt(one, tick);
       return period?.to === tick ? withSkip(one, period) : one;
@@ -150,8 +150,7 @@ export function createShadow(trace: Trace, observer: Observer) {
     const until = isDeclared ? declaredAt() : isFirst && !isWhole ? created : isGap ? at : undefined;
     if (until === undefined) return known;
     const rerun = [...waitingIn(known), ...(known.ledger.retries ?? []).map(spanOf)];
-    const held = { ...known, tape: withUnknownUntil(withLostRuns(known.tape, rerun), until) };
-    return { ...held, tape: cluster.withDue(key, held, until) };
+    return { ...known, tape: withUnknownUntil(withLostRuns(known.tape, rerun), until, !isAhead) };
   }
 
   function ledgerStored(object: Stored, at: number, isNew: boolean): void {
@@ -170,7 +169,9 @@ export function createShadow(trace: Trace, observer: Observer) {
     const write = { key, at, ledger, owner, dates, before: stored?.ledger };
     let version = stored!;
     if (!isSame) {
-      const base = baseOf(write, object, stored);
+      const found = baseOf(write, object, stored);
+      const { source } = cluster.sourceOf(key, found, at) ?? {};
+      const base = source ? { ...found, tape: withHeldTimes(found.tape, source) } : found;
       const next = withWrite(cluster, base, write, observer, (one) => withSchedule(cluster, one, write));
       version = { ...next, ledger, tape: withinBounds(next.tape) };
     }

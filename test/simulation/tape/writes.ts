@@ -18,6 +18,7 @@ import { findRequest, isOpenRequest, requestsIn } from "../../../src/domain/ledg
 import { newIn } from "../../../src/domain/ledger/results.ts";
 import { isOfTrigger } from "../../../src/domain/ledger/retries.ts";
 import { isExternal, kindOfRun } from "../../../src/domain/ledger/run-kind.ts";
+import { SECOND_RUN } from "../../../src/domain/periods/open-times/skips.ts";
 import { isManual } from "../../../src/domain/schedule/spec.ts";
 import { localDate, runsAtMostDaily } from "../../../src/domain/schedule/units.ts";
 import { atWork, type Cluster, type Version } from "./cluster.ts";
@@ -159,7 +160,7 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     } else if (isLostInRestore(reason) && ledger.restore) {
       // The tape has its own rule for these.
       cutUpTo(result.tick);
-    } else if (reason !== Reason.ScheduleChanged) bookMissed(result);
+    } else if (reason !== Reason.ScheduleChanged && result.requested?.note !== SECOND_RUN) bookMissed(result);
   }
 
   function accept(request: RunRequest): void {

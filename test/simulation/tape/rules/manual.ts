@@ -18,9 +18,10 @@ export function periodsOfDate(tape: Tape, date: string): Period[] {
  * @param isSure it has succeeded. Otherwise it may have finished
  */
 export function withToldRun(tape: Tape, work: TimeSpan | string, isSure: boolean): Tape {
-  const spans = typeof work === "string" ? periodsOfDate(tape, work) : [work];
+  const periods = typeof work === "string" ? periodsOfDate(tape, work) : [];
+  const spans = typeof work === "string" ? periods : [work];
   const next = spans.reduce((one, span) => record(one, span, isSure ? "Told" : "Clock"), tape);
-  const isAhead = typeof work === "string" ? spans.length === 0 : work.to > endOf(tape);
+  const isAhead = typeof work === "string" ? !periods.some(hasOwnRun) : work.to > endOf(tape);
   return isSure && isAhead ? { ...next, ahead: [...(tape.ahead ?? []), work] } : next;
 }
 

@@ -2,18 +2,25 @@
 import { ALL_TIME, type TimeSpan } from "../../../../src/domain/formats/span.ts";
 import { withFact } from "./cell.ts";
 import { record, withChange, type Tape } from "./tape.ts";
+import { withTimes, type Source } from "./times.ts";
 
 /** Runs were at work on these periods, or were asked for, and nothing tells what has become of them. */
 export const withLostRuns = (tape: Tape, spans: readonly TimeSpan[]): Tape =>
   spans.reduce((next, span) => record(next, span, "MayHaveRun"), tape);
 
 /**
- * No record shows what has started until this instant. Each period that needed a run may have had one, and so may each time that gets
- * its cut later, as those of a dependent job whose upstream job is restored after it.
+ * No record shows what has started until this instant, so each period that needed a run may have had one.
+ * @param holdsSkips the tape is from a backup, since which a backfill may have done a skipped period
  */
-export const withUnknownUntil = (tape: Tape, unknownUntil: number): Tape =>
-  withChange({ ...tape, unknownUntil }, ALL_TIME, (one) =>
-    one.cell.lacks === undefined || one.cell.lacks === "Early"
-      ? one
-      : { ...one, cell: withFact(one.cell, "MayHaveRun") },
-  );
+export const withUnknownUntil = (tape: Tape, unknownUntil: number, holdsSkips: boolean): Tape =>
+  withChange({ ...tape, unknownUntil }, ALL_TIME, (one) => {
+    const { lacks = "Early" } = one.cell;
+    const isKnown = lacks === "Early" || (lacks === "Due" && one.isPassedOn && !holdsSkips);
+    return isKnown ? one : { ...one, cell: withFact(one.cell, "MayHaveRun") };
+  });
+
+/** Holds back the times that were due by then. Their source may be restored later: a calendar, or an upstream job. */
+export const withHeldTimes = (tape: Tape, source: Source): Tape =>
+  tape.unknownUntil === undefined
+    ? tape
+    : { ...withTimes(tape, source, tape.unknownUntil), unknownUntil: undefined };
