@@ -31,6 +31,8 @@ export interface Version {
   unstruck: Readonly<Record<string, readonly TimeSpan[]>>;
   /** The hours in which the rule of the tape differs from today's on purpose: around an edit, and in a backfill across one. */
   differs: readonly TimeSpan[];
+  /** What each active manual run does if it reads the clock, by its start. */
+  byClock?: Readonly<Record<number, TimeSpan | undefined>>;
   /** The Jobs whose result a checkpoint has told, and which a restore has brought back. */
   ended?: readonly string[];
 }

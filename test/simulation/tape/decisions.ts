@@ -44,7 +44,7 @@ export function createComparison() {
           tell(write, version, span, "scheduled runs", isRight ? undefined : isDue ? "hours" : "not due");
         } else if (kind === "backfill") {
           const request = findRequest(ledger, id);
-          const why = request?.kind === "Retry" && request.source !== "Upstream" ? periodsIn(tape, span).map(({ cell }) => whyNoRetry(cell, request.unfinished)).find(Boolean) : undefined;
+          const why = request?.kind === "Retry" && request.source !== "Upstream" ? periodsIn(tape, span).map(({ cell }) => whyNoRetry(cell, request.unfinished)).find((one) => one && (one !== "Due" || span.to > ledger.lastTick)) : undefined;
           tell(write, version, span, "requested runs", without(span, unstruck[id] ?? []).length > 0 ? "struck" : why);
         }
       },

@@ -23,7 +23,7 @@ import { isManual } from "../../../src/domain/schedule/spec.ts";
 import { localDate, runsAtMostDaily } from "../../../src/domain/schedule/units.ts";
 import { atWork, type Cluster, type Version } from "./cluster.ts";
 import type { Fact } from "./rules/cell.ts";
-import { periodsOfDate, withClockRun, withToldRun } from "./rules/manual.ts";
+import { periodsOfDate, withToldRun, workByClock } from "./rules/manual.ts";
 import { restsOn } from "./rules/needs.ts";
 import { duePeriods, periodAt, periodsIn, spanOfRun } from "./rules/periods.ts";
 import { accepted, runsOfRange, struck } from "./rules/requests.ts";
@@ -118,7 +118,16 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     const told = result.requested?.date ?? (isDated ? dates.get(result.job ?? "") : undefined);
     const date = told?.includes("T") && schedule && !told.includes("/") ? localDate(schedule, Date.parse(told)) : told;
     if (date !== undefined) set(withToldRun(version.tape, parseInterval(date) ?? date, result.outcome === "Succeeded"));
-    else if (!namesPeriod(spec)) set(withClockRun(version.tape, result.tick));
+    else if (!namesPeriod(spec)) {
+      const span = version.byClock?.[result.tick] ?? workByClock(version.tape, result.tick);
+      if (span) book(span, "Clock");
+    }
+  }
+
+  function startManual({ tick }: { tick: number }): void {
+    if (version.byClock?.[tick]) return;
+    set(cluster.withDue(key, version, at));
+    version = { ...version, byClock: { ...version.byClock, [tick]: workByClock(version.tape, tick) } };
   }
 
   /** The times that were missed together are the newest due ones that no run has. */
@@ -128,10 +137,9 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     observer.missed(write, version, result);
     const busy = atWork(ledger);
     const due = duePeriods(version.tape).filter((one) => one.to <= last.to && !busy.some((span) => overlaps(span, one)));
-    const spans = [...due.slice(-count).map((one) => spanOfRun(version.tape, one)), last];
-    for (const span of spans)
-      if (passesPeriodOn(result)) set(withSkip(version.tape, span));
-      else book(span, factOf(owner, result), { token: ledger.token, endedAt: tick });
+    if (passesPeriodOn(result)) return set(withSkip(version.tape, periodAt(version.tape, last.to) ?? last));
+    for (const span of [...due.slice(-count).map((one) => spanOfRun(version.tape, one)), last])
+      book(span, factOf(owner, result), { token: ledger.token, endedAt: tick });
   }
 
   function bookResult(result: PastRun): void {
@@ -207,14 +215,16 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
   }
 
   function claim(run: Run): void {
-    if (isOfTrigger(run.manual) && !isManual(owner.spec)) return;
+    if (isOfTrigger(run.manual) && !isManual(owner.spec)) return startManual(run);
     const span = place(run, run.jobName);
     observer.claimed(write, version, run, span);
+    if (!run.manual && periodsIn(version.tape, span).some(({ cell }) => cell.maybe === "Run"))
+      version = { ...version, differs: [...version.differs, span] };
     const own = periodAt(version.tape, span.to);
     if (own?.isPassedOn && own.to === span.to) set(withOwnRun(version.tape, own));
   }
 
-  return { bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };
+  return { startManual, bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };
 }
 
 /** @param edited gives a version the schedule that the ledger has now */
@@ -230,6 +240,7 @@ export function withWrite(
   step.change(edited);
   const former = before?.owner === ledger.owner ? before : base.ledger;
   for (const result of newIn(former.past, ledger.past)) step.bookResult(result);
+  for (const job of ledger.externalJobs ?? []) if (!job.ended) step.startManual(job);
   const known = (id: string): boolean => id in base.unstruck;
   for (const request of requestsIn(ledger)) if (!known(request.id)) step.accept(request);
   for (const run of ledger.runs)

@@ -58,7 +58,7 @@ export function withFact(cell: Cell, fact: Fact): Cell {
       if (isRepeat) return { ...cell, done: 2 };
       return maybe === "Run" ? present({ done: 1, maybe, lacks }) : { ...cell, maybe: fact };
     case "Clock":
-      return done > 0 || maybe || word ? cell : { ...cell, maybe: fact };
+      return done > 0 || maybe ? cell : { ...cell, maybe: fact };
     case "Confirmed":
       return { done: 1, word: fact };
     case "Skipped":

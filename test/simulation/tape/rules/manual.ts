@@ -1,6 +1,7 @@
 /** What a trigger, or a Job that a person has created, may have done of the periods. Pure. */
 import type { TimeSpan } from "../../../../src/domain/formats/span.ts";
-import { hasOwnRun, lastPeriod, periodsIn, spanOfRun, type Period } from "./periods.ts";
+import { hasOwnRun, lastPeriod, periodAt, periodsIn, spanOfRun, type Period } from "./periods.ts";
+import { beatsOf } from "./rhythm.ts";
 import { endOf, record, type Tape } from "./tape.ts";
 
 const DAY_MS = 86_400_000;
@@ -25,8 +26,16 @@ export function withToldRun(tape: Tape, work: TimeSpan | string, isSure: boolean
   return isSure && isAhead ? { ...next, ahead: [...(tape.ahead ?? []), work] } : next;
 }
 
-/** A program that is told nothing reads the clock. Started on Saturday at 09:00, it bills the same day as at 02:00. */
-export function withClockRun(tape: Tape, startedAt: number): Tape {
-  const period = lastPeriod(tape, startedAt, () => true);
-  return period === undefined ? tape : record(tape, spanOfRun(tape, period), "Clock");
+/**
+ * What a program does that is told nothing, and reads the clock. Started on Saturday at 09:00, it bills the same day as at 02:00. It counts
+ * back by its schedule, so after an edit from daily to weekly it has the hours of several periods. Ask at the start of the run, because
+ * an edit at 09:01 may add a cut at 08:00.
+ */
+export function workByClock(tape: Tape, startedAt: number): TimeSpan | undefined {
+  const period = lastPeriod(tape, startedAt, ({ isPart }) => !isPart);
+  if (period === undefined) return undefined;
+  const counted = beatsOf(period.rhythm).lastIn(0, period.to - 1) ?? period.from;
+  const first = periodAt(tape, counted + 1) ?? period;
+  const from = Math.min(spanOfRun(tape, period).from, first.from > -Infinity ? first.from : first.to);
+  return { from, to: period.to };
 }

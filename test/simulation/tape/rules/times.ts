@@ -46,8 +46,8 @@ export function withCuts(tape: Tape, times: Iterable<Time>): Tape {
     // A program that goes by its date has nothing to do for a second time of that date, so any run of it is a repetition.
     const hasNoWork = tape.isByDate && isPassedOn && date <= (served ?? "");
     if (!isPassedOn) served = date;
-    // No run is lost of a time that an edit or the upstream job has surely skipped.
-    const isLeftOut = isPassedOn && time.cell?.maybe === undefined;
+    // No dependent job has run a time that its upstream job has surely skipped.
+    const isLeftOut = time.isPassedOn && time.cell?.maybe === undefined;
     const isHeld = to <= (tape.unknownUntil ?? 0) && !isLeftOut;
     stretches.push({
       to,
