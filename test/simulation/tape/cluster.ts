@@ -106,6 +106,12 @@ export function createCluster() {
     return next === undefined || seen.includes(next) ? key : originOf(next, [...seen, key]);
   }
 
+  /** The present schedule of the job that this one has its times from, or its own. */
+  function timesOf(key: string, own = versions.get(key)): Schedule | undefined {
+    const version = own && sourceKey(key, own.schedule) ? versions.get(originOf(key)) : own;
+    return version && scheduleOf(version.schedule, version.seed);
+  }
+
   /** Where the next times of this version come from, and up to which one they are due. */
   function sourceOf(key: string, { schedule, seed, ledger }: Version, now: number, seen: string[] = []) {
     const old = sourceKey(key, schedule);
@@ -166,6 +172,7 @@ export function createCluster() {
     scheduleOf,
     sourceKey,
     originOf,
+    timesOf,
     sourceOf,
     withDue,
     tapeAt,

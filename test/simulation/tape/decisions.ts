@@ -6,7 +6,7 @@ import { findRequest } from "../../../src/domain/ledger/request-queue.ts";
 import { spanText } from "../quarter/books/entries.ts";
 import type { Cluster, Version } from "./cluster.ts";
 import { stateOf, whyNoRetry } from "./rules/cell.ts";
-import { progressOf } from "./rules/needs.ts";
+import { obstacleOf } from "./dependents.ts";
 import { periodAt, periodsIn, spanOfRun } from "./rules/periods.ts";
 import { runsOfRange } from "./rules/requests.ts";
 import type { Observer, Write } from "./writes.ts";
@@ -22,8 +22,7 @@ export function createComparison() {
   }
 
   function observerOf(cluster: () => Cluster): Observer {
-    const obstacleOf = ({ key, at }: Write, span: TimeSpan, request?: string) =>
-      cluster().upstreamsOf(key, at, request).map((one) => progressOf(one, span).is).filter((is) => is !== "succeeded").toSorted((a, b) => Number(a === "pending") - Number(b === "pending"))[0];
+    const obstacleAt = ({ key, at }: Write, span: TimeSpan, request?: string) => obstacleOf(cluster(), key, at, span, request);
 
     /** @param other what the tape says, if that is not what the operator has done */
     function tell({ key, at }: Write, version: Version, span: TimeSpan, what: string, other: string | undefined): void {
@@ -37,7 +36,7 @@ export function createComparison() {
         const { tape, unstruck } = version;
         const period = periodAt(tape, span.to);
         const { kind, id = "" } = run.manual ?? {};
-        if (owner.spec.after && kind !== "retry") tell(write, version, span, "starts of dependent jobs", obstacleOf(write, span, id));
+        if (owner.spec.after && kind !== "retry") tell(write, version, span, "starts of dependent jobs", obstacleAt(write, span, id));
         if (kind === undefined) {
           const isDue = period?.cell.lacks === "Due" && !period.isPassedOn && period.to === span.to;
           const isRight = isDue && (tape.isByDate || isSame(spanOfRun(tape, period), span));
@@ -52,7 +51,7 @@ export function createComparison() {
         if (reason !== Reason.UpstreamFailed && reason !== Reason.UpstreamSkipped) return;
         const period = periodAt(version.tape, tick);
         const span = period ? spanOfRun(version.tape, period) : spanOf({ tick, previous });
-        const is = obstacleOf(write, span) ?? "ready";
+        const is = obstacleAt(write, span) ?? "ready";
         tell(write, version, span, "misses of dependent jobs", is === "ready" || is === "pending" ? is : undefined);
       },
       accepted({ key, at }, _, { kind }, hasSamePeriods) {
@@ -63,7 +62,7 @@ export function createComparison() {
         for (const span of spans) {
           const cells = periodsIn(version.tape, span).map(({ cell }) => cell).toArray();
           const isRefused = kind === "Retry" && source !== "Upstream" && cells.some((cell) => whyNoRetry(cell));
-          const isLeft = isRefused || cells.some(({ lacks }) => lacks === "Due") || obstacleOf(write, span, id) !== undefined;
+          const isLeft = isRefused || cells.some(({ lacks }) => lacks === "Due") || obstacleAt(write, span, id) !== undefined;
           tell(write, version, span, "times that a request passes", isLeft ? undefined : "would run");
         }
       },

@@ -8,19 +8,21 @@ import { parseMark } from "../../../src/domain/formats/mark-json.ts";
 import type { Mark } from "../../../src/domain/formats/mark.ts";
 import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { namesDate, unitOfWork } from "../../../src/domain/ledger/each-time.ts";
-import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
+import { hasUnsettled, ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
 import { isOfEdit } from "../../../src/domain/periods/open-times/skips.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
 import type { Stored } from "../world/api-server.ts";
 import { besideKey, contentsOf, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
 import { withinBounds } from "./rules/bound.ts";
-import { withEdit } from "./rules/edit.ts";
+import { withEdit, type Edit } from "./rules/edit.ts";
 import { duePeriods, lastPeriod, periodAt } from "./rules/periods.ts";
 import { withSkip } from "./rules/times.ts";
 import { withHeldTimes, withLostRuns, withUnknownUntil } from "./rules/restore.ts";
 import type { Sighting, Trace } from "./trace.ts";
 import { datesOfJobs, withWrite, type Observer, type Write } from "./writes.ts";
+
+const CARRIES: Record<string, Edit["carries"]> = { CatchUp: "each", FromNow: "none" };
 
 function ledgerIn(object: Stored): Ledger | undefined {
   try {
@@ -74,7 +76,7 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
   const { spec } = owner;
   const isNeeded = unitOfWork(spec) !== undefined || isNeededAfter(cluster, key);
   const carries =
-    spec.onScheduleChange === "FromNow" ? "none" : isNeeded || spec.cronJobRef ? "all" : "long";
+    CARRIES[spec.onScheduleChange ?? ""] ?? (isNeeded || spec.cronJobRef ? "dates" : "weeks");
   const { created } = before;
   const edit = { old, edited, now: at, created, isNeeded, namesDate: namesDate(spec), carries } as const;
   const isLost = ledger.restore?.at === at || ledger.restore?.at !== before.ledger.restore?.at;
@@ -85,7 +87,7 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
 /** The version of a checkpoint goes on in this ledger, which may have other runs. */
 function fromCheckpoint(newest: Version, { runs }: Ledger, stale?: Version): Version {
   const lost = runsAtWork(newest.ledger).filter(
-    ({ runId, attempts }) => attempts.length > 0 && !runs.some((run) => run.runId === runId),
+    (one) => (one.jobUID ?? hasUnsettled(one)) && !runs.some(({ runId }) => runId === one.runId),
   );
   const ended = (stale?.ledger.runs ?? [])
     .filter(({ runId }) => !runsAtWork(newest.ledger).some((run) => run.runId === runId))
@@ -98,6 +100,8 @@ export function createShadow(trace: Trace, observer: Observer) {
   const { declaredAt } = cluster;
   const dates = datesOfJobs(trace);
   const byContents = new Map<string, Version>();
+  /** By the uid of its job. */
+  const newestOf = new Map<string, Version>();
   const byPosition = new Map<string, Version>();
   const checkpoints = new Map<string, Mark>();
   /** The uids of the Ledgers that were created with contents. */
@@ -131,13 +135,14 @@ export function createShadow(trace: Trace, observer: Observer) {
     const isFirst = stored?.ledger.owner !== ledger.owner;
     const isRestored = ledger.restore?.at !== stored?.ledger.restore?.at;
     if (!isFirst && !isRestored) return stored;
-    const { mark, version } = checkpointFor(key, ledger) ?? {};
+    const inRedis = checkpointFor(key, ledger);
+    const newest = newestOf.get(ledger.owner);
+    // Redis may be empty, and a replica that has outlived the restore remembers the checkpoint.
+    const isRemembered = newest && ledger.token >= newest.ledger.token && ledger.lastLaunched === newest.ledger.lastLaunched;
+    const version = isRemembered && newest.ledger.token > (inRedis?.version.ledger.token ?? 0) && !(stored && stored.ledger.token < declaredAt()) ? newest : inRedis?.version;
     const isAhead = version && version !== stored && version.ledger.token >= (stored?.ledger.token ?? 0);
     const created = Date.parse(owner.metadata.creationTimestamp);
-    const remembered = cluster.versions.get(key);
-    const known = isAhead
-      ? fromCheckpoint(version, ledger, stored)
-      : (stored ?? (ledger.past && remembered?.ledger.owner === ledger.owner ? remembered : undefined));
+    const known = isAhead ? fromCheckpoint(version, ledger, stored) : stored && !isFirst ? fromCheckpoint(stored, ledger) : stored;
     if (known === undefined) {
       const tape = { stretches: [], anchor: ticksFrom(ledger) };
       return { ledger, tape, schedule: ledger.schedule, seed: key, created, unstruck: {}, differs: [] };
@@ -146,7 +151,7 @@ export function createShadow(trace: Trace, observer: Observer) {
     const isRenamed = known.seed !== key && ledger.heldBack?.at === known.ledger.heldBack?.at && !ledger.unknownUntil && !ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun");
     const isWhole = isRenamed || (stored && !copies.has(object.metadata.uid)) || endedLedgers.has(`${shortUid(known.ledger.owner)} ${known.ledger.token}`);
     const isDeclared = known.ledger.token < declaredAt();
-    const isGap = !isFirst && mark === undefined;
+    const isGap = !isFirst && version === undefined;
     const until = isDeclared ? declaredAt() : isFirst && !isWhole ? created : isGap ? at : undefined;
     if (until === undefined) return known;
     const rerun = [...waitingIn(known), ...(known.ledger.retries ?? []).map(spanOf)];
@@ -164,19 +169,22 @@ export function createShadow(trace: Trace, observer: Observer) {
     }
     const living = cluster.ownerOf(key);
     if (living?.metadata.uid === ledger.owner) owners.set(ledger.owner, living);
-    const owner = owners.get(ledger.owner) ?? owners.get(stored?.ledger.owner ?? "")!;
+    const owner = owners.get(ledger.owner) ?? owners.get(stored?.ledger.owner ?? "") ?? living;
     const isSame = old !== undefined && contentsOf(old) === contentsOf(object);
+    if (owner === undefined) return;
     const write = { key, at, ledger, owner, dates, before: stored?.ledger };
     let version = stored!;
     if (!isSame) {
       const found = baseOf(write, object, stored);
       const { source } = cluster.sourceOf(key, found, at) ?? {};
-      const base = source ? { ...found, tape: withHeldTimes(found.tape, source) } : found;
+      const times = cluster.timesOf(key, found);
+      const base = source && times ? { ...found, tape: withHeldTimes(found.tape, source, times.unmovedAt) } : found;
       const next = withWrite(cluster, base, write, observer, (one) => withSchedule(cluster, one, write));
       version = { ...next, ledger, tape: withinBounds(next.tape) };
     }
     cluster.versions.set(key, version);
     byContents.set(contentsOf(object), version);
+    newestOf.set(ledger.owner, version);
     byPosition.set(`${shortUid(ledger.owner)} ${ledger.token} ${object.metadata.generation}`, version);
   }
 

@@ -14,6 +14,7 @@ import { overlaps, parseInterval, spanOf, spanOfEqual, without, type TimeSpan } 
 import { mayHaveSucceeded } from "../../../src/domain/history/outcome.ts";
 import { namesDate, namesOnlyDate, namesPeriod } from "../../../src/domain/ledger/each-time.ts";
 import { endOf as endOfRun, hasStarted, isLostInRestore, isOfUnknownWork, isResolution, passesPeriodOn } from "../../../src/domain/ledger/lines.ts";
+import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { findRequest, isOpenRequest, requestsIn } from "../../../src/domain/ledger/request-queue.ts";
 import { newIn } from "../../../src/domain/ledger/results.ts";
 import { isOfTrigger } from "../../../src/domain/ledger/retries.ts";
@@ -72,10 +73,7 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
   const { key, at, owner, ledger, dates } = write;
   let version = { ...start, tape: { ...start.tape, isByDate: namesOnlyDate(owner.spec) } as Tape };
   const set = (tape: Tape): void => void (version = { ...version, tape });
-  function presentSchedule() {
-    const origin = cluster.sourceKey(key, version.schedule) ? cluster.versions.get(cluster.originOf(key)) : version;
-    return origin && cluster.scheduleOf(origin.schedule, origin.seed);
-  }
+  const presentSchedule = () => cluster.timesOf(key, version);
 
   function cutUpTo(tick: number): void {
     const { source } = cluster.sourceOf(key, version, at) ?? {};
@@ -105,7 +103,9 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
   }
 
   function book(span: TimeSpan, fact: Fact, stamp?: Stamp): void {
-    const isNewer = (id: string): boolean => (stamp?.token ?? Infinity) > (findRequest(ledger, id)?.token ?? 0);
+    const isNewer = (id: string): boolean => {
+ const { token, acceptedToken = token ?? 0 } = findRequest(ledger, id) ?? {};
+ return (stamp?.token ?? Infinity) > (token ?? acceptedToken); };
     const entries = Object.entries(version.unstruck).map(([id, left]) => [id, isNewer(id) ? struck(left, span, fact) : left]);
     version = { ...version, tape: record(version.tape, span, fact, stamp), unstruck: Object.fromEntries(entries) as Version["unstruck"] };
   }
@@ -138,7 +138,7 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     const busy = atWork(ledger);
     const due = duePeriods(version.tape).filter((one) => one.to <= last.to && !busy.some((span) => overlaps(span, one)));
     if (passesPeriodOn(result)) return set(withSkip(version.tape, periodAt(version.tape, last.to) ?? last));
-    for (const span of [...due.slice(-count).map((one) => spanOfRun(version.tape, one)), last])
+    for (const span of [...due.filter(({ to }, index) => index >= due.length - count || to > (result.spanFrom ?? Infinity)).map((one) => spanOfRun(version.tape, one)), last])
       book(span, factOf(owner, result), { token: ledger.token, endedAt: tick });
   }
 
@@ -166,8 +166,10 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
       if (namesOnlyDate(owner.spec) && own && span.from < own.from) book({ from: span.from, to: own.from }, "Unfinished");
       book(span, factOf(owner, result), stamp);
     } else if (isLostInRestore(reason) && ledger.restore) {
-      // The tape has its own rule for these.
+      // The tape has its own rule for these, except for a claim whose POST may have arrived.
       cutUpTo(result.tick);
+      const claim = write.before?.runs.find(({ tick, manual }) => tick === result.tick && !manual);
+      if (claim && !ledger.runs.some(({ runId, ended }) => runId === claim.runId && !ended) && periodAt(version.tape, claim.tick)?.cell.lacks === "Due") book(place(claim), "MayHaveRun");
     } else if (reason !== Reason.ScheduleChanged && result.requested?.note !== SECOND_RUN) bookMissed(result);
   }
 
@@ -224,7 +226,21 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     if (own?.isPassedOn && own.to === span.to) set(withOwnRun(version.tape, own));
   }
 
-  return { startManual, bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };
+  /** The operator moves its place in the schedule without a result: to moved times that were due, and past the runs of a CronJob. */
+  function followAnchor(former: Ledger): void {
+    const { anchor, carried = [] } = ledger;
+    if (anchor < former.anchor && ledger.schedule === former.schedule) set({ ...version.tape, anchor: Math.min(anchor, version.tape.anchor) });
+    const hasCronJob = owner.spec.cronJobRef ?? cluster.find("cronjobs", key);
+    const lastTick = ledger.schedule === former.schedule ? ticksFrom(ledger) : ledger.lastTick;
+    if (!hasCronJob || lastTick <= ticksFrom(former)) return;
+    cutUpTo(lastTick);
+    const isOurs = (period: TimeSpan): boolean =>
+      carried.includes(period.to) || [...atWork(ledger), ...version.differs].some((span) => overlaps(span, period));
+    for (const period of duePeriods(version.tape))
+      if (period.to <= lastTick && !isOurs(period)) book(period, "MayHaveRun");
+  }
+
+  return { followAnchor, startManual, bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };
 }
 
 /** @param edited gives a version the schedule that the ledger has now */
@@ -245,6 +261,7 @@ export function withWrite(
   for (const request of requestsIn(ledger)) if (!known(request.id)) step.accept(request);
   for (const run of ledger.runs)
     if (!run.formerOwner && !former.runs.some(({ runId }) => runId === run.runId)) step.claim(run);
+  step.followAnchor(former);
   for (const request of requestsIn(ledger)) step.progress(request);
   return step.change((one) => one);
 }

@@ -24,15 +24,15 @@ export interface Edit {
   /** Each time has work of its own, here or in a job that gets its times from this one. */
   isNeeded: boolean;
   namesDate: boolean;
-  /** Which dropped units get their run at once: `all`, the `long` ones from a week up, or `none`. */
-  carries: "all" | "long" | "none";
+  /** Which past times of the new schedule run: `each`, those of dropped `dates`, those of dropped `weeks` and longer units, or `none`. */
+  carries: "each" | "dates" | "weeks" | "none";
 }
 
 /** @param before has each time of the old schedule that is due */
 export function withEdit(before: Tape, edit: Edit): Tape {
   const { old, edited, now } = edit;
   const keepsBeat = edited.intervalSeconds !== null && edited.intervalSeconds === old.intervalSeconds;
-  const anchor = keepsBeat ? before.anchor : edited.unmovedAt(now);
+  const anchor = keepsBeat || edit.carries === "each" ? before.anchor : edited.unmovedAt(now);
   const tape = { ...before, anchor, seconds: undefined };
   const single = unitOf([old, edited], anchor);
   const unit = single ?? (edit.namesDate && edited.intervalSeconds === null ? DATE : undefined);
@@ -41,7 +41,7 @@ export function withEdit(before: Tape, edit: Edit): Tape {
     .flat()
     .map((one) => droppedTimes(before, edit, one, anchor))
     .findLast((times) => times.length > 0);
-  const isCarried = edit.carries === "all" || (edit.carries === "long" && unit !== DATE);
+  const isCarried = edit.carries === "dates" || (edit.carries === "weeks" && unit !== DATE);
   const cured = withCuts(tape, isCarried ? (dropped ?? []) : []);
   return single && edit.isNeeded ? { ...cured, seconds: secondTimes(cured, edit, single) } : cured;
 }

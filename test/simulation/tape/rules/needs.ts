@@ -22,6 +22,13 @@ export interface Progress {
   endedAt: number;
 }
 
+export interface TriggeredRun {
+  tick: number;
+  /** Infinity while it has no result. */
+  endedAt: number;
+  hasFailed: boolean;
+}
+
 function standingOf({ busy, unrepeated, needs }: Upstream, period: Period): Progress["is"] {
   const { cell, isPassedOn } = period;
   if (busy.some((span) => overlaps(span, period) && (!isPassedOn || span.to === period.to)))
@@ -75,6 +82,19 @@ const isRequired = ({ needs, unrepeated }: Upstream, period: Period): boolean =>
   needs === "All"
     ? hasOwnRun(period) && period.cell.word !== "Skipped"
     : unrepeated.some((span) => overlaps(span, period));
+
+/** The runs of a job without a schedule, which after/rounds.ts pairs with those of another one. */
+export const triggeredRuns = (upstream: Upstream, since: number): TriggeredRun[] =>
+  periodsIn(upstream.tape, { from: since - 1, to: Infinity })
+    .filter(hasOwnRun)
+    .map((period) => progressAt(upstream, period))
+    .filter(({ is }) => is !== "skipped")
+    .map(({ is, time, endedAt }) => ({
+      tick: time,
+      endedAt: is === "pending" ? Infinity : endedAt,
+      hasFailed: is === "failed",
+    }))
+    .toArray();
 
 /** Whether the run has used one of these periods. If a request replaces such a result and leaves the run out, that run is outdated. */
 export function restsOn({ tape, needs }: Upstream, run: TimeSpan, spans: readonly TimeSpan[]): boolean {

@@ -1,8 +1,9 @@
-/** Books the result that a step hands in. No earlier result is read. Pure. */
+/** What the result that a step hands in says of its period. Pure. */
 import { Reason } from "../../../../src/api/reasons.ts";
 import type { LockedCronJob } from "../../../../src/api/types.ts";
 import type { PastRun } from "../../../../src/domain/formats/past-run.ts";
 import { isPassedOver, stateOfLine } from "../../../../src/domain/history/outcome.ts";
+import { hasStarted } from "../../../../src/domain/ledger/lines.ts";
 import { kindOfMiss } from "../../../../src/domain/ledger/misses.ts";
 import { needsEachTime } from "../../../../src/domain/ledger/open-times.ts";
 import type { Fact } from "./cell.ts";
@@ -20,7 +21,9 @@ export function factOf(owner: LockedCronJob, result: PastRun): Fact {
       return result.reason === Reason.GivenUp ? state : "LeftOut";
     case "LeftOut":
     case "PassedOn":
-      return isOpen && isPassedOver(result) ? "Missed" : "LeftOut";
+      if (!isOpen || !isPassedOver(result)) return "LeftOut";
+      // Nobody has looked at the pods of a replaced run.
+      return hasStarted(result) ? "MayHaveRun" : "Missed";
     case "Missed":
       return !isOpen && kindOfMiss(result, owner.spec) === "tolerated" ? "Late" : state;
     case "Confirmed":
