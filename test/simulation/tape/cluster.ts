@@ -113,7 +113,12 @@ export function createCluster() {
   }
 
   /** Where the next times of this version come from, and up to which one they are due. */
-  function sourceOf(key: string, { schedule, seed, ledger }: Version, now: number, seen: string[] = []) {
+  function sourceOf(
+    key: string,
+    { schedule, seed, ledger }: Version,
+    now: number,
+    seen: string[] = [],
+  ) {
     const old = sourceKey(key, schedule);
     const upstream = old && !hasLedger(old) ? (sourceKey(key, ledger.schedule) ?? old) : old;
     if (upstream === undefined) {
@@ -149,12 +154,20 @@ export function createCluster() {
     });
   }
 
-  function differsAt(key: string, span: TimeSpan, own = versions.get(key), seen: string[] = []): boolean {
+  function differsAt(
+    key: string,
+    span: TimeSpan,
+    own = versions.get(key),
+    seen: string[] = [],
+  ): boolean {
     if (own?.differs.some((one) => overlaps(one, span))) return true;
     const before = (ownerOf(key)?.spec.after ?? []).map(({ name }) => besideKey(key, name));
     return before.some((other) => {
       const latest = lastPeriod(versions.get(other)?.tape ?? NO_TAPE, span.to);
-      const needed = originOf(other) === originOf(key) ? span : { ...span, from: Math.min(span.from, latest?.from ?? Infinity) };
+      const needed =
+        originOf(other) === originOf(key)
+          ? span
+          : { ...span, from: Math.min(span.from, latest?.from ?? Infinity) };
       return !seen.includes(other) && differsAt(other, needed, undefined, [...seen, key]);
     });
   }

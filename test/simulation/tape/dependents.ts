@@ -14,16 +14,30 @@ function asResults(upstream: Upstream, since: number): Results {
   const runs = triggeredRuns(upstream, since);
   const lines = runs
     .filter(({ endedAt }) => endedAt < Infinity)
-    .map(({ tick, endedAt, hasFailed }) => [tick, { tick, startedAt: endedAt, reason: "", outcome: hasFailed ? "Failed" : "Succeeded" }] as const);
-  const next = (after: number): number | null => runs.find(({ tick }) => tick > after)?.tick ?? null;
+    .map(
+      ({ tick, endedAt, hasFailed }) =>
+        [
+          tick,
+          { tick, startedAt: endedAt, reason: "", outcome: hasFailed ? "Failed" : "Succeeded" },
+        ] as const,
+    );
+  const next = (after: number): number | null =>
+    runs.find(({ tick }) => tick > after)?.tick ?? null;
   return { times: { next }, lines: new Map(lines) } as unknown as Results;
 }
 
 /** What is in the way; undefined if nothing is. An answer that ends the wait comes first. */
-export function obstacleOf(cluster: Cluster, key: string, at: number, run: TimeSpan, request?: string): Progress["is"] | undefined {
+export function obstacleOf(
+  cluster: Cluster,
+  key: string,
+  at: number,
+  run: TimeSpan,
+  request?: string,
+): Progress["is"] | undefined {
   const { spec, metadata } = cluster.ownerOf(key) ?? {};
   const upstreams = cluster.upstreamsOf(key, at, request);
-  const isTriggered = (job: string): boolean => isManual(cluster.ownerOf(cluster.originOf(job))?.spec ?? {});
+  const isTriggered = (job: string): boolean =>
+    isManual(cluster.ownerOf(cluster.originOf(job))?.spec ?? {});
   const timesOf = (job: string): Schedule => cluster.timesOf(job) ?? NO_TIMES;
   const answers = upstreams.map((upstream, index): Progress["is"] => {
     if (upstream.needs === "SameTime") return progressOf(upstream, run).is;
@@ -31,12 +45,21 @@ export function obstacleOf(cluster: Cluster, key: string, at: number, run: TimeS
       const created = Date.parse(metadata!.creationTimestamp);
       const since = run.to < created ? 0 : created;
       const waitMs = 1000 * (spec!.after![index]!.waitSeconds ?? DEFAULT_WAIT_SECONDS);
-      const partner = pairRounds(asResults(upstreams[0]!, since), asResults(upstream, since), { since, waitMs }).get(run.to);
-      if (partner?.time === undefined) return at < (partner?.until ?? Infinity) ? "pending" : "absent";
+      const partner = pairRounds(asResults(upstreams[0]!, since), asResults(upstream, since), {
+        since,
+        waitMs,
+      }).get(run.to);
+      if (partner?.time === undefined)
+        return at < (partner?.until ?? Infinity) ? "pending" : "absent";
       return progressOf({ ...upstream, needs: "SameTime" }, spanOf({ tick: partner.time })).is;
     }
-    const pair = { follower: timesOf(key), upstream: timesOf(upstream.key), needsAll: upstream.needs === "All" };
-    return progressOf(upstream, { from: neededUpTo(pair, run.from), to: neededUpTo(pair, run.to) }).is;
+    const pair = {
+      follower: timesOf(key),
+      upstream: timesOf(upstream.key),
+      needsAll: upstream.needs === "All",
+    };
+    return progressOf(upstream, { from: neededUpTo(pair, run.from), to: neededUpTo(pair, run.to) })
+      .is;
   });
   const obstacles = answers.filter((is) => is !== "succeeded");
   return obstacles.find((is) => is !== "pending") ?? obstacles[0];

@@ -13,7 +13,15 @@ import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
 import { isOfEdit } from "../../../src/domain/periods/open-times/skips.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
 import type { Stored } from "../world/api-server.ts";
-import { besideKey, contentsOf, createCluster, keyOf, waitingIn, type Cluster, type Version } from "./cluster.ts";
+import {
+  besideKey,
+  contentsOf,
+  createCluster,
+  keyOf,
+  waitingIn,
+  type Cluster,
+  type Version,
+} from "./cluster.ts";
 import { withinBounds } from "./rules/bound.ts";
 import { withEdit, type Edit } from "./rules/edit.ts";
 import { duePeriods, lastPeriod, periodAt } from "./rules/periods.ts";
@@ -41,7 +49,11 @@ const isNeededAfter = (cluster: Cluster, key: string): boolean =>
   });
 
 /** The version with the schedule that the ledger has now. */
-function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owner }: Write): Version {
+function withSchedule(
+  cluster: Cluster,
+  before: Version,
+  { key, at, ledger, owner }: Write,
+): Version {
   const { schedule } = ledger;
   if (schedule === before.schedule && key === before.seed) return before;
   const next = { ...before, schedule, seed: key };
@@ -55,21 +67,28 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
     to !== undefined &&
     (from === to || !cluster.hasLedger(from) || names?.includes(from.split("/")[1]!));
   const [waits] = duePeriods(cluster.withDue(key, before, at));
-  const differs = (until: number): TimeSpan[] => [...before.differs, { from: waits?.from ?? lastPeriod(before.tape, at)?.from ?? 0, to: until }];
+  const differs = (until: number): TimeSpan[] => [
+    ...before.differs,
+    { from: waits?.from ?? lastPeriod(before.tape, at)?.from ?? 0, to: until },
+  ];
   if (isSameSource) return waits ? { ...next, differs: differs(at + 1) } : next;
   // Today's edit drops a skip with its time. On a tape, both stay.
-  const tape = (before.ledger.openTimes?.skips ?? []).filter((skip) => !isOfEdit(skip)).reduce(
-    (one, { tick }) => {
-      const period = periodAt(one, tick);
-      return period?.to === tick ? withSkip(one, period) : one;
-    },
-    cluster.withDue(key, before, at),
-  );
+  const tape = (before.ledger.openTimes?.skips ?? [])
+    .filter((skip) => !isOfEdit(skip))
+    .reduce(
+      (one, { tick }) => {
+        const period = periodAt(one, tick);
+        return period?.to === tick ? withSkip(one, period) : one;
+      },
+      cluster.withDue(key, before, at),
+    );
   const [old, edited] = [
     [from, before],
     [to, next],
   ].map(([source, own]) => {
-    const version = (source ? cluster.versions.get(cluster.originOf(source as string)) : own) as Version;
+    const version = (
+      source ? cluster.versions.get(cluster.originOf(source as string)) : own
+    ) as Version;
     return version && cluster.scheduleOf(version.schedule, version.seed);
   });
   if (!old || !edited) return { ...next, tape: { ...tape, anchor: at } };
@@ -78,10 +97,22 @@ function withSchedule(cluster: Cluster, before: Version, { key, at, ledger, owne
   const carries =
     CARRIES[spec.onScheduleChange ?? ""] ?? (isNeeded || spec.cronJobRef ? "dates" : "weeks");
   const { created } = before;
-  const edit = { old, edited, now: at, created, isNeeded, namesDate: namesDate(spec), carries } as const;
+  const edit = {
+    old,
+    edited,
+    now: at,
+    created,
+    isNeeded,
+    namesDate: namesDate(spec),
+    carries,
+  } as const;
   const isLost = ledger.restore?.at === at || ledger.restore?.at !== before.ledger.restore?.at;
   const until = edited.next(edited.next(at) ?? at) ?? at;
-  return { ...next, tape: withEdit(tape, edit), ...((waits || isLost) && { differs: differs(until) }) };
+  return {
+    ...next,
+    tape: withEdit(tape, edit),
+    ...((waits || isLost) && { differs: differs(until) }),
+  };
 }
 
 /** The version of a checkpoint goes on in this ledger, which may have other runs. */
@@ -113,14 +144,20 @@ export function createShadow(trace: Trace, observer: Observer) {
   /** A replica has seen their deletion. Redis may get that checkpoint a moment after the replica has used it. */
   const endedLedgers = new Set(
     trace.sightings.flatMap((one) => {
-      const mark = one.is === "checkpoint" && one.text?.includes('"endedAt"') && parseMark(one.text);
+      const mark =
+        one.is === "checkpoint" && one.text?.includes('"endedAt"') && parseMark(one.text);
       return mark ? `${mark.owners.at(-1)} ${mark.token}` : [];
     }),
   );
 
-  function checkpointFor(key: string, ledger: Ledger): { mark: Mark; version: Version } | undefined {
+  function checkpointFor(
+    key: string,
+    ledger: Ledger,
+  ): { mark: Mark; version: Version } | undefined {
     const keys = [key, ...(ledger.formerNames ?? []).map((name) => besideKey(key, name))];
-    const [mark] = keys.flatMap((one) => checkpoints.get(one) ?? []).toSorted((a, b) => b.token - a.token);
+    const [mark] = keys
+      .flatMap((one) => checkpoints.get(one) ?? [])
+      .toSorted((a, b) => b.token - a.token);
     // The checkpoint of a ledger that has ended counts as one more write.
     const version =
       mark &&
@@ -138,21 +175,55 @@ export function createShadow(trace: Trace, observer: Observer) {
     const inRedis = checkpointFor(key, ledger);
     const newest = newestOf.get(ledger.owner);
     // Redis may be empty, and a replica that has outlived the restore remembers the checkpoint.
-    const isRemembered = newest && ledger.token >= newest.ledger.token && ledger.lastLaunched === newest.ledger.lastLaunched;
-    const version = isRemembered && newest.ledger.token > (inRedis?.version.ledger.token ?? 0) && !(stored && stored.ledger.token < declaredAt()) ? newest : inRedis?.version;
-    const isAhead = version && version !== stored && version.ledger.token >= (stored?.ledger.token ?? 0);
+    const isRemembered =
+      newest &&
+      ledger.token >= newest.ledger.token &&
+      ledger.lastLaunched === newest.ledger.lastLaunched;
+    const version =
+      isRemembered &&
+      newest.ledger.token > (inRedis?.version.ledger.token ?? 0) &&
+      !(stored && stored.ledger.token < declaredAt())
+        ? newest
+        : inRedis?.version;
+    const isAhead =
+      version && version !== stored && version.ledger.token >= (stored?.ledger.token ?? 0);
     const created = Date.parse(owner.metadata.creationTimestamp);
-    const known = isAhead ? fromCheckpoint(version, ledger, stored) : stored && !isFirst ? fromCheckpoint(stored, ledger) : stored;
+    const known = isAhead
+      ? fromCheckpoint(version, ledger, stored)
+      : stored && !isFirst
+        ? fromCheckpoint(stored, ledger)
+        : stored;
     if (known === undefined) {
       const tape = { stretches: [], anchor: ticksFrom(ledger) };
-      return { ledger, tape, schedule: ledger.schedule, seed: key, created, unstruck: {}, differs: [] };
+      return {
+        ledger,
+        tape,
+        schedule: ledger.schedule,
+        seed: key,
+        created,
+        unstruck: {},
+        differs: [],
+      };
     }
     // The end of a renamed ledger may be only in the memory of the replica.
-    const isRenamed = known.seed !== key && ledger.heldBack?.at === known.ledger.heldBack?.at && !ledger.unknownUntil && !ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun");
-    const isWhole = isRenamed || (stored && !copies.has(object.metadata.uid)) || endedLedgers.has(`${shortUid(known.ledger.owner)} ${known.ledger.token}`);
+    const isRenamed =
+      known.seed !== key &&
+      ledger.heldBack?.at === known.ledger.heldBack?.at &&
+      !ledger.unknownUntil &&
+      !ledger.openTimes?.ranges?.some(({ state }) => state === "MayHaveRun");
+    const isWhole =
+      isRenamed ||
+      (stored && !copies.has(object.metadata.uid)) ||
+      endedLedgers.has(`${shortUid(known.ledger.owner)} ${known.ledger.token}`);
     const isDeclared = known.ledger.token < declaredAt();
     const isGap = !isFirst && version === undefined;
-    const until = isDeclared ? declaredAt() : isFirst && !isWhole ? created : isGap ? at : undefined;
+    const until = isDeclared
+      ? declaredAt()
+      : isFirst && !isWhole
+        ? created
+        : isGap
+          ? at
+          : undefined;
     if (until === undefined) return known;
     const rerun = [...waitingIn(known), ...(known.ledger.retries ?? []).map(spanOf)];
     return { ...known, tape: withUnknownUntil(withLostRuns(known.tape, rerun), until, !isAhead) };
@@ -178,14 +249,22 @@ export function createShadow(trace: Trace, observer: Observer) {
       const found = baseOf(write, object, stored);
       const { source } = cluster.sourceOf(key, found, at) ?? {};
       const times = cluster.timesOf(key, found);
-      const base = source && times ? { ...found, tape: withHeldTimes(found.tape, source, times.unmovedAt) } : found;
-      const next = withWrite(cluster, base, write, observer, (one) => withSchedule(cluster, one, write));
+      const base =
+        source && times
+          ? { ...found, tape: withHeldTimes(found.tape, source, times.unmovedAt) }
+          : found;
+      const next = withWrite(cluster, base, write, observer, (one) =>
+        withSchedule(cluster, one, write),
+      );
       version = { ...next, ledger, tape: withinBounds(next.tape) };
     }
     cluster.versions.set(key, version);
     byContents.set(contentsOf(object), version);
     newestOf.set(ledger.owner, version);
-    byPosition.set(`${shortUid(ledger.owner)} ${ledger.token} ${object.metadata.generation}`, version);
+    byPosition.set(
+      `${shortUid(ledger.owner)} ${ledger.token} ${object.metadata.generation}`,
+      version,
+    );
   }
 
   function see(sighting: Sighting): void {
@@ -202,7 +281,8 @@ export function createShadow(trace: Trace, observer: Observer) {
       }
     } else if (sighting.plural !== "jobs") {
       const { plural, object, at } = sighting;
-      if (plural === "ledgers" && sighting.is === "stored") ledgerStored(object, at, sighting.isNew);
+      if (plural === "ledgers" && sighting.is === "stored")
+        ledgerStored(object, at, sighting.isNew);
       cluster.store(plural, object, sighting.is === "deleted");
     }
   }

@@ -44,7 +44,8 @@ function watch(stage: Stage, site: number, sightings: Sighting[]): void {
     );
     sightings.push({ at: time.now, site, is: "restored", objects });
   };
-  stage.onCheckpoint = (stored) => sightings.push({ at: time.now, site, is: "checkpoint", ...stored });
+  stage.onCheckpoint = (stored) =>
+    sightings.push({ at: time.now, site, is: "checkpoint", ...stored });
 }
 
 /** The result of `play`, with the record of each cluster that it has set up. */

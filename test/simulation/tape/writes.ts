@@ -7,15 +7,36 @@ import { Reason } from "../../../src/api/reasons.ts";
 import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
 import type { PastRun } from "../../../src/domain/formats/past-run.ts";
-import { periodsIn as periodsOfRanges, type RunPeriod } from "../../../src/domain/formats/period-ranges.ts";
+import {
+  periodsIn as periodsOfRanges,
+  type RunPeriod,
+} from "../../../src/domain/formats/period-ranges.ts";
 import type { RunRequest } from "../../../src/domain/formats/request.ts";
 import type { Run } from "../../../src/domain/formats/run.ts";
-import { overlaps, parseInterval, spanOf, spanOfEqual, without, type TimeSpan } from "../../../src/domain/formats/span.ts";
+import {
+  overlaps,
+  parseInterval,
+  spanOf,
+  spanOfEqual,
+  without,
+  type TimeSpan,
+} from "../../../src/domain/formats/span.ts";
 import { mayHaveSucceeded } from "../../../src/domain/history/outcome.ts";
 import { namesDate, namesOnlyDate, namesPeriod } from "../../../src/domain/ledger/each-time.ts";
-import { endOf as endOfRun, hasStarted, isLostInRestore, isOfUnknownWork, isResolution, passesPeriodOn } from "../../../src/domain/ledger/lines.ts";
+import {
+  endOf as endOfRun,
+  hasStarted,
+  isLostInRestore,
+  isOfUnknownWork,
+  isResolution,
+  passesPeriodOn,
+} from "../../../src/domain/ledger/lines.ts";
 import { ticksFrom } from "../../../src/domain/ledger/ledger.ts";
-import { findRequest, isOpenRequest, requestsIn } from "../../../src/domain/ledger/request-queue.ts";
+import {
+  findRequest,
+  isOpenRequest,
+  requestsIn,
+} from "../../../src/domain/ledger/request-queue.ts";
 import { newIn } from "../../../src/domain/ledger/results.ts";
 import { isOfTrigger } from "../../../src/domain/ledger/retries.ts";
 import { isExternal, kindOfRun } from "../../../src/domain/ledger/run-kind.ts";
@@ -55,7 +76,9 @@ export interface Observer {
 }
 
 export function variableOf({ spec }: Job, name: string): string | undefined {
-  const { template } = spec as { template: { spec: { containers: { env?: { name: string; value: string }[] }[] } } };
+  const { template } = spec as {
+    template: { spec: { containers: { env?: { name: string; value: string }[] }[] } };
+  };
   return template.spec.containers[0]?.env?.findLast((one) => one.name === name)?.value;
 }
 
@@ -87,7 +110,10 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     cutUpTo(tick);
     if (namesOnlyDate(owner.spec)) {
       const own = periodAt(version.tape, tick);
-      const isOwn = own?.to === tick && (!own.isPassedOn || own.cell.done === 0) && (dates.get(job) ?? own.date) === own.date;
+      const isOwn =
+        own?.to === tick &&
+        (!own.isPassedOn || own.cell.done === 0) &&
+        (dates.get(job) ?? own.date) === own.date;
       if (!isOwn) set(cluster.withDue(key, version, at));
       const date = dates.get(job) ?? (schedule ? localDate(schedule, tick) : "");
       const same = isOwn ? [own] : periodsOfDate(version.tape, date);
@@ -96,28 +122,47 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     }
     if (tick > endOf(version.tape) && schedule) {
       const isPassedOn = isManual(owner.spec) ? undefined : true;
-      set(withCuts(version.tape, [{ ...spanOf(time), rhythm: rhythmOf(schedule, tick), isPassedOn, isPart: isPassedOn }]));
+      set(
+        withCuts(version.tape, [
+          { ...spanOf(time), rhythm: rhythmOf(schedule, tick), isPassedOn, isPart: isPassedOn },
+        ]),
+      );
     }
     const period = time.previous === undefined ? periodAt(version.tape, tick) : undefined;
-    return period?.to === tick && period.from > -Infinity ? spanOfRun(version.tape, period) : spanOf(time);
+    return period?.to === tick && period.from > -Infinity
+      ? spanOfRun(version.tape, period)
+      : spanOf(time);
   }
 
   function book(span: TimeSpan, fact: Fact, stamp?: Stamp): void {
     const isNewer = (id: string): boolean => {
- const { token, acceptedToken = token ?? 0 } = findRequest(ledger, id) ?? {};
- return (stamp?.token ?? Infinity) > (token ?? acceptedToken); };
-    const entries = Object.entries(version.unstruck).map(([id, left]) => [id, isNewer(id) ? struck(left, span, fact) : left]);
-    version = { ...version, tape: record(version.tape, span, fact, stamp), unstruck: Object.fromEntries(entries) as Version["unstruck"] };
+      const { token, acceptedToken = token ?? 0 } = findRequest(ledger, id) ?? {};
+      return (stamp?.token ?? Infinity) > (token ?? acceptedToken);
+    };
+    const entries = Object.entries(version.unstruck).map(([id, left]) => [
+      id,
+      isNewer(id) ? struck(left, span, fact) : left,
+    ]);
+    version = {
+      ...version,
+      tape: record(version.tape, span, fact, stamp),
+      unstruck: Object.fromEntries(entries) as Version["unstruck"],
+    };
   }
 
   function bookManual(result: PastRun): void {
     if (!mayHaveSucceeded(result) || isOfUnknownWork(result)) return;
     const [schedule, { spec }] = [presentSchedule(), owner];
     set(cluster.withDue(key, version, at));
-    const isDated = !isExternal(result) && namesDate(spec) && schedule && runsAtMostDaily(schedule, result.tick);
+    const isDated =
+      !isExternal(result) && namesDate(spec) && schedule && runsAtMostDaily(schedule, result.tick);
     const told = result.requested?.date ?? (isDated ? dates.get(result.job ?? "") : undefined);
-    const date = told?.includes("T") && schedule && !told.includes("/") ? localDate(schedule, Date.parse(told)) : told;
-    if (date !== undefined) set(withToldRun(version.tape, parseInterval(date) ?? date, result.outcome === "Succeeded"));
+    const date =
+      told?.includes("T") && schedule && !told.includes("/")
+        ? localDate(schedule, Date.parse(told))
+        : told;
+    if (date !== undefined)
+      set(withToldRun(version.tape, parseInterval(date) ?? date, result.outcome === "Succeeded"));
     else if (!namesPeriod(spec)) {
       const span = version.byClock?.[result.tick] ?? workByClock(version.tape, result.tick);
       if (span) book(span, "Clock");
@@ -127,7 +172,10 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
   function startManual({ tick }: { tick: number }): void {
     if (version.byClock?.[tick]) return;
     set(cluster.withDue(key, version, at));
-    version = { ...version, byClock: { ...version.byClock, [tick]: workByClock(version.tape, tick) } };
+    version = {
+      ...version,
+      byClock: { ...version.byClock, [tick]: workByClock(version.tape, tick) },
+    };
   }
 
   /** The times that were missed together are the newest due ones that no run has. */
@@ -136,15 +184,27 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     const last = place(result);
     observer.missed(write, version, result);
     const busy = atWork(ledger);
-    const due = duePeriods(version.tape).filter((one) => one.to <= last.to && !busy.some((span) => overlaps(span, one)));
-    if (passesPeriodOn(result)) return set(withSkip(version.tape, periodAt(version.tape, last.to) ?? last));
-    for (const span of [...due.filter(({ to }, index) => index >= due.length - count || to > (result.spanFrom ?? Infinity)).map((one) => spanOfRun(version.tape, one)), last])
+    const due = duePeriods(version.tape).filter(
+      (one) => one.to <= last.to && !busy.some((span) => overlaps(span, one)),
+    );
+    if (passesPeriodOn(result))
+      return set(withSkip(version.tape, periodAt(version.tape, last.to) ?? last));
+    for (const span of [
+      ...due
+        .filter(
+          ({ to }, index) => index >= due.length - count || to > (result.spanFrom ?? Infinity),
+        )
+        .map((one) => spanOfRun(version.tape, one)),
+      last,
+    ])
       book(span, factOf(owner, result), { token: ledger.token, endedAt: tick });
   }
 
   function bookResult(result: PastRun): void {
     const { job, token = ledger.token, reason, spanFrom } = result;
-    const run = [...(write.before?.runs ?? []), ...start.ledger.runs].find(({ jobName }) => jobName === job);
+    const run = [...(write.before?.runs ?? []), ...start.ledger.runs].find(
+      ({ jobName }) => jobName === job,
+    );
     const stamp = { token, endedAt: endOfRun(result) };
     const isTriggered = kindOfRun(result) === "trigger" || isOfTrigger(run?.manual);
     if (version.ended?.includes(job ?? "") && !isResolution(result)) {
@@ -155,22 +215,29 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
       const isWide = spanFrom !== undefined || (result.count ?? 1) > 1;
       const { from } = isWide ? spanOfEqual({ previous: spanFrom, ...result }) : last;
       book({ from, to: last.to }, factOf(owner, result), stamp);
-    } else if (!hasStarted(result) && job !== undefined) {
-      // A run that a request never starts changes nothing, except before the job's first period.
-      for (const one of periodsIn(version.tape, spanOfEqual(result)))
-        if (one.cell.lacks === "Early" && one.from > -Infinity) book(one, "Missed");
     } else if (hasStarted(result)) {
       const span = place({ previous: run?.previous, ...result }, job);
       // A program that goes by its date leaves a skipped one to the person who has skipped it.
       const own = periodAt(version.tape, span.to);
-      if (namesOnlyDate(owner.spec) && own && span.from < own.from) book({ from: span.from, to: own.from }, "Unfinished");
+      if (namesOnlyDate(owner.spec) && own && span.from < own.from)
+        book({ from: span.from, to: own.from }, "Unfinished");
       book(span, factOf(owner, result), stamp);
     } else if (isLostInRestore(reason) && ledger.restore) {
       // The tape has its own rule for these, except for a claim whose POST may have arrived.
       cutUpTo(result.tick);
       const claim = write.before?.runs.find(({ tick, manual }) => tick === result.tick && !manual);
-      if (claim && !ledger.runs.some(({ runId, ended }) => runId === claim.runId && !ended) && periodAt(version.tape, claim.tick)?.cell.lacks === "Due") book(place(claim), "MayHaveRun");
-    } else if (reason !== Reason.ScheduleChanged && result.requested?.note !== SECOND_RUN) bookMissed(result);
+      if (
+        claim &&
+        !ledger.runs.some(({ runId, ended }) => runId === claim.runId && !ended) &&
+        periodAt(version.tape, claim.tick)?.cell.lacks === "Due"
+      )
+        book(place(claim), "MayHaveRun");
+    } else if (
+      job === undefined &&
+      reason !== Reason.ScheduleChanged &&
+      result.requested?.note !== SECOND_RUN
+    )
+      bookMissed(result);
   }
 
   function accept(request: RunRequest): void {
@@ -182,10 +249,16 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     const asked = periods.map((one) => (one.tick <= at ? place(one) : spanOf(one)));
     const isForeign = ({ from: begin, to }: TimeSpan): boolean => {
       const period = periodAt(known, to);
-      return period?.to !== to || (period.from !== begin && spanOfRun(known, period).from !== begin);
+      return (
+        period?.to !== to || (period.from !== begin && spanOfRun(known, period).from !== begin)
+      );
     };
-    const range = request.kind === "Backfill" ? runsOfRange(known, from, Math.min(at, request.to)) : [];
-    const others = [...asked.filter((one) => one.to <= at && isForeign(one)), ...range.filter((one) => !asked.some(({ to }) => to === one.to))];
+    const range =
+      request.kind === "Backfill" ? runsOfRange(known, from, Math.min(at, request.to)) : [];
+    const others = [
+      ...asked.filter((one) => one.to <= at && isForeign(one)),
+      ...range.filter((one) => !asked.some(({ to }) => to === one.to)),
+    ];
     version = { ...version, differs: [...version.differs, ...others] };
     observer.accepted(write, version, request, others.length === 0);
     const spans = accepted(version.tape, asked, token) ?? [];
@@ -201,7 +274,15 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
     const to = isOpenRequest(request) ? reached : Infinity;
     const left = (version.unstruck[id] ?? [])
       .filter((span) => (old?.reached ?? 0) < span.to && span.to <= to)
-      .filter((span) => !ledger.runs.some(({ manual, tick }) => manual?.id === id && tick === reached && overlaps(span, place({ tick, previous: tick - 1 }))));
+      .filter(
+        (span) =>
+          !ledger.runs.some(
+            ({ manual, tick }) =>
+              manual?.id === id &&
+              tick === reached &&
+              overlaps(span, place({ tick, previous: tick - 1 })),
+          ),
+      );
     if (left.length === 0) return;
     observer.passed(write, version, request, left);
     const reruns = old?.upstream ?? request.upstream;
@@ -211,7 +292,9 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
         without(span, upstream.unrepeated).length === 0 &&
         !upstream.busy.some((one) => overlaps(one, span)) &&
         periodAt(upstream.tape, span.to)?.cell.lacks === undefined;
-      const replaced = periodsOfRanges(asked).map(spanOf).filter((span) => !isKept(span));
+      const replaced = periodsOfRanges(asked)
+        .map(spanOf)
+        .filter((span) => !isKept(span));
       for (const span of left) if (restsOn(upstream, span, replaced)) book(span, "Outdated");
     }
   }
@@ -229,18 +312,28 @@ function createStep(cluster: Cluster, start: Version, write: Write, observer: Ob
   /** The operator moves its place in the schedule without a result: to moved times that were due, and past the runs of a CronJob. */
   function followAnchor(former: Ledger): void {
     const { anchor, carried = [] } = ledger;
-    if (anchor < former.anchor && ledger.schedule === former.schedule) set({ ...version.tape, anchor: Math.min(anchor, version.tape.anchor) });
+    if (anchor < former.anchor && ledger.schedule === former.schedule)
+      set({ ...version.tape, anchor: Math.min(anchor, version.tape.anchor) });
     const hasCronJob = owner.spec.cronJobRef ?? cluster.find("cronjobs", key);
     const lastTick = ledger.schedule === former.schedule ? ticksFrom(ledger) : ledger.lastTick;
     if (!hasCronJob || lastTick <= ticksFrom(former)) return;
     cutUpTo(lastTick);
     const isOurs = (period: TimeSpan): boolean =>
-      carried.includes(period.to) || [...atWork(ledger), ...version.differs].some((span) => overlaps(span, period));
+      carried.includes(period.to) ||
+      [...atWork(ledger), ...version.differs].some((span) => overlaps(span, period));
     for (const period of duePeriods(version.tape))
       if (period.to <= lastTick && !isOurs(period)) book(period, "MayHaveRun");
   }
 
-  return { followAnchor, startManual, bookResult, accept, progress, claim, change: (to: (one: Version) => Version): Version => (version = to(version)) };
+  return {
+    followAnchor,
+    startManual,
+    bookResult,
+    accept,
+    progress,
+    claim,
+    change: (to: (one: Version) => Version): Version => (version = to(version)),
+  };
 }
 
 /** @param edited gives a version the schedule that the ledger has now */

@@ -120,7 +120,9 @@ export function* falseProofsOfDates(books: Books, job: BookedJob): Iterable<Viol
 export const wrongDates = (books: Books): Violation[] =>
   books.jobs
     .filter(({ dates }) => dates !== undefined)
-    .flatMap((job) => [doubles, losses, falseProofsOfDates].flatMap((rule) => [...rule(books, job)]));
+    .flatMap((job) =>
+      [doubles, losses, falseProofsOfDates].flatMap((rule) => [...rule(books, job)]),
+    );
 
 /** The books of the programs that book their periods. */
 export function withoutDatedJobs(books: Books): Books {

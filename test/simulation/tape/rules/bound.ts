@@ -20,7 +20,8 @@ function withoutOldStamps(tape: Tape): Tape {
   const stretches = tape.stretches.map((one) => {
     if (one.stamp === undefined) return one;
     const isNeeded = one.cell.lacks !== undefined || !isBeat(one.rhythm, one.to);
-    if (newestFirst.indexOf(one.stamp.token) < (isNeeded ? NEEDED_STAMPS : NEWEST_STAMPS)) return one;
+    if (newestFirst.indexOf(one.stamp.token) < (isNeeded ? NEEDED_STAMPS : NEWEST_STAMPS))
+      return one;
     forgotten = Math.max(forgotten, one.stamp.token);
     return { ...one, stamp: undefined };
   });

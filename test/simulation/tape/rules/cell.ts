@@ -7,7 +7,15 @@ import { present } from "../../../../src/base/present.ts";
  * - `LeftOut`: by a policy, here or in a job before this one.
  * - `Early`: it lies before the job's first period, so another job may have done it.
  */
-export type Lack = "Due" | "Failed" | "Stopped" | "Missed" | "Late" | "LeftOut" | "Outdated" | "Early";
+export type Lack =
+  | "Due"
+  | "Failed"
+  | "Stopped"
+  | "Missed"
+  | "Late"
+  | "LeftOut"
+  | "Outdated"
+  | "Early";
 
 export interface Cell {
   /** How often its work was surely done, counted up to 2. */
@@ -51,9 +59,9 @@ export function withFact(cell: Cell, fact: Fact): Cell {
     case "Missed":
     case "Late":
     case "LeftOut":
-      return lacks === "Due" || lacks === "Early" ? { ...cell, lacks: fact } : cell;
+      return lacks === "Due" ? { ...cell, lacks: fact } : cell;
     case "Outdated":
-      return lacks === undefined && done > 0 ? { ...cell, lacks: fact } : cell;
+      return lacks === "Early" || (!lacks && done > 0) ? { ...cell, lacks: fact } : cell;
     case "Told":
       if (isRepeat) return { ...cell, done: 2 };
       return maybe === "Run" ? present({ done: 1, maybe, lacks }) : { ...cell, maybe: fact };
@@ -68,7 +76,13 @@ export function withFact(cell: Cell, fact: Fact): Cell {
   }
 }
 
-export type State = "Done" | "Confirmed" | "Skipped" | "Repeated" | "InDoubt" | Exclude<Lack, "Early">;
+export type State =
+  | "Done"
+  | "Confirmed"
+  | "Skipped"
+  | "Repeated"
+  | "InDoubt"
+  | Exclude<Lack, "Early">;
 
 export function stateOf({ done, maybe, lacks, word }: Cell): State {
   if (lacks === "Due") return lacks;
@@ -89,7 +103,10 @@ export const isSameCell = (a: Cell, b: Cell): boolean =>
  * The one answer to "may this period run again?"; undefined if it may.
  * @param isChecked a person has looked at the data, and says that the work is not done
  */
-export function whyNoRetry(cell: Cell, isChecked = false): "Closed" | "Due" | "InDoubt" | undefined {
+export function whyNoRetry(
+  cell: Cell,
+  isChecked = false,
+): "Closed" | "Due" | "InDoubt" | undefined {
   if (cell.lacks === "Due") return "Due";
   if (cell.lacks === undefined && cell.done > 0) return "Closed";
   const isInDoubt = cell.maybe !== undefined || stateOf(cell) === "InDoubt";

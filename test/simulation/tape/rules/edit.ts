@@ -31,7 +31,8 @@ export interface Edit {
 /** @param before has each time of the old schedule that is due */
 export function withEdit(before: Tape, edit: Edit): Tape {
   const { old, edited, now } = edit;
-  const keepsBeat = edited.intervalSeconds !== null && edited.intervalSeconds === old.intervalSeconds;
+  const keepsBeat =
+    edited.intervalSeconds !== null && edited.intervalSeconds === old.intervalSeconds;
   const anchor = keepsBeat || edit.carries === "each" ? before.anchor : edited.unmovedAt(now);
   const tape = { ...before, anchor, seconds: undefined };
   const single = unitOf([old, edited], anchor);
@@ -63,7 +64,8 @@ function secondTimes(tape: Tape, { old, edited }: Edit, unit: Unit): number[] {
   const first = edited.next(Math.max(tape.anchor, endOf(tape)));
   // The person who has triggered today at 00:10 was told that 02:00 repeats it. An edit to 04:00 only moves that run.
   const warned = localDate(old, old.next(tape.anchor) ?? 0);
-  const isByHand = (date: string): boolean => date !== warned && tape.ahead?.includes(date) === true;
+  const isByHand = (date: string): boolean =>
+    date !== warned && tape.ahead?.includes(date) === true;
   return [first, first && edited.next(first)]
     .filter((tick) => tick !== null)
     .filter((tick) => unit(localDate(edited, tick)) <= served || isByHand(localDate(edited, tick)));

@@ -32,10 +32,13 @@ export function withToldRun(tape: Tape, work: TimeSpan | string, isSure: boolean
  * an edit at 09:01 may add a cut at 08:00.
  */
 export function workByClock(tape: Tape, startedAt: number): TimeSpan | undefined {
-  const period = lastPeriod(tape, startedAt, ({ isPart }) => !isPart);
+  const period = lastPeriod(tape, startedAt, () => true);
   if (period === undefined) return undefined;
   const counted = beatsOf(period.rhythm).lastIn(0, period.to - 1) ?? period.from;
   const first = periodAt(tape, counted + 1) ?? period;
-  const from = Math.min(spanOfRun(tape, period).from, first.from > -Infinity ? first.from : first.to);
+  const from = Math.min(
+    spanOfRun(tape, period).from,
+    first.from > -Infinity ? first.from : first.to,
+  );
   return { from, to: period.to };
 }

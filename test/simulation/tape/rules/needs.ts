@@ -97,7 +97,11 @@ export const triggeredRuns = (upstream: Upstream, since: number): TriggeredRun[]
     .toArray();
 
 /** Whether the run has used one of these periods. If a request replaces such a result and leaves the run out, that run is outdated. */
-export function restsOn({ tape, needs }: Upstream, run: TimeSpan, spans: readonly TimeSpan[]): boolean {
+export function restsOn(
+  { tape, needs }: Upstream,
+  run: TimeSpan,
+  spans: readonly TimeSpan[],
+): boolean {
   const latest = needs === "SameTime" ? undefined : lastPeriod(tape, run.to);
   return spans.some(({ to }) => to === latest?.to || (run.from < to && to <= run.to));
 }

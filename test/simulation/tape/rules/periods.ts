@@ -45,12 +45,15 @@ export const hasOwnRun = ({ isPassedOn, from }: Period): boolean => !isPassedOn 
 /** What a run of this period gets: its own hours, and those that skipped periods have passed on and that lack the same. */
 export function spanOfRun(tape: Tape, { from, to, cell }: Period): TimeSpan {
   const before = periodAt(tape, from);
-  const isJoined = before?.isPassedOn && before.cell.lacks === cell.lacks && before.from > -Infinity;
+  const isJoined =
+    before?.isPassedOn && before.cell.lacks === cell.lacks && before.from > -Infinity;
   return isJoined ? { from: spanOfRun(tape, before).from, to } : { from, to };
 }
 
 /** The periods that the schedule has still to start, oldest first. */
 export const duePeriods = (tape: Tape): Period[] =>
   tape.stretches.flatMap(({ to, cell, isPassedOn }, index) =>
-    cell.lacks === "Due" && !isPassedOn ? [...periodsIn(tape, { from: beginOf(tape, index), to })] : [],
+    cell.lacks === "Due" && !isPassedOn
+      ? [...periodsIn(tape, { from: beginOf(tape, index), to })]
+      : [],
   );

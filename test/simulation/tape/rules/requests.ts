@@ -21,7 +21,11 @@ export const struck = (waiting: readonly TimeSpan[], span: TimeSpan, fact: Fact)
  * What waits of a request at its acceptance; undefined if the tape cannot tell any more, and the person has to ask again. A colleague's
  * retry may have succeeded since the command has read the job, and nobody was warned of that repetition.
  */
-export function accepted(tape: Tape, asked: readonly TimeSpan[], seenToken: number): TimeSpan[] | undefined {
+export function accepted(
+  tape: Tape,
+  asked: readonly TimeSpan[],
+  seenToken: number,
+): TimeSpan[] | undefined {
   if (seenToken < (tape.forgotten ?? 0)) return undefined;
   const isNews = ({ cell, stamp }: Period): boolean =>
     cell.lacks === undefined && (stamp?.token ?? 0) > seenToken;

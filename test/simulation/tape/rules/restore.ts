@@ -23,7 +23,11 @@ export const withUnknownUntil = (tape: Tape, unknownUntil: number, holdsSkips: b
  * Holds back the times that were due by then. Their source may be restored later: a calendar, or an upstream job.
  * @param unmovedAt as in a schedule, because spec.businessDays can make a later time due
  */
-export function withHeldTimes(tape: Tape, source: Source, unmovedAt: (instant: number) => number): Tape {
+export function withHeldTimes(
+  tape: Tape,
+  source: Source,
+  unmovedAt: (instant: number) => number,
+): Tape {
   if (tape.unknownUntil === undefined) return tape;
   const unknownUntil = unmovedAt(tape.unknownUntil);
   return { ...withTimes({ ...tape, unknownUntil }, source, unknownUntil), unknownUntil: undefined };

@@ -58,7 +58,9 @@ export function withEndAt(tape: Tape, instant: number): Tape {
     : beatsOf(stretch.rhythm).lastIn(beginOf(tape, index), instant);
   const parts: Stretch[] = [
     ...(cut === undefined ? [] : [{ ...stretch, to: cut, isPart: undefined }]),
-    ...(cut === instant ? [] : [{ ...stretch, to: instant, isPassedOn: true, isPart: true } as const]),
+    ...(cut === instant
+      ? []
+      : [{ ...stretch, to: instant, isPassedOn: true, isPart: true } as const]),
   ];
   return { ...tape, stretches: tape.stretches.toSpliced(index, 0, ...parts) };
 }
@@ -101,7 +103,9 @@ const isStranded = (one: Stretch, next: Stretch): boolean =>
 const asMissed = (one: Stretch): Stretch => ({ ...one, cell: withFact(one.cell, "Missed") });
 
 const continues = (one: Stretch, next: Stretch): boolean =>
-  [one, next].every(({ isOne, isPart, date, stamp }) => (isOne ?? isPart ?? date ?? stamp) === undefined) &&
+  [one, next].every(
+    ({ isOne, isPart, date, stamp }) => (isOne ?? isPart ?? date ?? stamp) === undefined,
+  ) &&
   one.isPassedOn === next.isPassedOn &&
   one.rhythm === next.rhythm &&
   isSameCell(one.cell, next.cell) &&

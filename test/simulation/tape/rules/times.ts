@@ -7,7 +7,8 @@ import { beatsOf, rhythmOf } from "./rhythm.ts";
 import { endOf, record, withChange, withStretches, type Stretch, type Tape } from "./tape.ts";
 
 /** A period that a source has. */
-export type Time = TimeSpan & Pick<Stretch, "rhythm" | "isPassedOn" | "isPart" | "date"> & { cell?: Cell };
+export type Time = TimeSpan &
+  Pick<Stretch, "rhythm" | "isPassedOn" | "isPart" | "date"> & { cell?: Cell };
 
 /** The times of a job in a span, oldest first. */
 export type Source = (span: TimeSpan) => Iterable<Time>;
@@ -81,12 +82,17 @@ function withWorkAhead(tape: Tape, from: number): Tape {
 
 /** A person skips a time that is due, so the next run gets its hours. */
 export const withSkip = (tape: Tape, period: TimeSpan): Tape =>
-  withChange(tape, period, (one) => (one.cell.lacks === "Due" ? { ...one, isPassedOn: true } : one));
+  withChange(tape, period, (one) =>
+    one.cell.lacks === "Due" ? { ...one, isPassedOn: true } : one,
+  );
 
 /** A backfill of the time before the job's first period gets its cuts from the present source. No earlier one has named any. */
 export function withEarlyTimes(tape: Tape, source: Source, from: number): Tape {
   const [first, ...rest] = tape.stretches;
-  const early = withCuts({ stretches: [], anchor: 0 }, source({ from, to: first?.to ?? tape.anchor }));
+  const early = withCuts(
+    { stretches: [], anchor: 0 },
+    source({ from, to: first?.to ?? tape.anchor }),
+  );
   if (early.stretches.length === 0) return tape;
   const remainder = first !== undefined && endOf(early) < first.to ? [first] : [];
   const cut = early.stretches.map((one) => ({ ...one, cell: first?.cell ?? EARLY }));
