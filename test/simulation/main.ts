@@ -20,10 +20,15 @@ import { tryPlan, type AnyPlan } from "./trial.ts";
 
 const { fixed, limits, ...family } = familyOf(process.argv);
 const isLong = process.argv.includes("--hour");
-const flags = [...family.flags, ...(isLong ? ["--hour"] : [])];
+const shadow = process.argv.includes("--tape") && { isShadowed: true };
+const flags = [
+  ...family.flags,
+  ...["--hour", "--tape"].filter((one) => process.argv.includes(one)),
+];
 const draw = (seed: number): AnyPlan => ({
   ...family.draw(seed),
   ...(isLong && { lingersMs: LASTING_MS + 5 * 60_000 }),
+  ...shadow,
 });
 
 const USAGE = `node test/simulation/main.ts [options]
@@ -36,6 +41,7 @@ const USAGE = `node test/simulation/main.ts [options]
   --customers        one job for each customer, with overlapping pauses and renames
   --burst            plans with many jobs that are due at once
   --hour             each history goes on for an hour, so that problems can last
+  --tape             judge the tapes that shadow the ledgers, and not the operator
   --seeds FROM..TO   play these plans (default 1..2000)
   --processes N      in so many processes (default 1)
   --brief            only count the violations
@@ -83,12 +89,19 @@ async function printPlan(seed: number, wanted = ""): Promise<boolean> {
   return true;
 }
 
+async function printTimeline(plan: AnyPlan): Promise<boolean> {
+  const timeline = await timelineOf({ ...plan, ...shadow });
+  console.log(timeline);
+  return !timeline.includes(" VIOLATION ");
+}
+
 async function printKnown(name: string): Promise<boolean> {
   const plan = planOfFault(name);
   if (plan === undefined) {
     console.log(`known.yaml has no fault ${name}. It has: ${Object.keys(KNOWN_FAULTS).join(", ")}`);
     return false;
   }
+  if (shadow) return printTimeline(plan);
   const { what, kinds } = KNOWN_FAULTS[name]!;
   console.log(`${await timelineOf(plan)}\n\n${what}`);
   const isSame = (await surpriseIn(name, plan)) === undefined;
@@ -162,6 +175,7 @@ async function main(): Promise<boolean> {
       takeover: flag,
       burst: flag,
       hour: flag,
+      tape: flag,
       quarter: flag,
       forecast: flag,
       customers: flag,
@@ -181,18 +195,19 @@ async function main(): Promise<boolean> {
   const processes = Number(values.processes ?? 1);
   const row = ALL_ROWS[values.row ?? ""];
   const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
-  if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
+  if (
+    values.help === true ||
+    !isValid ||
+    (values.row !== undefined && row === undefined) ||
+    (shadow && values.rare)
+  ) {
     console.log(USAGE);
     return values.help === true;
   }
   if (values.known !== undefined) return printKnown(values.known);
   const given =
     values.file === undefined ? row : (JSON.parse(readFileSync(values.file, "utf8")) as AnyPlan);
-  if (given !== undefined) {
-    const timeline = await timelineOf(given);
-    console.log(timeline);
-    return !timeline.includes(" VIOLATION ");
-  }
+  if (given !== undefined) return printTimeline(given);
   if (values.rare === true) {
     const faults = await faultsInPlans(Object.entries(fixed));
     process.stdout.write(faults);

@@ -28,8 +28,11 @@ import { playQuarter } from "./quarter/world.ts";
 import { judgeForecasts } from "./forecast/judge.ts";
 import type { ForecastPlan } from "./forecast/plan.ts";
 import { playForecasts } from "./forecast/world.ts";
+import { judgeShadowByJobs } from "./tape/judge-jobs.ts";
+import { judgeShadowOfQuarter } from "./tape/judge-quarter.ts";
+import { traced } from "./tape/trace.ts";
 
-export type AnyPlan =
+type Family =
   | Plan
   | FleetPlan
   | TakeoverPlan
@@ -37,6 +40,9 @@ export type AnyPlan =
   | QuarterPlan
   | ForecastPlan
   | CustomerPlan;
+
+/** With `isShadowed`, the verdict is that on the tapes of tape/, and not that on the operator. */
+export type AnyPlan = Family & { isShadowed?: boolean };
 
 export interface Verdict {
   violations: Violation[];
@@ -48,7 +54,18 @@ export interface Verdict {
   counts?: Record<string, number>;
 }
 
+async function tryShadow(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if ("pipelines" in plan) {
+    const [books, trace] = await traced(() => playQuarter(plan, tell));
+    const size = { runs: books.runs.length, virtualMs: books.end - BEGIN };
+    return { ...judgeShadowOfQuarter(books, trace, tell), exemptions: [], ...size };
+  }
+  const [verdict, trace] = await traced(() => tryPlan({ ...plan, isShadowed: false }, tell));
+  return { ...verdict, ...judgeShadowByJobs(trace, tell) };
+}
+
 export async function tryPlan(plan: AnyPlan, tell?: Tell): Promise<Verdict> {
+  if (plan.isShadowed) return tryShadow(plan, tell);
   if ("customers" in plan) {
     const books = await playCustomers(plan, tell);
     const [runs, virtualMs] = [books.runs.length, books.end - BEGIN];

@@ -174,7 +174,10 @@ export function createCluster() {
 
   return {
     differsAt,
-    objects,
+    clear(): void {
+      objects.clear();
+      parsed.clear();
+    },
     versions,
     find,
     hasLedger,

@@ -3,11 +3,10 @@ import { neededUpTo } from "../../../src/domain/after/needs.ts";
 import type { Results } from "../../../src/domain/after/results.ts";
 import { pairRounds } from "../../../src/domain/after/rounds.ts";
 import { DEFAULT_WAIT_SECONDS } from "../../../src/domain/after/upstream.ts";
-import type { TimeSpan } from "../../../src/domain/formats/span.ts";
-import { spanOf } from "../../../src/domain/formats/span.ts";
+import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { isManual, NO_TIMES, type Schedule } from "../../../src/domain/schedule/index.ts";
-import type { Cluster } from "./cluster.ts";
 import { progressOf, triggeredRuns, type Progress, type Upstream } from "./rules/needs.ts";
+import type { Step } from "./step.ts";
 
 /** The runs in the form in which the rule of rounds reads them today. */
 function asResults(upstream: Upstream, since: number): Results {
@@ -28,9 +27,7 @@ function asResults(upstream: Upstream, since: number): Results {
 
 /** What is in the way; undefined if nothing is. An answer that ends the wait comes first. */
 export function obstacleOf(
-  cluster: Cluster,
-  key: string,
-  at: number,
+  { cluster, key, at }: Step,
   run: TimeSpan,
   request?: string,
 ): Progress["is"] | undefined {

@@ -1,4 +1,5 @@
 /** Records what a simulated cluster has stored, in order. The shadow follows that record afterwards, so it cannot change a history. */
+import { variableOf, type Container } from "../quarter/programs.ts";
 import type { Stored } from "../world/api-server.ts";
 import { spectators, type Stage } from "../world/stage.ts";
 
@@ -58,3 +59,23 @@ export async function traced<T>(play: () => Promise<T>): Promise<[T, Trace]> {
   const programs = stages.flatMap((stage, site) => stage.programs.map((one) => ({ ...one, site })));
   return [result, { sightings, programs }];
 }
+
+export type Storing = Extract<Sighting, { is: "stored" }>;
+
+export const storingsOf = ({ sightings }: Trace, plural: Plural): Storing[] =>
+  sightings.filter((one): one is Storing => one.is === "stored" && one.plural === plural);
+
+/** @param name without `LOCKEDCRON_` */
+export function variableOfJob({ spec }: Stored, name: string): string | undefined {
+  const { template } = spec as { template: { spec: { containers: Container[] } } };
+  return variableOf(template.spec.containers[0]!, name);
+}
+
+/** The date that each Job has got, by its name. */
+export const datesOfJobs = (trace: Trace): Map<string, string> =>
+  new Map(
+    storingsOf(trace, "jobs").flatMap(({ object, isNew }) => {
+      const date = isNew && variableOfJob(object, "SCHEDULED_DATE");
+      return date ? [[object.metadata.name, date]] : [];
+    }),
+  );

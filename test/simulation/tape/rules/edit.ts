@@ -2,6 +2,8 @@
  * Replaces the schedule of a tape: after an edit, a rename, a re-creation and a restore alike. What was due keeps its time and its period.
  * The new schedule begins after that, and each date, week or month still gets one run. Pure.
  */
+import type { LockedCronJobSpec } from "../../../../src/api/types.ts";
+import { namesDate, unitOfWork } from "../../../../src/domain/ledger/each-time.ts";
 import type { Schedule } from "../../../../src/domain/schedule/index.ts";
 import {
   DATE,
@@ -21,31 +23,41 @@ export interface Edit {
   now: number;
   /** When the first of its line of jobs was created. Whatever ran the program before that may have done that day. */
   created: number;
-  /** Each time has work of its own, here or in a job that gets its times from this one. */
-  isNeeded: boolean;
-  namesDate: boolean;
-  /** Which past times of the new schedule run: `each`, those of dropped `dates`, those of dropped `weeks` and longer units, or `none`. */
-  carries: "each" | "dates" | "weeks" | "none";
+  spec: LockedCronJobSpec;
+  /** A job that gets its times from this one needs each of them. */
+  isNeededAfter: boolean;
 }
 
 /** @param before has each time of the old schedule that is due */
 export function withEdit(before: Tape, edit: Edit): Tape {
-  const { old, edited, now } = edit;
+  const { old, edited, now, spec } = edit;
   const keepsBeat =
     edited.intervalSeconds !== null && edited.intervalSeconds === old.intervalSeconds;
-  const anchor = keepsBeat || edit.carries === "each" ? before.anchor : edited.unmovedAt(now);
+  const keepsAnchor = keepsBeat || spec.onScheduleChange === "CatchUp";
+  const anchor = keepsAnchor ? before.anchor : edited.unmovedAt(now);
   const tape = { ...before, anchor, seconds: undefined };
   const single = unitOf([old, edited], anchor);
-  const unit = single ?? (edit.namesDate && edited.intervalSeconds === null ? DATE : undefined);
+  const unit = single ?? (namesDate(spec) && edited.intervalSeconds === null ? DATE : undefined);
   if (unit === undefined) return tape;
   const dropped = [longerUnitOf([old, edited], anchor) ?? [], unit]
     .flat()
     .map((one) => droppedTimes(before, edit, one, anchor))
     .findLast((times) => times.length > 0);
-  const isCarried = edit.carries === "dates" || (edit.carries === "weeks" && unit !== DATE);
+  const isNeeded = unitOfWork(spec) !== undefined || edit.isNeededAfter;
+  // Any other nightly job waits for the next night, or a deploy at noon would start its work.
+  const isWanted = isNeeded || unit !== DATE || spec.cronJobRef !== undefined;
+  const isCarried = isWanted && spec.onScheduleChange !== "FromNow";
   const cured = withCuts(tape, isCarried ? (dropped ?? []) : []);
-  return single && edit.isNeeded ? { ...cured, seconds: secondTimes(cured, edit, single) } : cured;
+  return single && isNeeded ? { ...cured, seconds: secondTimes(cured, edit, single) } : cured;
 }
+
+/**
+ * Whether a dependent job that now names another upstream job goes on with the same tape, so that this is no edit. If the old one is gone,
+ * only the new one can tell which times wait.
+ * @param formerNames of the new one
+ */
+export const isSameUpstream = (old: string, isGone: boolean, formerNames: string[] = []): boolean =>
+  isGone || formerNames.includes(old);
 
 /** A skipped 02:00 leaves its date to a run at 22:00, unless a person or a manual run has done it. */
 const servesDate = (period: Period): boolean =>

@@ -1,5 +1,7 @@
 /** What a trigger, or a Job that a person has created, may have done of the periods. Pure. */
-import type { TimeSpan } from "../../../../src/domain/formats/span.ts";
+import type { LockedCronJobSpec } from "../../../../src/api/types.ts";
+import { parseInterval, type TimeSpan } from "../../../../src/domain/formats/span.ts";
+import { namesPeriod } from "../../../../src/domain/ledger/each-time.ts";
 import { hasOwnRun, lastPeriod, periodAt, periodsIn, spanOfRun, type Period } from "./periods.ts";
 import { beatsOf } from "./rhythm.ts";
 import { endOf, record, type Tape } from "./tape.ts";
@@ -18,7 +20,7 @@ export function periodsOfDate(tape: Tape, date: string): Period[] {
  * After a run that was told a date or a period.
  * @param isSure it has succeeded. Otherwise it may have finished
  */
-export function withToldRun(tape: Tape, work: TimeSpan | string, isSure: boolean): Tape {
+function withToldRun(tape: Tape, work: TimeSpan | string, isSure: boolean): Tape {
   const periods = typeof work === "string" ? periodsOfDate(tape, work) : [];
   const spans = typeof work === "string" ? periods : [work];
   const next = spans.reduce((one, span) => record(one, span, isSure ? "Told" : "Clock"), tape);
@@ -41,4 +43,19 @@ export function workByClock(tape: Tape, startedAt: number): TimeSpan | undefined
     first.from > -Infinity ? first.from : first.to,
   );
   return { from, to: period.to };
+}
+
+export interface ManualRun {
+  /** The date or the interval in its variables. */
+  told: string | undefined;
+  /** The answer of `workByClock` at its start. */
+  byClock: TimeSpan | undefined;
+  hasSucceeded: boolean;
+}
+
+/** After a run of the usual program that has finished, or may have. A program that works on a period does nothing without one. */
+export function withManualRun(tape: Tape, spec: LockedCronJobSpec, run: ManualRun): Tape {
+  const { told, byClock, hasSucceeded } = run;
+  if (told !== undefined) return withToldRun(tape, parseInterval(told) ?? told, hasSucceeded);
+  return byClock === undefined || namesPeriod(spec) ? tape : record(tape, byClock, "Clock");
 }

@@ -1,5 +1,5 @@
 /** What a run of a dependent job needs of one upstream job, and how far that job is with it. It reads only that job's tape. Pure. */
-import { overlaps, type TimeSpan } from "../../../../src/domain/formats/span.ts";
+import { overlaps, without, type TimeSpan } from "../../../../src/domain/formats/span.ts";
 import { passes } from "./cell.ts";
 import { hasOwnRun, lastPeriod, periodAt, periodsIn, type Period } from "./periods.ts";
 import type { Tape } from "./tape.ts";
@@ -51,15 +51,15 @@ const progressAt = (upstream: Upstream, period: Period): Progress => ({
 /** @param run the span of the dependent job's run. With other times, it ends at the newest instant that the run may need */
 export function progressOf(upstream: Upstream, run: TimeSpan): Progress {
   const { tape, needs } = upstream;
-  const without = (is: Progress["is"]): Progress => ({ is, time: run.to, endedAt: run.to });
+  const lacking = (is: Progress["is"]): Progress => ({ is, time: run.to, endedAt: run.to });
   if (needs === "SameTime") {
     const period = periodAt(tape, run.to);
-    return period === undefined ? without("pending") : progressAt(upstream, period);
+    return period === undefined ? lacking("pending") : progressAt(upstream, period);
   }
   // With `All`, January's run also needs the days before the upstream job's first one.
   const [early] = tape.stretches;
   if (needs === "All" && early !== undefined && early.to > run.from && !passes(early.cell))
-    return without("absent");
+    return lacking("absent");
   const obstacles = periodsIn(tape, run)
     .filter((period) => hasOwnRun(period) && period.to <= run.to && isRequired(upstream, period))
     .map((period) => progressAt(upstream, period))
@@ -69,12 +69,12 @@ export function progressOf(upstream: Upstream, run: TimeSpan): Progress {
   if (lost !== undefined) return { ...lost, is: "failed" };
   if (obstacles[0] !== undefined) return obstacles[0];
   const latest = lastPeriod(tape, run.to, (one) => needs !== "All" || isRequired(upstream, one));
-  if (latest === undefined) return without("absent");
+  if (latest === undefined) return lacking("absent");
   // If `Forbid` has dropped the load of 12:00, a daily job at 12:30 starts after the load of 13:00.
   const counts = periodsIn(tape, { from: latest.from, to: Infinity })
     .map((period) => progressAt(upstream, period))
     .find(({ is }) => is !== "skipped");
-  return counts ?? without("pending");
+  return counts ?? lacking("pending");
 }
 
 /** `All` needs each time that no person has skipped, and any job needs those that its own request repeats. */
@@ -105,3 +105,12 @@ export function restsOn(
   const latest = needs === "SameTime" ? undefined : lastPeriod(tape, run.to);
   return spans.some(({ to }) => to === latest?.to || (run.from < to && to <= run.to));
 }
+
+/** Of the periods that a request has asked the upstream job for, those whose old result no longer counts. */
+export const replacedIn = (upstream: Upstream, asked: readonly TimeSpan[]): TimeSpan[] =>
+  asked.filter(
+    (span) =>
+      without(span, upstream.unrepeated).length > 0 ||
+      upstream.busy.some((one) => overlaps(one, span)) ||
+      periodAt(upstream.tape, span.to)?.cell.lacks !== undefined,
+  );
