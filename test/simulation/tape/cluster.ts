@@ -1,6 +1,7 @@
 /** The objects of one cluster at a moment of a trace, and what the tapes of its jobs say then. */
 import { RESTORE_LEASE } from "../../../src/api/names.ts";
-import type { ConfigMap, CronJob, LockedCronJob } from "../../../src/api/types.ts";
+import type { ConfigMap, LockedCronJob } from "../../../src/api/types.ts";
+import type { CronJob } from "../../../src/api/cron-job.ts";
 import { filesOf } from "../../../src/calendars/files.ts";
 import { readPlain } from "../../../src/calendars/plain.ts";
 import { memoized } from "../../../src/base/memo.ts";
@@ -15,7 +16,7 @@ import type { Stored } from "../world/api-server.ts";
 import type { Upstream } from "./rules/needs.ts";
 import { lastPeriod } from "./rules/periods.ts";
 import type { Tape } from "./rules/tape.ts";
-import { ofSchedule, ofUpstream, withTimes, type Source } from "./rules/times.ts";
+import { ofSchedule, ofUpstream, withTimes } from "./rules/times.ts";
 import type { Plural } from "./trace.ts";
 
 /** One version of a ledger, with what it would hold in the place of its books. */
@@ -126,7 +127,7 @@ export function createCluster() {
       return own && { source: ofSchedule(own), due: own.unmovedAt(now) };
     }
     const tape = seen.includes(upstream) ? undefined : tapeAt(upstream, now, [...seen, key]);
-    return tape && { source: ofUpstream(tape) as Source, due: Infinity };
+    return tape && { source: ofUpstream(tape), due: Infinity };
   }
 
   /** With the times that are due. */
@@ -150,7 +151,7 @@ export function createCluster() {
       const needs = isSame ? "SameTime" : (require ?? "Latest");
       const busy = [...atWork(version.ledger), ...waitingIn(version)];
       const unrepeated = version.unstruck[request ?? ""] ?? [];
-      return { key: other, tape, busy, unrepeated, needs } as Upstream & { key: string };
+      return { key: other, tape, busy, unrepeated, needs };
     });
   }
 

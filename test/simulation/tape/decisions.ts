@@ -81,9 +81,13 @@ export function observerOf(counts: Counts, tell: Tell): Observer {
         is === "succeeded" || is === "pending" ? is : undefined,
       );
     },
-    accepted(_, { kind }, hasSamePeriods) {
+    accepted(step, { kind, from, to }, others) {
+      const why =
+        others.length > 0
+          ? `only one of the two has ${others.map(spanText).join(", ")}`
+          : undefined;
       if (kind === "Backfill")
-        count(counts, `periods of backfills: ${hasSamePeriods ? "the same" : "other"}`);
+        compare(step, others[0] ?? { from, to }, "periods of backfills", why);
     },
     passed(step, request, spans) {
       for (const span of request.state === "Open" || request.state === "Done" ? spans : []) {

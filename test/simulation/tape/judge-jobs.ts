@@ -37,9 +37,18 @@ function keyOfJob(trace: Trace, { metadata }: Stored, at: number): string {
   const own = metadata.labels?.[NAME_LABEL];
   if (own !== undefined) return `${metadata.namespace}/${own}`;
   const cronJob = metadata.ownerReferences?.[0]?.name;
-  const reference = [
-    ...Map.groupBy(storingsOf(trace, "lockedcronjobs"), ({ object }) => keyOf(object)).values(),
-  ]
+  const versions = trace.sightings.flatMap((one) => {
+    const objects =
+      one.is === "restored"
+        ? one.objects
+        : one.is === "stored"
+          ? [[one.plural, one.object] as const]
+          : [];
+    return objects.flatMap(([plural, object]) =>
+      plural === "lockedcronjobs" ? { at: one.at, object } : [],
+    );
+  });
+  const reference = [...Map.groupBy(versions, ({ object }) => keyOf(object)).values()]
     .map((all) => (all.findLast((one) => one.at <= at) ?? all[0]!).object as LockedCronJob)
     .find(({ spec }) => spec.cronJobRef?.name === cronJob);
   return reference ? keyOf(reference) : `${metadata.namespace}/${cronJob}`;

@@ -57,7 +57,7 @@ function periodsOf(cluster: Cluster, name: string, at: number): Seen[] {
 }
 
 /** The rows of `history --periods` with these flags. A time brings the hours that were passed on to it. */
-function shownIn(periods: Seen[], { first, last = Infinity }: Proof): Seen[] {
+function shownIn(periods: Seen[], { first, last = Infinity, rows }: Proof): Seen[] {
   const begin = first ?? periods.find(({ cell }) => cell.lacks !== "Early")?.to ?? Infinity;
   const ownEnd = (index: number): number =>
     (periods.slice(index).find(hasOwnRun) ?? periods[index]!).to;
@@ -65,7 +65,9 @@ function shownIn(periods: Seen[], { first, last = Infinity }: Proof): Seen[] {
     [to, ownEnd(index)].some((end) => begin <= end && end <= last),
   );
   // A holiday has no cut, so a range with only that day gets the period that has its hours.
-  return shown.length > 0 ? shown : periods.filter(({ from, to }) => from < begin && last < to);
+  return shown.length > 0 || rows.length === 0
+    ? shown
+    : periods.filter(({ from, to }) => from < begin && last < to);
 }
 
 const isLacking = ({ cell, isAtWork }: Seen): boolean => isAtWork || !passes(cell);

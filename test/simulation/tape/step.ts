@@ -36,7 +36,8 @@ export interface Write {
 export interface Observer {
   claimed(step: Step, run: Run, span: TimeSpan): void;
   missed(step: Step, result: PastRun): void;
-  accepted(step: Step, request: RunRequest, hasSamePeriods: boolean): void;
+  /** @param others the periods that only the request has, or only the tape */
+  accepted(step: Step, request: RunRequest, others: TimeSpan[]): void;
   /** The request has left these spans without a run. */
   passed(step: Step, request: RunRequest, spans: TimeSpan[]): void;
 }

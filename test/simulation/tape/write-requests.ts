@@ -30,7 +30,7 @@ export function accept(step: Step, request: RunRequest): void {
     ...own.filter((one) => !asked.some((span) => span.to === one.to)),
   ];
   change(step, { differs: [...step.version.differs, ...others] });
-  step.observer.accepted(step, request, others.length === 0);
+  step.observer.accepted(step, request, others);
   const waiting = accepted(step.version.tape, asked, token) ?? [];
   if (request.unfinished) for (const span of waiting) book(step, span, "Unfinished");
   change(step, { unstruck: { ...step.version.unstruck, [id]: waiting } });

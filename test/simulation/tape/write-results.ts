@@ -7,7 +7,6 @@ import { namesDate } from "../../../src/domain/ledger/each-time.ts";
 import {
   endOf,
   hasStarted,
-  isLostInRestore,
   isOfUnknownWork,
   isResolution,
   passesPeriodOn,
@@ -106,7 +105,9 @@ export function bookResult(step: Step, result: PastRun): void {
     const span = place(step, { previous: run?.previous, ...result }, job);
     return book(step, span, fact, stamp, withRunResult(step.version.tape, span, fact, stamp));
   }
-  if (isLostInRestore(result.reason) && ledger.restore) return bookLost(step, result);
+  const isLost =
+    result.reason === Reason.Restored || (result.reason === Reason.MayHaveRun && ledger.restore);
+  if (isLost) return bookLost(step, result);
   // A run that a request never starts changes nothing.
   if (job === undefined && !isOfTodaysEdit(result)) bookMissed(step, result);
 }

@@ -1,5 +1,4 @@
 /** What has become of a period, and how each fact changes that. Pure. */
-import { present } from "../../../../src/base/present.ts";
 
 /**
  * - `Due`: the schedule has still to start it.
@@ -24,10 +23,10 @@ export interface Cell {
    * What may have done it once more: a `Run` whose result nobody knows, a manual run that was `Told` this period, or one that has read
    * the `Clock`.
    */
-  maybe?: "Run" | "Told" | "Clock";
+  maybe?: "Run" | "Told" | "Clock" | undefined;
   /** Why it needs a run. */
-  lacks?: Lack;
-  word?: "Confirmed" | "Skipped";
+  lacks?: Lack | undefined;
+  word?: "Confirmed" | "Skipped" | undefined;
 }
 
 /** `Unfinished` is a person's word, too: nothing that is in doubt has done the work. */
@@ -50,10 +49,10 @@ export function withFact(cell: Cell, fact: Fact): Cell {
   const isRepeat = done > 0 || maybe === "Told";
   switch (fact) {
     case "Succeeded":
-      return present({ done: isRepeat ? 2 : 1, maybe: maybe === "Run" ? maybe : undefined });
+      return { done: isRepeat ? 2 : 1, maybe: maybe === "Run" ? maybe : undefined };
     case "Failed":
     case "Stopped":
-      return present({ done, maybe, lacks: fact });
+      return { done, maybe, lacks: fact };
     case "MayHaveRun":
       return { done: maybe === "Told" ? 1 : done, maybe: "Run", lacks: "Failed" };
     case "Missed":
@@ -64,15 +63,15 @@ export function withFact(cell: Cell, fact: Fact): Cell {
       return lacks === "Early" || (!lacks && done > 0) ? { ...cell, lacks: fact } : cell;
     case "Told":
       if (isRepeat) return { ...cell, done: 2 };
-      return maybe === "Run" ? present({ done: 1, maybe, lacks }) : { ...cell, maybe: fact };
+      return maybe === "Run" ? { done: 1, maybe, lacks } : { ...cell, maybe: fact };
     case "Clock":
       return done > 0 || maybe ? cell : { ...cell, maybe: fact };
     case "Confirmed":
       return { done: 1, word: fact };
     case "Skipped":
-      return present({ done, maybe, word: done > 0 ? undefined : fact });
+      return { done, maybe, word: done > 0 ? undefined : fact };
     case "Unfinished":
-      return lacks === undefined && done > 0 ? cell : present({ done, lacks, word });
+      return lacks === undefined && done > 0 ? cell : { done, lacks, word };
   }
 }
 
