@@ -15,8 +15,9 @@ import { specWith } from "../../../src/domain/takeover/reference.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Upstream } from "./rules/needs.ts";
 import { lastPeriod } from "./rules/periods.ts";
+import { hasAllTimes, withHeldTimes } from "./rules/restore.ts";
 import type { Tape } from "./rules/tape.ts";
-import { ofSchedule, ofUpstream, withTimes } from "./rules/times.ts";
+import { ofSchedule, ofUpstream, withTimes, type Source } from "./rules/times.ts";
 import type { Plural } from "./trace.ts";
 
 /** One version of a ledger, with what it would hold in the place of its books. */
@@ -127,13 +128,18 @@ export function createCluster() {
       return own && { source: ofSchedule(own), due: own.unmovedAt(now) };
     }
     const tape = seen.includes(upstream) ? undefined : tapeAt(upstream, now, [...seen, key]);
-    return tape && { source: ofUpstream(tape), due: Infinity };
+    return tape && hasAllTimes(tape) ? { source: ofUpstream(tape), due: Infinity } : undefined;
   }
 
   /** With the times that are due. */
   function withDue(key: string, version: Version, now: number, seen?: string[]): Tape {
     const { source, due = now } = sourceOf(key, version, now, seen) ?? {};
-    return source ? withTimes(version.tape, source, due) : version.tape;
+    return source ? withTimes(withHeld(key, version, source), source, due) : version.tape;
+  }
+
+  function withHeld(key: string, version: Version, source: Source): Tape {
+    const times = timesOf(key, version);
+    return times ? withHeldTimes(version.tape, source, times.unmovedAt) : version.tape;
   }
 
   function tapeAt(key: string, now: number, seen?: string[]): Tape | undefined {
@@ -192,6 +198,7 @@ export function createCluster() {
     timesOf,
     sourceOf,
     withDue,
+    withHeld,
     tapeAt,
     upstreamsOf,
   };

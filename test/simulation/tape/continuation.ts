@@ -10,7 +10,7 @@ import { hasUnsettled, ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
 import { besideKey, waitingIn, type Cluster, type Version } from "./cluster.ts";
-import { withHeldTimes, withLostRuns, withUnknownUntil } from "./rules/restore.ts";
+import { withLostRuns, withUnknownUntil } from "./rules/restore.ts";
 import type { Write } from "./step.ts";
 import type { Trace } from "./trace.ts";
 
@@ -107,13 +107,8 @@ export function createContinuation(cluster: Cluster, { sightings }: Trace) {
       const goesOn =
         stored?.ledger.owner === ledger.owner && stored.ledger.restore?.at === ledger.restore?.at;
       const base = goesOn ? stored : afterLoss(write, stored, isCopy);
-      const [{ source } = {}, times] = [
-        cluster.sourceOf(key, base, at),
-        cluster.timesOf(key, base),
-      ];
-      return source && times
-        ? { ...base, tape: withHeldTimes(base.tape, source, times.unmovedAt) }
-        : base;
+      const { source } = cluster.sourceOf(key, base, at) ?? {};
+      return source ? { ...base, tape: cluster.withHeld(key, base, source) } : base;
     },
     wrote(version: Version, generation = 0): void {
       written.set(`${nameOf(version.ledger)} ${generation}`, version);

@@ -48,7 +48,14 @@ export function withSchedule(cluster: Cluster, before: Version, write: Write): V
   const old = from ? cluster.timesOf(from) : cluster.timesOf(key, before);
   const edited = to ? cluster.timesOf(to) : cluster.timesOf(key, next);
   if (!old || !edited) return { ...next, tape: { ...tape, anchor: at } };
-  const edit = { old, edited, now: at, created: before.created, spec: owner.spec };
+  const edit = {
+    old,
+    edited,
+    now: at,
+    created: before.created,
+    spec: owner.spec,
+    skips: skipsIn(before),
+  };
   const isRestored = ledger.restore?.at !== before.ledger.restore?.at;
   return {
     ...next,

@@ -37,13 +37,21 @@ const until = (tape: Tape, schedule: Schedule, time: string): Tape =>
   withTimes(tape, ofSchedule(schedule), at(time));
 const follow = (tape: Tape, upstream: Tape): Tape =>
   withTimes(tape, ofUpstream(upstream), Infinity);
-const edit = (tape: Tape, old: Schedule, edited: Schedule, time: string, spec = QUEUE): Tape =>
+const edit = (
+  tape: Tape,
+  old: Schedule,
+  edited: Schedule,
+  time: string,
+  spec = QUEUE,
+  skips: number[] = [],
+): Tape =>
   withEdit(until(tape, old, time), {
     old,
     edited,
     now: at(time),
     created: NEW.anchor,
     spec,
+    skips,
     isNeededAfter: false,
   });
 const runOf = (tape: Tape, time: string) => spanOfRun(tape, periodAt(tape, at(time))!);
@@ -107,6 +115,12 @@ describe("an edit", () => {
   it("runs a date that it has moved into the past, unless the job needs no date", () => {
     expect(datesOf(edit(RUNNING, TWO, ONE, "13T01"))).toEqual(["13"]);
     expect(datesOf(edit(RUNNING, TWO, ONE, "13T01", {} as never))).toEqual([]);
+  });
+
+  it("brings no date back that a person has skipped, before its time or after it", () => {
+    expect(datesOf(edit(RUNNING, TWO, ONE, "13T01", QUEUE, [at("13T02")]))).toEqual([]);
+    const skipped = withSkip(until(RUNNING, TWO, "13T03"), { from: at("12T02"), to: at("13T02") });
+    expect(datesOf(edit(edit(skipped, TWO, FOUR, "13T03"), FOUR, TWO, "13T03"))).toEqual([]);
   });
 
   it("keeps a date whose time in the new zone lies before the last run", () => {

@@ -24,6 +24,8 @@ export interface Edit {
   /** When the first of its line of jobs was created. Whatever ran the program before that may have done that day. */
   created: number;
   spec: LockedCronJobSpec;
+  /** The coming times that people have asked to skip. */
+  skips: readonly number[];
   /** A job that gets its times from this one needs each of them. */
   isNeededAfter: boolean;
 }
@@ -65,17 +67,18 @@ const servesDate = (period: Period): boolean =>
   period.cell.word === "Confirmed" ||
   (hasOwnRun(period) && period.cell.lacks !== "Early");
 
-function servedUnit(tape: Tape, unit: Unit): string {
-  const { date } = lastPeriod(tape, Infinity, servesDate) ?? {};
+function lastUnit(tape: Tape, unit: Unit, matches: (period: Period) => boolean): string {
+  const { date } = lastPeriod(tape, Infinity, matches) ?? {};
   return date === undefined ? "" : unit(date);
 }
 
 /** At noon, the job is moved from 02:00 to 22:00. A change of the zone can give two such times. */
-function secondTimes(tape: Tape, { old, edited }: Edit, unit: Unit): number[] {
-  const served = servedUnit(tape, unit);
+function secondTimes(tape: Tape, { old, edited, skips }: Edit, unit: Unit): number[] {
+  const served = lastUnit(tape, unit, servesDate);
   const first = edited.next(Math.max(tape.anchor, endOf(tape)));
   // The person who has triggered today at 00:10 was told that 02:00 repeats it. An edit to 04:00 only moves that run.
-  const warned = localDate(old, old.next(tape.anchor) ?? 0);
+  const coming = old.next(tape.anchor) ?? 0;
+  const warned = skips.includes(coming) ? undefined : localDate(old, coming);
   const isByHand = (date: string): boolean =>
     date !== warned && tape.ahead?.includes(date) === true;
   return [first, first && edited.next(first)]
@@ -85,15 +88,17 @@ function secondTimes(tape: Tape, { old, edited }: Edit, unit: Unit): number[] {
 
 /** On the 22nd, the job is moved from the 25th to the 20th. The old schedule had promised this month a run. */
 function droppedTimes(tape: Tape, edit: Edit, unit: Unit, anchor: number): Time[] {
-  const { old, edited, now, created } = edit;
+  const { old, edited, now, created, skips } = edit;
   const next = edited.next(Math.max(anchor, endOf(tape)));
   if (next === null) return [];
   const promised = new Set<string>();
   const nameOfNext = unit(localDate(edited, next));
   let tick = old.next(Math.max(old.unmovedAt(now), endOf(tape)));
   for (; tick !== null && unit(localDate(old, tick)) < nameOfNext; tick = old.next(tick))
-    promised.add(unit(localDate(old, tick)));
-  const [served, [oldest = nameOfNext]] = [servedUnit(tape, unit), promised];
+    if (!skips.includes(tick)) promised.add(unit(localDate(old, tick)));
+  // No edit brings a past date back that a person has skipped.
+  const served = lastUnit(tape, unit, ({ isPart, cell }) => !isPart && cell.lacks !== "Early");
+  const [oldest = nameOfNext] = promised;
   const ticks: number[] = [];
   for (tick = edited.previous(next); tick !== null; tick = edited.previous(tick)) {
     const name = unit(localDate(edited, tick));

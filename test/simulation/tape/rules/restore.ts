@@ -19,6 +19,9 @@ export const withUnknownUntil = (tape: Tape, unknownUntil: number, holdsSkips: b
     return isKnown ? one : { ...one, cell: withFact(one.cell, "MayHaveRun") };
   });
 
+/** Until a tape has held its times back, a dependent job cannot learn from it which times were due. */
+export const hasAllTimes = (upstream: Tape): boolean => upstream.unknownUntil === undefined;
+
 /**
  * Holds back the times that were due by then. Their source may be restored later: a calendar, or an upstream job.
  * @param unmovedAt as in a schedule, because spec.businessDays can make a later time due
