@@ -96,7 +96,8 @@ export function bookResult(step: Step, result: PastRun): void {
     const last = place(step, result);
     const isWide = spanFrom !== undefined || count > 1;
     const { from } = isWide ? spanOfEqual({ previous: spanFrom, ...result }) : last;
-    return book(step, { from, to: last.to }, fact, stamp);
+    // The person has seen the span in whole seconds.
+    return book(step, { from: from - (from % 1000), to: last.to }, fact, stamp);
   }
   if (ended.includes(job ?? "")) return change(step, { ended: ended.filter((one) => one !== job) });
   const isTriggered = kindOfRun(result) === "trigger" || isOfTrigger(run?.manual);
