@@ -13,7 +13,7 @@ import { duePeriods, hasOwnRun, periodAt, periodsIn, spanOfRun } from "./rules/p
 import { accepted, runsOfRange } from "./rules/requests.ts";
 import { withHeldTimes, withUnknownUntil } from "./rules/restore.ts";
 import { endOf, record, type Tape } from "./rules/tape.ts";
-import { ofSchedule, ofUpstream, withSkip, withTimes } from "./rules/times.ts";
+import { ofSchedule, ofUpstream, withCuts, withSkip, withTimes } from "./rules/times.ts";
 
 /** @param time such as `15T02` */
 const at = (time: string): number => Date.parse(`2027-01-${time}:00Z`);
@@ -219,6 +219,26 @@ describe("a period", () => {
     ]);
   });
 
+  it("is in doubt after a trigger with its date, and after a restore that may have lost its retry", () => {
+    const failed = ended(due, "13T02", "Failed");
+    const told = withManualRun(failed, QUEUE, {
+      told: "2027-01-13",
+      byClock: undefined,
+      hasSucceeded: true,
+    });
+    const restored = withUnknownUntil(failed, at("15T12"), true);
+    expect([told, restored].map((tape) => rowsOf(tape)[2])).toEqual([
+      "13T02 InDoubt",
+      "13T02 InDoubt",
+    ]);
+  });
+
+  it("has a date of its own if its rhythm would give it another", () => {
+    const { rhythm } = RUNNING.stretches.at(-1)!;
+    const time = { from: at("12T02"), to: at("12T02") + 1000, rhythm, date: "2027-01-13" };
+    expect(datesOf(follow(RUNNING, withCuts(RUNNING, [time])))).toEqual(["13"]);
+  });
+
   it("is the work of a manual run that reads the clock until the next time has come", () => {
     expect(workByClock(due, at("14T01"))).toEqual({ from: at("12T02"), to: at("13T02") });
   });
@@ -265,9 +285,9 @@ describe("the bound", () => {
     expect([tape.stretches.length, periodsOf(tape).length]).toEqual([12, 260]);
   });
 
-  it("turns no failure into done", () => {
+  it.each([500, 501])("turns no failure of %i runs into done", (runs) => {
     const hourly = scheduleOf("0 * * * *");
-    const tape = played(hourly, 500, (run) => (run % 2 === 0 ? "Failed" : "Succeeded"));
+    const tape = played(hourly, runs, (run) => (run % 2 === 0 ? "Failed" : "Succeeded"));
     const failures = Array.from({ length: 250 }, (_, i) => NEW.anchor + 2 * (i + 1) * 3_600_000);
     expect(tape.stretches).toHaveLength(MAX_STRETCHES);
     expect(failures.filter((tick) => passes(periodAt(tape, tick)!.cell))).toEqual([]);
