@@ -40,15 +40,23 @@ const UNITS: readonly Unit[] = [
   DATE,
 ];
 
+/** Where `notAfter` ends the schedule, its last times stand in for coming ones. A job is still a daily one on its last day. */
+function sampleOf(schedule: Schedule, from: number): number[] {
+  const times: number[] = [];
+  const lacks = (tick: number | null): tick is number =>
+    tick !== null && times.length < SAMPLED_TIMES;
+  for (let tick = schedule.next(from); lacks(tick); tick = schedule.next(tick)) times.push(tick);
+  if (times.length === SAMPLED_TIMES) return times;
+  const own = schedule.origin ?? schedule;
+  const last =
+    times[0] === undefined ? own.lastFire(from - 31 * DAY_MS, from) : own.previous(times[0]);
+  for (let tick = last; lacks(tick); tick = own.previous(tick)) times.push(tick);
+  return times;
+}
+
 function hasOneTimePer(unit: Unit, schedule: Schedule, from: number): boolean {
   if ((schedule.origin ?? schedule).intervalSeconds !== null) return false;
-  const names: string[] = [];
-  for (
-    let tick = schedule.next(from);
-    tick !== null && names.length < SAMPLED_TIMES;
-    tick = schedule.next(tick)
-  )
-    names.push(unit(localDate(schedule, tick)));
+  const names = sampleOf(schedule, from).map((tick) => unit(localDate(schedule, tick)));
   return names.length > 1 && new Set(names).size === names.length;
 }
 

@@ -61,6 +61,19 @@ describe("a second run of a date", () => {
     }),
   );
 
+  it.each([
+    ["last day", "2027-01-15T23:00:00Z", ["01-15"]],
+    ["day before the last", "2027-01-16T23:00:00Z", ["01-15", "01-16"]],
+  ])("is skipped on the %s that notAfter leaves", (_, notAfter, dates) =>
+    withBilling({ bill: { ...DATED, notAfter } }, async (w) => {
+      await skipTo(w, "2027-01-15T12:00Z");
+      await edit(w, { schedule: "0 22 * * *" });
+      await skipTo(w, "2027-01-15T23:00Z");
+      await skipTo(w, "2027-01-16T23:00Z");
+      expect(w.dates()).toEqual(dates);
+    }),
+  );
+
   it("starts if a person takes the skip back", () =>
     withBilling({ bill: DATED }, async (w) => {
       await skipTo(w, "2027-01-15T12:00Z");
