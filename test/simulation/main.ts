@@ -195,14 +195,13 @@ async function main(): Promise<boolean> {
   const processes = Number(values.processes ?? 1);
   const row = ALL_ROWS[values.row ?? ""];
   const isValid = [from, to, processes].every(Number.isInteger) && from <= to && processes > 0;
-  if (
-    values.help === true ||
-    !isValid ||
-    (values.row !== undefined && row === undefined) ||
-    (shadow && values.rare)
-  ) {
+  if (values.help === true || !isValid || (values.row !== undefined && row === undefined)) {
     console.log(USAGE);
     return values.help === true;
+  }
+  if (shadow && (values.rare || values.fleet || values.customers)) {
+    console.log("--tape does not go with --rare, --fleet or --customers");
+    return false;
   }
   if (values.known !== undefined) return printKnown(values.known);
   const given =

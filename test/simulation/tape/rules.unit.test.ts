@@ -13,7 +13,14 @@ import { duePeriods, hasOwnRun, periodAt, periodsIn, spanOfRun } from "./rules/p
 import { accepted, runsOfRange } from "./rules/requests.ts";
 import { withHeldTimes, withUnknownUntil } from "./rules/restore.ts";
 import { endOf, record, type Tape } from "./rules/tape.ts";
-import { ofSchedule, ofUpstream, withCuts, withSkip, withTimes } from "./rules/times.ts";
+import {
+  ofSchedule,
+  ofUpstream,
+  withCuts,
+  withEarlyTimes,
+  withSkip,
+  withTimes,
+} from "./rules/times.ts";
 
 /** @param time such as `15T02` */
 const at = (time: string): number => Date.parse(`2027-01-${time}:00Z`);
@@ -123,6 +130,16 @@ describe("an edit", () => {
     expect(datesOf(edit(edit(skipped, TWO, FOUR, "13T03"), FOUR, TWO, "13T03"))).toEqual([]);
   });
 
+  it("gives no date two runs if a change of the zone is taken back", () => {
+    const berlin = scheduleOf("0 1 * * *", { timeZone: "Europe/Berlin" });
+    const york = scheduleOf("0 22 * * *", { timeZone: "America/New_York" });
+    expect(datesOf(edit(edit(NEW, berlin, york, "13T01"), york, berlin, "13T06"))).toEqual([
+      "11",
+      "12",
+      "13",
+    ]);
+  });
+
   it("keeps a date whose time in the new zone lies before the last run", () => {
     const york = scheduleOf("0 22 * * *", { timeZone: "America/New_York" });
     const sydney = scheduleOf("0 4 * * *", { timeZone: "Australia/Sydney" });
@@ -180,6 +197,26 @@ describe("a period", () => {
     const backfilled = record(skipped, { from: at("13T02"), to: at("14T02") }, "Succeeded");
     expect(runOf(backfilled, "15T02").from).toBe(at("14T02"));
     expect(stateOf(periodAt(backfilled, at("13T02"))!.cell)).toBe("Missed");
+  });
+
+  it("has the hours of a month of skipped minutes", () => {
+    const minutes = until(NEW, scheduleOf("* * * * *"), "31T12");
+    const skipped = withSkip(minutes, { from: NEW.anchor, to: at("31T12") - 60_000 });
+    expect(runOf(skipped, "31T12").from).toBe(NEW.anchor);
+  });
+
+  it("before the first one has a date of its own, and the beat of @every", () => {
+    const endsOf = (tape: Tape, schedule: Schedule, from: number): string[] =>
+      runsOfRange(withEarlyTimes(tape, ofSchedule(schedule), from), from, NEW.anchor).map(
+        ({ to }) => short(to),
+      );
+    expect(endsOf(due, ONE, at("08T12"))).toEqual(["09T01", "10T02"]);
+    const every = scheduleOf("@every 3h");
+    expect(endsOf(until(NEW, every, "11T12"), every, at("10T05"))).toEqual([
+      "10T06",
+      "10T09",
+      "10T12",
+    ]);
   });
 
   it("keeps its cuts when its holiday is removed", () => {

@@ -97,12 +97,19 @@ function droppedTimes(tape: Tape, edit: Edit, unit: Unit, anchor: number): Time[
   for (; tick !== null && unit(localDate(old, tick)) < nameOfNext; tick = old.next(tick))
     if (!skips.includes(tick)) promised.add(unit(localDate(old, tick)));
   // No edit brings a past date back that a person has skipped.
-  const served = lastUnit(tape, unit, ({ isPart, cell }) => !isPart && cell.lacks !== "Early");
+  const newest = lastUnit(tape, unit, ({ isPart, cell }) => !isPart && cell.lacks !== "Early");
+  const served = lastUnit(tape, unit, servesDate);
   const [oldest = nameOfNext] = promised;
   const ticks: number[] = [];
   for (tick = edited.previous(next); tick !== null; tick = edited.previous(tick)) {
     const name = unit(localDate(edited, tick));
-    if (name <= served || name < oldest || (tape.stretches.length === 0 && tick <= created)) break;
+    if (
+      name <= served ||
+      name <= newest ||
+      name < oldest ||
+      (tape.stretches.length === 0 && tick <= created)
+    )
+      break;
     if (edited.next(tick - 1) === tick && promised.delete(name)) ticks.unshift(tick);
   }
   // Friday 22:00 has run in New York, and Saturday 04:00 in Sydney lies before that. No cut goes back, so Saturday ends a second later.

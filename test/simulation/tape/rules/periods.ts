@@ -44,10 +44,12 @@ export const hasOwnRun = ({ isPassedOn, from }: Period): boolean => !isPassedOn 
 
 /** What a run of this period gets: its own hours, and those that skipped periods have passed on and that lack the same. */
 export function spanOfRun(tape: Tape, { from, to, cell }: Period): TimeSpan {
-  const before = periodAt(tape, from);
-  const isJoined =
-    before?.isPassedOn && before.cell.lacks === cell.lacks && before.from > -Infinity;
-  return isJoined ? { from: spanOfRun(tape, before).from, to } : { from, to };
+  const isJoined = (one: Stretch | undefined): boolean =>
+    one?.isPassedOn === true && one.cell.lacks === cell.lacks;
+  let index = tape.stretches.findIndex((one) => one.to >= from);
+  let begin = from;
+  for (; index > 0 && isJoined(tape.stretches[index]); index--) begin = beginOf(tape, index);
+  return { from: begin, to };
 }
 
 /** The periods that the schedule has still to start, oldest first. */

@@ -89,11 +89,19 @@ export const withSkip = (tape: Tape, period: TimeSpan): Tape =>
 /** A backfill of the time before the job's first period gets its cuts from the present source. No earlier one has named any. */
 export function withEarlyTimes(tape: Tape, source: Source, from: number): Tape {
   const [first, ...rest] = tape.stretches;
+  const beats = first && beatsOf(first.rhythm);
+  // `@every` counts from where it is asked. And the date at which the first period begins has its cut.
+  const times = [...source({ from: beats?.lastIn(0, from) ?? from, to: first?.to ?? tape.anchor })];
+  const isTaken = ({ to, rhythm }: Time): boolean =>
+    first !== undefined &&
+    to < first.to &&
+    to === times.at(-1)?.to &&
+    beatsOf(rhythm).dateOf(to) === beats?.dateOf(first.to);
   const early = withCuts(
     { stretches: [], anchor: 0 },
-    source({ from, to: first?.to ?? tape.anchor }),
+    times.filter((time) => !isTaken(time)),
   );
-  if (early.stretches.length === 0) return tape;
+  if (early.stretches.length === 0 || from >= (first?.to ?? Infinity)) return tape;
   const remainder = first !== undefined && endOf(early) < first.to ? [first] : [];
   const cut = early.stretches.map((one) => ({ ...one, cell: first?.cell ?? EARLY }));
   return withStretches(tape, [...cut, ...remainder, ...rest]);
