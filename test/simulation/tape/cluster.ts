@@ -83,7 +83,7 @@ export function createCluster() {
     const name = owner?.spec.cronJobRef?.name;
     const cronJob = name && (find("cronjobs", besideKey(key, name)) as CronJob | undefined);
     if (!owner || !cronJob) return owner;
-    const { jobTemplate } = cronJob.spec;
+    const jobTemplate = cronJob.spec.jobTemplate!;
     return { ...owner, spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate } };
   }
 
