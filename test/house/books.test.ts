@@ -32,5 +32,6 @@ it("outside of periods/, no period is taken from a schedule", () => {
     "src/client/forecast/prospect.ts",
     "src/client/requests/backfill.ts",
     "src/domain/conflicts/moved-order.ts",
+    "src/domain/schedule/units.ts",
   ]);
 });
