@@ -9,7 +9,7 @@ import type { Results } from "./results.ts";
 /** `time` is that of the other job's run in the round. Or that job has none yet, and must have one by `until`, ms. */
 export type Partner = { time: number } | { time?: undefined; until: number };
 
-interface TriggeredRun {
+export interface TriggeredRun {
   tick: number;
   /** Infinity while it has no result. */
   endedAt: number;
@@ -20,7 +20,7 @@ interface TriggeredRun {
 const QUEUED_MS = 10_000;
 
 /** The job's runs from `since` on, oldest first, without those that it has left out on purpose. */
-function runsOf({ times, lines, ledger }: Results, since: number): TriggeredRun[] {
+export function runsSince({ times, lines, ledger }: Results, since: number): TriggeredRun[] {
   const { runs: claimed = [], retries = [] } = ledger ?? {};
   const open = new Set(
     [...claimed.filter(({ ended }) => ended !== true), ...retries].map(({ tick }) => tick),
@@ -37,17 +37,15 @@ function runsOf({ times, lines, ledger }: Results, since: number): TriggeredRun[
 
 /**
  * The partner of each round, by the time of the first job.
- * @param since earlier runs belong to no round, ms
  * @param waitMs how long the runs of a round may be apart
  */
 export function pairRounds(
-  first: Results,
-  other: Results,
-  { since, waitMs }: { since: number; waitMs: number },
+  firstRuns: readonly TriggeredRun[],
+  otherRuns: readonly TriggeredRun[],
+  waitMs: number,
 ): Map<number, Partner> {
   const partners = new Map<number, Partner>();
-  const firstRuns = runsOf(first, since);
-  let unused = runsOf(other, since);
+  let unused = otherRuns;
   // A trigger of the other job may wait behind the run of the round before. If the first job runs three times from 09:00 to 09:03,
   // and each run of the other job takes 50 minutes, the third round still gets its partner at 10:40, also if `waitMs` is an hour.
   let busyUntil = 0;

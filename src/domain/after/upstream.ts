@@ -12,7 +12,7 @@ import { isManual, NO_TIMES } from "../schedule/index.ts";
 import { upstreamNames, originOf, type GraphTrouble, type SpecOf } from "./graph.ts";
 import { timesFrom } from "../schedule/spec.ts";
 import type { Results } from "./results.ts";
-import { pairRounds, type Partner } from "./rounds.ts";
+import { pairRounds, runsSince, type Partner } from "./rounds.ts";
 import {
   backfillsWith,
   isInBackfill,
@@ -65,7 +65,7 @@ export function upstreamFor(
   if (!hasRounds) return { ...upstream, origin };
   const createdAt = Date.parse(metadata.creationTimestamp);
   const pairsSince = (since: number): Map<number, Partner> =>
-    pairRounds(resultsFor(first), upstream, { since, waitMs });
+    pairRounds(runsSince(resultsFor(first), since), runsSince(upstream, since), waitMs);
   let pairs: Map<number, Partner> | undefined;
   // A time from before the creation of the follower comes from a backfill, or from a deleted job of the same name.
   const partnerOf = (tick: number): Partner | undefined =>

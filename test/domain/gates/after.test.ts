@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { TRIGGER_ANNOTATION } from "../../../src/api/names.ts";
 import type { LockedCronJobSpec } from "../../../src/api/types.ts";
-import { pairRounds } from "../../../src/domain/after/rounds.ts";
+import { pairRounds, runsSince } from "../../../src/domain/after/rounds.ts";
 import { lineOf, type PastRun } from "../../../src/domain/formats/past-run.ts";
 import { manualJobName } from "../../../src/domain/ledger/run-kind.ts";
 import { at, HOUR, MINUTE, NOON } from "../../../tools/samples/objects.ts";
@@ -164,9 +164,9 @@ describe("manual parents", () => {
     ["a success expires after waitSeconds", "90-91", "0-1", [undefined]],
   ])("%s", (_, left, right, minutes) => {
     const pairs = pairRounds(
-      job("left", MANUAL, runsIn(left)),
-      job("right", MANUAL, runsIn(right)),
-      { since: 0, waitMs: HOUR },
+      runsSince(job("left", MANUAL, runsIn(left)), 0),
+      runsSince(job("right", MANUAL, runsIn(right)), 0),
+      HOUR,
     );
     expect([...pairs.values()].map(({ time }) => time && (time - NOON) / MINUTE)).toEqual(minutes);
   });

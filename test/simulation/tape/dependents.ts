@@ -1,29 +1,11 @@
 /** Asks the tapes of a job's upstream jobs whether one of its runs may start. */
 import { neededUpTo } from "../../../src/domain/after/needs.ts";
-import type { Results } from "../../../src/domain/after/results.ts";
 import { pairRounds } from "../../../src/domain/after/rounds.ts";
 import { DEFAULT_WAIT_SECONDS } from "../../../src/domain/after/upstream.ts";
 import { spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
 import { isManual, NO_TIMES, type Schedule } from "../../../src/domain/schedule/index.ts";
-import { progressOf, triggeredRuns, type Progress, type Upstream } from "./rules/needs.ts";
+import { progressOf, triggeredRuns, type Progress } from "./rules/needs.ts";
 import type { Step } from "./step.ts";
-
-/** The runs in the form in which the rule of rounds reads them today. */
-function asResults(upstream: Upstream, since: number): Results {
-  const runs = triggeredRuns(upstream, since);
-  const lines = runs
-    .filter(({ endedAt }) => endedAt < Infinity)
-    .map(
-      ({ tick, endedAt, hasFailed }) =>
-        [
-          tick,
-          { tick, startedAt: endedAt, reason: "", outcome: hasFailed ? "Failed" : "Succeeded" },
-        ] as const,
-    );
-  const next = (after: number): number | null =>
-    runs.find(({ tick }) => tick > after)?.tick ?? null;
-  return { times: { next }, lines: new Map(lines) } as unknown as Results;
-}
 
 /** What is in the way; undefined if nothing is. An answer that ends the wait comes first. */
 export function obstacleOf(
@@ -42,10 +24,11 @@ export function obstacleOf(
       const created = Date.parse(metadata!.creationTimestamp);
       const since = run.to < created ? 0 : created;
       const waitMs = 1000 * (spec!.after![index]!.waitSeconds ?? DEFAULT_WAIT_SECONDS);
-      const partner = pairRounds(asResults(upstreams[0]!, since), asResults(upstream, since), {
-        since,
+      const partner = pairRounds(
+        triggeredRuns(upstreams[0]!, since),
+        triggeredRuns(upstream, since),
         waitMs,
-      }).get(run.to);
+      ).get(run.to);
       if (partner?.time === undefined)
         return at < (partner?.until ?? Infinity) ? "pending" : "absent";
       return progressOf({ ...upstream, needs: "SameTime" }, spanOf({ tick: partner.time })).is;

@@ -1,4 +1,5 @@
 /** What a run of a dependent job needs of one upstream job, and how far that job is with it. It reads only that job's tape. Pure. */
+import type { TriggeredRun } from "../../../../src/domain/after/rounds.ts";
 import { overlaps, without, type TimeSpan } from "../../../../src/domain/formats/span.ts";
 import { passes } from "./cell.ts";
 import { hasOwnRun, lastPeriod, periodAt, periodsIn, type Period } from "./periods.ts";
@@ -20,13 +21,6 @@ export interface Progress {
   time: number;
   /** The wait for a repair counts from here. */
   endedAt: number;
-}
-
-export interface TriggeredRun {
-  tick: number;
-  /** Infinity while it has no result. */
-  endedAt: number;
-  hasFailed: boolean;
 }
 
 function standingOf({ busy, unrepeated, needs }: Upstream, period: Period): Progress["is"] {
