@@ -1,6 +1,6 @@
 /** A backfill of `@every` counts from `--from`, so it may have times that the schedule never had. */
 import { expect, it } from "vitest";
-import { withJobs } from "./world.ts";
+import { withJobs, type World } from "./world.ts";
 
 const PIPELINE = {
   load: { schedule: "@every 2m" },
@@ -10,6 +10,17 @@ const PIPELINE = {
 const BACKFILL = "backfill load --from 2027-01-14T12:03:00Z --to 2027-01-14T12:05:10Z --yes";
 const SCHEDULED = ["12:02", "12:04", "12:06"];
 const ALL = ["12:02", "12:03", "12:04", "12:05", "12:06"];
+
+/** While `bill` is suspended, `load` gets a backfill off its rhythm, and then this edit. */
+async function resumeAfterEdit(w: World, edit: object): Promise<void> {
+  await w.ask("suspend bill");
+  await w.until("12:06:20");
+  await w.ask(BACKFILL);
+  await w.wait();
+  w.edit("load", edit);
+  await w.wait(5);
+  await w.ask("resume bill");
+}
 
 it("the later jobs start a time off the rhythm only for a backfill of their own", () =>
   withJobs(PIPELINE, async (w) => {
@@ -29,13 +40,7 @@ it.each([
   ["edited", { schedule: "0 * * * *" }],
 ])("a job that catches up inherits no time off the rhythm, if the schedule is %s", (_, edit) =>
   withJobs(PIPELINE, async (w) => {
-    await w.ask("suspend bill");
-    await w.until("12:06:20");
-    await w.ask(BACKFILL);
-    await w.wait();
-    w.edit("load", edit);
-    await w.wait(5);
-    await w.ask("resume bill");
+    await resumeAfterEdit(w, edit);
     await w.wait();
     expect(w.times("bill")).toEqual(SCHEDULED);
   }),
@@ -43,13 +48,7 @@ it.each([
 
 it("such a job waits while the schedule is not valid, and then inherits none either", () =>
   withJobs(PIPELINE, async (w) => {
-    await w.ask("suspend bill");
-    await w.until("12:06:20");
-    await w.ask(BACKFILL);
-    await w.wait();
-    w.edit("load", { timeZone: "Europe/Nowhere" });
-    await w.wait(5);
-    await w.ask("resume bill");
+    await resumeAfterEdit(w, { timeZone: "Europe/Nowhere" });
     await w.wait(10);
     expect(w.times("bill")).toEqual([]);
     w.edit("load", { timeZone: null });
@@ -59,13 +58,7 @@ it("such a job waits while the schedule is not valid, and then inherits none eit
 
 it("a job with a deadline misses no time off the rhythm while the schedule is not valid", () =>
   withJobs({ ...PIPELINE, bill: { ...PIPELINE.bill, startingDeadlineSeconds: 20 } }, async (w) => {
-    await w.ask("suspend bill");
-    await w.until("12:06:20");
-    await w.ask(BACKFILL);
-    await w.wait();
-    w.edit("load", { timeZone: "Europe/Nowhere" });
-    await w.wait(5);
-    await w.ask("resume bill");
+    await resumeAfterEdit(w, { timeZone: "Europe/Nowhere" });
     await w.wait();
     expect(w.get("bill").status?.openTimes?.count).toBe(SCHEDULED.length);
   }));

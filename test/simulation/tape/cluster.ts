@@ -12,6 +12,8 @@ import { workUnderWay } from "../../../src/domain/ledger/retries.ts";
 import { parseSpec, specOfText, type Schedule } from "../../../src/domain/schedule/index.ts";
 import { timesFrom } from "../../../src/domain/schedule/spec.ts";
 import { specWith } from "../../../src/domain/takeover/reference.ts";
+import { siblingOf } from "../../../src/domain/conflicts/times.ts";
+import { objectKey } from "../../../src/kube/resources.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Upstream } from "./rules/needs.ts";
 import { lastPeriod } from "./rules/periods.ts";
@@ -38,9 +40,6 @@ export interface Version {
   /** The Jobs whose result a checkpoint has told, and which a restore has brought back. */
   ended?: readonly string[];
 }
-
-export const keyOf = ({ metadata }: Stored): string => `${metadata.namespace}/${metadata.name}`;
-export const besideKey = (key: string, name: string): string => `${key.split("/")[0]}/${name}`;
 
 export const contentsOf = (ledger: Stored | undefined): string =>
   (ledger?.spec as { contents?: string } | undefined)?.contents ?? "";
@@ -73,7 +72,7 @@ export function createCluster() {
   }
 
   function store(plural: Plural, object: Stored, isGone = false): void {
-    objects[isGone ? "delete" : "set"](`${plural} ${keyOf(object)}`, object);
+    objects[isGone ? "delete" : "set"](`${plural} ${objectKey(object)}`, object);
     if (plural === "configmaps") parsed.clear();
   }
 
@@ -81,7 +80,7 @@ export function createCluster() {
   function ownerOf(key: string): LockedCronJob | undefined {
     const owner = find("lockedcronjobs", key) as LockedCronJob | undefined;
     const name = owner?.spec.cronJobRef?.name;
-    const cronJob = name && (find("cronjobs", besideKey(key, name)) as CronJob | undefined);
+    const cronJob = name && (find("cronjobs", siblingOf(key, name)) as CronJob | undefined);
     if (!owner || !cronJob) return owner;
     const jobTemplate = cronJob.spec.jobTemplate!;
     return { ...owner, spec: { ...specWith(owner.spec, cronJob.spec), jobTemplate } };
@@ -99,7 +98,7 @@ export function createCluster() {
   /** The key of the job that a schedule of this text has its times from. */
   function sourceKey(key: string, text: string): string | undefined {
     const name = timesFrom(specOfText(text) ?? {});
-    return name && besideKey(key, name);
+    return name && siblingOf(key, name);
   }
 
   /** @param seen the jobs after this one, in case of a cycle */
@@ -150,7 +149,7 @@ export function createCluster() {
   /** @param request the id of the dependent job's request */
   function upstreamsOf(key: string, now: number, request?: string): (Upstream & { key: string })[] {
     return (ownerOf(key)?.spec.after ?? []).flatMap(({ name, require }) => {
-      const other = besideKey(key, name);
+      const other = siblingOf(key, name);
       const [tape, version] = [tapeAt(other, now), versions.get(other)];
       if (!tape || !version) return [];
       const isSame = originOf(other) === originOf(key);
@@ -168,7 +167,7 @@ export function createCluster() {
     seen: string[] = [],
   ): boolean {
     if (own?.differs.some((one) => overlaps(one, span))) return true;
-    const before = (ownerOf(key)?.spec.after ?? []).map(({ name }) => besideKey(key, name));
+    const before = (ownerOf(key)?.spec.after ?? []).map(({ name }) => siblingOf(key, name));
     return before.some((other) => {
       const latest = lastPeriod(versions.get(other)?.tape ?? NO_TAPE, span.to);
       const needed =
@@ -192,7 +191,6 @@ export function createCluster() {
     all,
     store,
     ownerOf,
-    scheduleOf,
     sourceKey,
     originOf,
     timesOf,

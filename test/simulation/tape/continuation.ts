@@ -9,7 +9,8 @@ import { spanOf } from "../../../src/domain/formats/span.ts";
 import { hasUnsettled, ticksFrom } from "../../../src/domain/ledger/ledger.ts";
 import { runsAtWork } from "../../../src/domain/ledger/retries.ts";
 import { shortUid } from "../../../src/domain/restore/mark.ts";
-import { besideKey, waitingIn, type Cluster, type Version } from "./cluster.ts";
+import { siblingOf } from "../../../src/domain/conflicts/times.ts";
+import { waitingIn, type Cluster, type Version } from "./cluster.ts";
 import { withLostRuns, withUnknownUntil } from "./rules/restore.ts";
 import type { Write } from "./step.ts";
 import type { Trace } from "./trace.ts";
@@ -59,7 +60,7 @@ export function createContinuation(cluster: Cluster, { sightings }: Trace) {
   );
 
   function checkpointOf({ key, ledger }: Write, stored: Version | undefined): Version | undefined {
-    const keys = [key, ...(ledger.formerNames ?? []).map((name) => besideKey(key, name))];
+    const keys = [key, ...(ledger.formerNames ?? []).map((name) => siblingOf(key, name))];
     const [mark] = keys
       .flatMap((one) => inRedis.get(one) ?? [])
       .toSorted((a, b) => b.token - a.token);

@@ -1,8 +1,10 @@
 /** Gives a tape the schedule that its ledger has now. */
+import { splitKey } from "../../../src/api/names.ts";
 import type { TimeSpan } from "../../../src/domain/formats/span.ts";
 import { unitOfWork } from "../../../src/domain/ledger/each-time.ts";
 import { isOfEdit } from "../../../src/domain/periods/open-times/skips.ts";
-import { keyOf, type Cluster, type Version } from "./cluster.ts";
+import { objectKey } from "../../../src/kube/resources.ts";
+import type { Cluster, Version } from "./cluster.ts";
 import { isSameUpstream, withEdit } from "./rules/edit.ts";
 import { duePeriods, lastPeriod, periodAt } from "./rules/periods.ts";
 import type { Tape } from "./rules/tape.ts";
@@ -12,7 +14,7 @@ import type { Write } from "./step.ts";
 const isNeededAfter = (cluster: Cluster, key: string): boolean =>
   cluster
     .all("lockedcronjobs")
-    .map(keyOf)
+    .map(objectKey)
     .some(
       (one) =>
         one !== key && cluster.originOf(one) === key && unitOfWork(cluster.ownerOf(one)!.spec),
@@ -40,7 +42,7 @@ export function withSchedule(cluster: Cluster, before: Version, write: Write): V
   const differsUntil = (end: number): TimeSpan[] => [...before.differs, { from: begin, to: end }];
   if (from !== undefined && to !== undefined) {
     const { formerNames } = cluster.versions.get(to)!.ledger;
-    if (from === to || isSameUpstream(from.split("/")[1]!, !cluster.hasLedger(from), formerNames))
+    if (from === to || isSameUpstream(splitKey(from).name, !cluster.hasLedger(from), formerNames))
       return waits ? { ...next, differs: differsUntil(at + 1) } : next;
   }
   // Today's edit drops a skip with its time. On a tape, both stay.

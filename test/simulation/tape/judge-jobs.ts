@@ -1,12 +1,13 @@
 /** Compares the last tapes of a shadow with what the programs have finished. It needs no books, so it fits the other families of plans. */
-import { NAME_LABEL } from "../../../src/api/names.ts";
+import { keyOf, NAME_LABEL } from "../../../src/api/names.ts";
 import type { Job, LockedCronJob } from "../../../src/api/types.ts";
 import { ALL_TIME, overlaps, spanOf, type TimeSpan } from "../../../src/domain/formats/span.ts";
+import { objectKey } from "../../../src/kube/resources.ts";
 import type { Violation } from "../judge/seen.ts";
 import { spanText } from "../quarter/books/entries.ts";
 import type { Stored } from "../world/api-server.ts";
 import type { Tell } from "../world/stage.ts";
-import { atWork, keyOf } from "./cluster.ts";
+import { atWork } from "./cluster.ts";
 import { count, observerOf, type Counts } from "./decisions.ts";
 import { stateOf, whyNoRetry, type Cell } from "./rules/cell.ts";
 import { periodsIn } from "./rules/periods.ts";
@@ -32,30 +33,36 @@ function spanOfJob(job: Stored): TimeSpan | undefined {
   return spanOf({ tick: tick!, previous: previous || undefined });
 }
 
-/** The LockedCronJob that has created the Job, or that named its CronJob then. */
-function keyOfJob(trace: Trace, { metadata }: Stored, at: number): string {
-  const own = metadata.labels?.[NAME_LABEL];
-  if (own !== undefined) return `${metadata.namespace}/${own}`;
-  const cronJob = metadata.ownerReferences?.[0]?.name;
-  const versions = trace.sightings.flatMap((one) => {
-    const objects =
-      one.is === "restored"
-        ? one.objects
-        : one.is === "stored"
-          ? [[one.plural, one.object] as const]
-          : [];
-    return objects.flatMap(([plural, object]) =>
+interface Stamped {
+  at: number;
+  object: Stored;
+}
+
+/** The versions of each LockedCronJob, oldest first, with those that a restore has brought back. */
+function versionsOfJobs({ sightings }: Trace): Stamped[][] {
+  const versions = sightings.flatMap((one): Stamped[] => {
+    if (one.is === "stored") return one.plural === "lockedcronjobs" ? [one] : [];
+    if (one.is !== "restored") return [];
+    return one.objects.flatMap(([plural, object]) =>
       plural === "lockedcronjobs" ? { at: one.at, object } : [],
     );
   });
-  const reference = [...Map.groupBy(versions, ({ object }) => keyOf(object)).values()]
+  return [...Map.groupBy(versions, ({ object }) => objectKey(object)).values()];
+}
+
+/** The LockedCronJob that has created the Job, or that named its CronJob then. */
+function keyOfJob(jobs: Stamped[][], { metadata }: Stored, at: number): string {
+  const own = metadata.labels?.[NAME_LABEL];
+  if (own !== undefined) return keyOf(metadata.namespace, own);
+  const cronJob = metadata.ownerReferences?.[0]?.name;
+  const reference = jobs
     .map((all) => (all.findLast((one) => one.at <= at) ?? all[0]!).object as LockedCronJob)
     .find(({ spec }) => spec.cronJobRef?.name === cronJob);
-  return reference ? keyOf(reference) : `${metadata.namespace}/${cronJob}`;
+  return reference ? objectKey(reference) : keyOf(metadata.namespace, cronJob ?? "");
 }
 
 function bookingsIn(trace: Trace): Booking[] {
-  const changes = storingsOf(trace, "jobs");
+  const [changes, jobs] = [storingsOf(trace, "jobs"), versionsOfJobs(trace)];
   return [...Map.groupBy(changes, ({ object }) => object.metadata.uid).values()].flatMap((all) => {
     const { object, at } = all[0]!;
     const { name } = object.metadata;
@@ -74,7 +81,7 @@ function bookingsIn(trace: Trace): Booking[] {
     );
     const span = spanOfJob(object);
     return span && (hasFinished || isComplete)
-      ? { key: keyOfJob(trace, object, at), job: name, hasFinished, ...span }
+      ? { key: keyOfJob(jobs, object, at), job: name, hasFinished, ...span }
       : [];
   });
 }

@@ -2,8 +2,9 @@
 import type { LockedCronJob } from "../../../src/api/types.ts";
 import { parseJson } from "../../../src/base/json.ts";
 import type { Ledger } from "../../../src/domain/formats/ledger.ts";
+import { objectKey } from "../../../src/kube/resources.ts";
 import type { Stored } from "../world/api-server.ts";
-import { contentsOf, createCluster, keyOf, type Version } from "./cluster.ts";
+import { contentsOf, createCluster, type Version } from "./cluster.ts";
 import { createContinuation } from "./continuation.ts";
 import type { Observer } from "./step.ts";
 import { datesOfJobs, type Sighting, type Trace } from "./trace.ts";
@@ -21,11 +22,11 @@ export function createShadow(trace: Trace, observer: Observer) {
 
   function bringBack(object: Stored): void {
     const version = byContents.get(contentsOf(object));
-    if (version) cluster.versions.set(keyOf(object), version);
+    if (version) cluster.versions.set(objectKey(object), version);
   }
 
   function ledgerWritten(object: Stored, at: number): void {
-    const [key, contents] = [keyOf(object), contentsOf(object)];
+    const [key, contents] = [objectKey(object), contentsOf(object)];
     const ledger = parseJson(contents) as Ledger | undefined;
     const old = contentsOf(cluster.find("ledgers", key));
     const stored = byContents.get(old);

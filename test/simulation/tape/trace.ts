@@ -1,4 +1,5 @@
 /** Records what a simulated cluster has stored, in order. The shadow follows that record afterwards, so it cannot change a history. */
+import { RESTORE_LEASE } from "../../../src/api/names.ts";
 import { variableOf, type Container } from "../quarter/programs.ts";
 import type { Stored } from "../world/api-server.ts";
 import { spectators, type Stage } from "../world/stage.ts";
@@ -16,11 +17,11 @@ export type Sighting = { at: number; site: number } & (
 
 export interface Trace {
   sightings: Sighting[];
-  programs: (Stage["programs"][number] & { site: number })[];
+  programs: Stage["programs"];
 }
 
 const isOfInterest = (plural: Plural, { metadata }: Stored): boolean =>
-  plural !== "leases" || metadata.name.endsWith("restore");
+  plural !== "leases" || metadata.name === RESTORE_LEASE;
 
 function watch(stage: Stage, site: number, sightings: Sighting[]): void {
   const { api, time } = stage;
@@ -56,7 +57,7 @@ export async function traced<T>(play: () => Promise<T>): Promise<[T, Trace]> {
   const spectator = (stage: Stage): void => watch(stage, stages.push(stage) - 1, sightings);
   spectators.add(spectator);
   const result = await play().finally(() => spectators.delete(spectator));
-  const programs = stages.flatMap((stage, site) => stage.programs.map((one) => ({ ...one, site })));
+  const programs = stages.flatMap((stage) => stage.programs);
   return [result, { sightings, programs }];
 }
 

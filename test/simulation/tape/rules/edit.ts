@@ -3,6 +3,7 @@
  * The new schedule begins after that, and each date, week or month still gets one run. Pure.
  */
 import type { LockedCronJobSpec } from "../../../../src/api/types.ts";
+import { hasTime } from "../../../../src/domain/ledger/backlog.ts";
 import { namesDate, unitOfWork } from "../../../../src/domain/ledger/each-time.ts";
 import type { Schedule } from "../../../../src/domain/schedule/index.ts";
 import {
@@ -110,7 +111,7 @@ function droppedTimes(tape: Tape, edit: Edit, unit: Unit, anchor: number): Time[
       (tape.stretches.length === 0 && tick <= created)
     )
       break;
-    if (edited.next(tick - 1) === tick && promised.delete(name)) ticks.unshift(tick);
+    if (hasTime(edited, tick) && promised.delete(name)) ticks.unshift(tick);
   }
   // Friday 22:00 has run in New York, and Saturday 04:00 in Sydney lies before that. No cut goes back, so Saturday ends a second later.
   return ticks.map((one, index) => ({

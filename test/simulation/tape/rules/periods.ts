@@ -1,7 +1,7 @@
 /** The one read of a tape. Its periods are the rows of the proof, the runs of a backfill and the times of a dependent job. Pure. */
 import type { TimeSpan } from "../../../../src/domain/formats/span.ts";
 import { beatsOf } from "./rhythm.ts";
-import { beginOf, type Stretch, type Tape } from "./tape.ts";
+import { beginOf, endOf, type Stretch, type Tape } from "./tape.ts";
 
 export interface Period extends TimeSpan, Stretch {
   date: string;
@@ -32,7 +32,7 @@ export function lastPeriod(
   instant: number,
   matches: (period: Period) => boolean = hasOwnRun,
 ): Period | undefined {
-  let period = periodAt(tape, Math.min(instant, tape.stretches.at(-1)?.to ?? instant));
+  let period = periodAt(tape, Math.min(instant, endOf(tape)));
   while (period !== undefined && period.from > -Infinity) {
     if (period.to <= instant && matches(period)) return period;
     period = periodAt(tape, period.from);

@@ -2,7 +2,7 @@
 import type { TimeSpan } from "../../../../src/domain/formats/span.ts";
 import type { Schedule } from "../../../../src/domain/schedule/index.ts";
 import { DONE, DUE, EARLY, withFact, type Cell } from "./cell.ts";
-import { lastPeriod, periodsIn } from "./periods.ts";
+import { lastPeriod, periodAt, periodsIn } from "./periods.ts";
 import { beatsOf, rhythmOf } from "./rhythm.ts";
 import { endOf, record, withChange, withStretches, type Stretch, type Tape } from "./tape.ts";
 
@@ -74,7 +74,7 @@ function withWorkAhead(tape: Tape, from: number): Tape {
         : [{ from: Math.max(from, work.from), to: work.to }];
     for (const span of spans) if (span.from < span.to) next = record(next, span, "Told");
   }
-  const last = periodsIn(tape, { from: endOf(tape) - 1, to: Infinity }).next().value;
+  const last = periodAt(tape, endOf(tape));
   const isAhead = (work: TimeSpan | string): boolean =>
     typeof work === "string" ? work >= (last?.date ?? "") : work.to > endOf(tape);
   return { ...next, ahead: tape.ahead?.filter(isAhead) };
@@ -89,6 +89,7 @@ export const withSkip = (tape: Tape, period: TimeSpan): Tape =>
 /** A backfill of the time before the job's first period gets its cuts from the present source. No earlier one has named any. */
 export function withEarlyTimes(tape: Tape, source: Source, from: number): Tape {
   const [first, ...rest] = tape.stretches;
+  if (from >= (first?.to ?? Infinity)) return tape;
   const beats = first && beatsOf(first.rhythm);
   // `@every` counts from where it is asked. And the date at which the first period begins has its cut.
   const times = [...source({ from: beats?.lastIn(0, from) ?? from, to: first?.to ?? tape.anchor })];
@@ -101,7 +102,7 @@ export function withEarlyTimes(tape: Tape, source: Source, from: number): Tape {
     { stretches: [], anchor: 0 },
     times.filter((time) => !isTaken(time)),
   );
-  if (early.stretches.length === 0 || from >= (first?.to ?? Infinity)) return tape;
+  if (early.stretches.length === 0) return tape;
   const remainder = first !== undefined && endOf(early) < first.to ? [first] : [];
   const cut = early.stretches.map((one) => ({ ...one, cell: first?.cell ?? EARLY }));
   return withStretches(tape, [...cut, ...remainder, ...rest]);
